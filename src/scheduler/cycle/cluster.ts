@@ -5,6 +5,7 @@ import { KINDS_MAX } from "./limits.js";
 import { NodeInfo } from "./node-info.js";
 import { NodeTable } from "./node-table.js";
 import type { PodInfo } from "./pod-info.js";
+import { PodsByLabel } from "./pods-by-label.js";
 import { Recent } from "./recent.js";
 import { Refusals } from "./refusals.js";
 import { Scratch } from "./scratch.js";
@@ -53,6 +54,7 @@ export class Cluster {
   readonly refusals = new Recent(() => new Refusals(this.table, this.#changes), KINDS_MAX);
   readonly scratch = new Scratch();
   readonly #changes = new Changes();
+  readonly #labeled = new PodsByLabel(this.table);
   readonly #nodes = new Map<string, NodeInfo>();
   /** By name of the node, which may not be known yet. */
   readonly #nominated = new Map<string, readonly PodInfo[]>();
@@ -64,7 +66,7 @@ export class Cluster {
   constructor(objects: ClusterObjects) {
     this.objects = objects;
     this.terms = new TermIndex(this.topologies, (namespace) => objects.namespaceLabels(namespace));
-    this.tallies = new Tallies(this.table, this.topologies, this.#changes);
+    this.tallies = new Tallies(this.table, this.topologies, this.#changes, this.#labeled);
   }
 
   /** Alternates between the zones, so that the first nodes of a search are spread over them. */
@@ -128,19 +130,21 @@ export class Cluster {
   addPod(pod: PodInfo, nodeName: string): void {
     const node = this.#of(nodeName);
     node.addPod(pod);
+    this.#labeled.add(pod, node.slot);
     this.#moved(pod, node, 1);
   }
   removePod(uid: string, nodeName: string): void {
     const node = this.#nodes.get(nodeName);
     const pod = node?.removePod(uid);
     if (node === undefined || pod === undefined) return;
+    this.#labeled.remove(pod);
     this.#moved(pod, node, -1);
     this.#forgetEmpty(node);
   }
   #moved(pod: PodInfo, node: NodeInfo, by: 1 | -1): void {
     this.table.writeUse(node);
     if (isSaying(pod)) this.terms.count(pod, node.slot, by);
-    this.#changes.add(node.slot);
+    this.#changes.add(node.slot, pod);
   }
   #of(name: string): NodeInfo {
     const known = this.#nodes.get(name);

@@ -29,8 +29,10 @@ export const IMAGE_MAX_BYTES_PER_CONTAINER = 1_000 * 1024 * 1024;
 export const WORTHS_MAX = 1_024;
 /** Node changes that are remembered. An older count is computed again, which costs about as much. Ours. */
 export const CHANGES_MAX = 8_192;
-/** Numbers kept for counts of pods by node, in all: 8 bytes each. Ours. */
-export const TALLY_CELLS_MAX = 1_000_000;
+/** Numbers kept for counts of pods by node, in all: up to 16 bytes each. Ours: with 5,000 nodes, 180 workloads that grow at the same time. */
+export const TALLY_CELLS_MAX = 3_000_000;
+/** Labels by which placed pods are indexed. A selector that has none of them looks at all pods. Ours: helm's charts select by three or four. */
+export const INDEXED_LABELS_MAX = 16;
 /** Least and largest number of cached counts, whatever the number of nodes. Ours. */
 export const TALLIES_MIN = 16;
 export const TALLIES_MAX = 1_024;

@@ -1,7 +1,10 @@
+import type { LabelSelector } from "../../kube/meta/index.js";
 import type { Changes } from "./changes.js";
 import { TALLIES_MAX, TALLIES_MIN, TALLY_CELLS_MAX } from "./limits.js";
 import type { NodeInfo } from "./node-info.js";
 import type { NodeTable } from "./node-table.js";
+import type { PodInfo } from "./pod-info.js";
+import type { PodsByLabel } from "./pods-by-label.js";
 import { EMPTY_VALUE, NOWHERE, type Topologies, type Topology } from "./topology.js";
 
 /** The question that a tally answers: which pods are counted, on which nodes, and by which label. */
@@ -11,7 +14,9 @@ export interface Selection {
   readonly topologyKey: string;
   /** A node without the label counts as one whose label is empty. */
   readonly orEmpty: boolean;
-  countOn(node: NodeInfo): number;
+  /** Every pod that counts matches it. */
+  readonly selector: LabelSelector;
+  counts(pod: PodInfo): boolean;
   /** Whether what is on this node counts for its value. */
   isCounted(node: NodeInfo): boolean;
   /** Returns false if other data that the answers depend on has changed. */
@@ -48,12 +53,25 @@ export class Tally {
     this.#nodes = new Int32Array(topology.size);
   }
 
-  update(changes: Changes): void {
+  update(changes: Changes, labeled: PodsByLabel): void {
     if (this.#table.capacity > this.onNode.length) this.#growSlots();
     if (this.topology.size > this.byValue.length) this.#growValues();
-    const isKnown = this.#seen >= 0 && changes.since(this.#seen, (slot) => this.#recount(slot));
-    if (!isKnown) for (let slot = 0; slot < this.#table.capacity; slot++) this.#recount(slot);
+    const changed = changes.affecting(this.#seen, this.selection.counts);
+    if (changed === undefined) this.#recountAll(labeled);
+    else for (const slot of changed) this.#set(slot, this.#countOn(slot));
     this.#seen = changes.end;
+  }
+  #recountAll(labeled: PodsByLabel): void {
+    const candidates = labeled.candidates(this.selection.selector);
+    const counts = new Int32Array(this.#table.capacity);
+    for (const pods of candidates ?? [])
+      for (const [pod, slot] of pods) if (this.selection.counts(pod)) counts[slot] = (counts[slot] as number) + 1;
+    for (let slot = 0; slot < counts.length; slot++) this.#set(slot, candidates ? (counts[slot] as number) : this.#countOn(slot));
+  }
+  #countOn(slot: number): number {
+    let n = 0;
+    for (const pod of this.#table.at(slot)?.pods.values() ?? []) if (this.selection.counts(pod)) n++;
+    return n;
   }
   #growSlots(): void {
     this.onNode = grown(this.onNode, this.#table.capacity, 0);
@@ -66,10 +84,10 @@ export class Tally {
   }
 
   /** Subtracts the node's old count and adds its present one. */
-  #recount(slot: number): void {
+  #set(slot: number, pods: number): void {
     const node = this.#table.at(slot);
     const isThere = node?.object !== undefined;
-    const n = isThere ? this.selection.countOn(node) : 0;
+    const n = isThere ? pods : 0;
     const value = isThere && this.selection.isCounted(node) ? this.#placeOf(slot) : NOWHERE;
     const [oldN, oldValue] = [this.onNode[slot] as number, this.#valueOf[slot] as number];
     if (n === oldN && value === oldValue) return;
@@ -147,7 +165,9 @@ export class Tallies {
   readonly #table: NodeTable;
   readonly #topologies: Topologies;
   readonly #changes: Changes;
-  constructor(table: NodeTable, topologies: Topologies, changes: Changes) {
+  readonly #labeled: PodsByLabel;
+  constructor(table: NodeTable, topologies: Topologies, changes: Changes, labeled: PodsByLabel) {
+    this.#labeled = labeled;
     this.#table = table;
     this.#topologies = topologies;
     this.#changes = changes;
@@ -162,7 +182,7 @@ export class Tallies {
     const isCurrent = known !== undefined && known.selection.isCurrent?.() !== false;
     const tally = isCurrent ? known : new Tally(selection, this.#topologies.of(selection.topologyKey), this.#table);
     this.#all.set(selection.key, tally);
-    tally.update(this.#changes);
+    tally.update(this.#changes, this.#labeled);
     const max = Math.max(TALLIES_MIN, Math.min(TALLIES_MAX, Math.floor(TALLY_CELLS_MAX / this.#table.capacity)));
     if (this.#all.size > max) for (const key of this.#all.keys()) if (this.#all.delete(key) && this.#all.size <= max) break;
     return tally;

@@ -34,11 +34,8 @@ function selection(terms: readonly AffinityTerm[], topologyKey: string, labelsOf
     key: `terms ${topologyKey} ${terms.map((t) => t.key).join(" ")}`,
     topologyKey,
     orEmpty: false,
-    countOn: (node) => {
-      let n = 0;
-      for (const other of node.pods.values()) if (selectsAll(terms, other, reading)) n++;
-      return n;
-    },
+    selector: terms.flatMap((term) => term.selector ?? []),
+    counts: (other) => selectsAll(terms, other, reading),
     isCounted: () => true,
     isCurrent: () => {
       for (const [namespace, labels] of read) if (labelsOf(namespace) !== labels) return false;

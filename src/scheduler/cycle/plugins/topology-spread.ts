@@ -36,13 +36,9 @@ const hasAllKeys = (constraints: readonly SpreadConstraint[], node: NodeInfo): b
   constraints.every((c) => node.labels[c.topologyKey] !== undefined);
 const selects = (selector: LabelSelector | undefined, pod: PodInfo): boolean =>
   selector !== undefined && matchesLabels(selector, pod.labels);
-/** Pods on a node that a constraint counts; terminating ones do not. An empty selector counts none. */
-function matching(node: NodeInfo, selector: LabelSelector | undefined, namespace: string): number {
-  if (selector === undefined || selector.length === 0) return 0;
-  let n = 0;
-  for (const pod of node.pods.values()) if (pod.namespace === namespace && !pod.isTerminating && matchesLabels(selector, pod.labels)) n++;
-  return n;
-}
+/** Whether a constraint counts a placed pod; terminating ones do not count. An empty selector counts none. */
+const counts = (selector: LabelSelector, namespace: string, pod: PodInfo): boolean =>
+  selector.length > 0 && pod.namespace === namespace && !pod.isTerminating && matchesLabels(selector, pod.labels);
 
 /** Matching pods of one constraint by its label. `needed`: a node must have the labels of all these to count. */
 function tallyOf(c: SpreadConstraint, pod: PodInfo, cluster: Cluster, needed: readonly SpreadConstraint[]): Tally {
@@ -50,12 +46,14 @@ function tallyOf(c: SpreadConstraint, pod: PodInfo, cluster: Cluster, needed: re
   const isNear = c.honorsAffinity ? pod.requiredNodes : undefined;
   const tolerations = c.honorsTaints ? (spec.tolerations ?? []) : undefined;
   const nodes = isNear && [spec.nodeSelector ?? null, spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? null];
+  const selector = c.selector ?? [];
   const keys = needed.map((n) => n.topologyKey);
   return cluster.tallies.of({
     key: `spread ${JSON.stringify([c.topologyKey, namespace, c.selector ?? null, keys, nodes ?? null, tolerations ?? null])}`,
     topologyKey: c.topologyKey,
     orEmpty: needed.length === 0,
-    countOn: (node) => matching(node, c.selector, namespace),
+    selector,
+    counts: (other) => counts(selector, namespace, other),
     isCounted: (node) =>
       hasAllKeys(needed, node) && (!isNear || isNear(node)) && (!tolerations || untolerated(node.taints, tolerations) === undefined),
   });
