@@ -21,7 +21,6 @@ class Speaker {
       isSettled: true,
       queuedBytes: 0,
       receive: () => {},
-      outputWritten: () => {},
       ping: () => {},
       cut: () => {},
       lost: () => {},

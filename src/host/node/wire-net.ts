@@ -2,7 +2,7 @@ import { connect, createServer, Socket } from "node:net";
 import type { Bytes } from "../../base/index.js";
 import { type CallHandler, type GrpcCall, GrpcClientSession, GrpcServerSession } from "../../wire/grpc/index.js";
 import { UNHEARD } from "../../wire/http/index.js";
-import type { Http2Connection } from "../../wire/http2/index.js";
+import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
 import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
 import { type EtcdCaller, etcdVersionAt, refuseHttp1 } from "./foreign-peer.js";
 import {
@@ -69,11 +69,11 @@ const nowMs = (): number => performance.now();
 /** Writes a session's output once, at the end of the loop turn. */
 class Outlet {
   readonly #socket: Socket;
-  readonly #connection: () => Pick<Http2Connection, "takeOutput" | "outputWritten">;
+  readonly #connection: () => Pick<Http2Connection, "takeOutput">;
   #scheduled = false;
 
   /** `connection` is a function because the connection is created after its outlet. */
-  constructor(socket: Socket, connection: () => Pick<Http2Connection, "takeOutput" | "outputWritten">) {
+  constructor(socket: Socket, connection: () => Pick<Http2Connection, "takeOutput">) {
     this.#socket = socket;
     this.#connection = connection;
   }
@@ -84,10 +84,7 @@ class Outlet {
   }
   readonly #flush = (): void => {
     this.#scheduled = false;
-    const connection = this.#connection();
-    const bytes = connection.takeOutput();
-    if (bytes !== undefined && this.#socket.writable) this.#socket.write(bytes);
-    if (this.#socket.writableLength === 0) connection.outputWritten();
+    writeOutput(this.#socket, this.#connection().takeOutput());
   };
   end(): void {
     this.#flush();

@@ -8,8 +8,10 @@ export interface GrpcMessage {
   readonly bytes: Bytes;
 }
 
-/** First buffer for a message that arrives in pieces. It grows with the received bytes, never with the announced length. */
+/** First buffer for a message that arrives in pieces. It grows with the received bytes, never with the announced length alone. */
 const FIRST_ROOM_BYTES = 512;
+/** Room for so many times what has arrived: with a doubling, the pieces of a batch of entries were copied twice over. */
+const ROOM_FACTOR = 4;
 
 /** Extracts messages from data that arrives in pieces. */
 export class MessageReader {
@@ -47,7 +49,7 @@ export class MessageReader {
       messages.push({ compressed: data[at] !== 0, bytes: data.subarray(at + MESSAGE_HEAD_BYTES, end) });
       at = end;
     }
-    if (at < data.length) this.#append(data.subarray(at));
+    if (at < data.length) this.#append(data.subarray(at), announcedAt(data, at));
     return messages;
   }
 
@@ -56,7 +58,7 @@ export class MessageReader {
     let at = 0;
     if (this.#have < MESSAGE_HEAD_BYTES) {
       at = Math.min(MESSAGE_HEAD_BYTES - this.#have, data.length);
-      this.#append(data.subarray(0, at));
+      this.#append(data.subarray(0, at), 0);
       if (this.#have < MESSAGE_HEAD_BYTES) return at;
     }
     const begun = this.#begun as Buffer;
@@ -64,7 +66,7 @@ export class MessageReader {
     if (length > this.#bytesMax) return { tooLarge: length };
     const whole = MESSAGE_HEAD_BYTES + length;
     const end = Math.min(at + whole - this.#have, data.length);
-    this.#append(data.subarray(at, end));
+    this.#append(data.subarray(at, end), whole);
     if (this.#have < whole) return end;
     messages.push({ compressed: begun[0] !== 0, bytes: (this.#begun as Buffer).subarray(MESSAGE_HEAD_BYTES, whole) });
     this.#begun = undefined;
@@ -72,10 +74,11 @@ export class MessageReader {
     return end;
   }
 
-  #append(part: Bytes): void {
+  /** `whole`: size of the message with its header; 0 while that is not known. */
+  #append(part: Bytes, whole: number): void {
     const need = this.#have + part.length;
     if (this.#begun === undefined || this.#begun.length < need) {
-      const grown = Buffer.allocUnsafeSlow(Math.max(need, this.#begun === undefined ? FIRST_ROOM_BYTES : this.#begun.length * 2));
+      const grown = Buffer.allocUnsafeSlow(Math.max(FIRST_ROOM_BYTES, Math.min(whole, need * ROOM_FACTOR)));
       this.#begun?.copy(grown, 0, 0, this.#have);
       this.#begun = grown;
     }
@@ -89,6 +92,9 @@ export function isOneMessage(data: Bytes, from: number, end: number, bytesMax: n
   const length = end - from - MESSAGE_HEAD_BYTES;
   return length >= 0 && data[from] === 0 && lengthAt(data, from) === length && length + MESSAGE_HEAD_BYTES <= bytesMax;
 }
+
+const announcedAt = (data: Bytes, at: number): number =>
+  data.length - at < MESSAGE_HEAD_BYTES ? 0 : MESSAGE_HEAD_BYTES + lengthAt(data, at);
 
 function lengthAt(b: Bytes, at: number): number {
   return (b[at + 1] as number) * 0x100_0000 + ((b[at + 2] as number) << 16) + ((b[at + 3] as number) << 8) + (b[at + 4] as number);

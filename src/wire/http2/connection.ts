@@ -1,4 +1,4 @@
-import { type Bytes, NumberMap, utf8Text } from "../../base/index.js";
+import { type Bytes, NO_BYTES, NumberMap, utf8Text } from "../../base/index.js";
 import {
   DEFAULT_MAX_FRAME,
   DEFAULT_WINDOW,
@@ -670,12 +670,9 @@ export class Http2Connection<App = unknown> {
       return true;
     }
     const length = prefix.length + bytes.length;
-    if (stream.pending === undefined && length <= stream.sendWindow && length <= this.#sendWindow && length <= this.#peerMaxFrame) {
-      this.#noteDataFrame();
-      if (endStream) this.#out.frame(length, FRAME.data, FLAG.endStream, stream.id);
-      else this.#out.data(length, stream.id, this.#peerMaxFrame);
-      this.#out.bytes(prefix);
-      this.#out.bytes(bytes);
+    if (stream.pending === undefined && length <= stream.sendWindow && length <= this.#sendWindow && prefix.length <= this.#peerMaxFrame) {
+      if (length <= this.#peerMaxFrame) this.#writeFrame(stream.id, prefix, bytes, endStream);
+      else this.#writeFrames(stream.id, prefix, bytes, endStream);
       stream.sendWindow -= length;
       this.#sendWindow -= length;
       if (endStream) stream.localClosed = true;
@@ -690,6 +687,24 @@ export class Http2Connection<App = unknown> {
     // Do not announce: nothing waits yet, and calling `drained` inside a write would surprise the caller.
     this.#pump(stream, false);
     return stream.pending === undefined;
+  }
+
+  #writeFrame(streamId: number, prefix: Bytes, bytes: Bytes, endStream: boolean): void {
+    const length = prefix.length + bytes.length;
+    this.#noteDataFrame();
+    if (endStream) this.#out.frame(length, FRAME.data, FLAG.endStream, streamId);
+    else this.#out.data(length, streamId, this.#peerMaxFrame);
+    this.#out.bytes(prefix);
+    this.#out.bytes(bytes);
+  }
+  #writeFrames(streamId: number, prefix: Bytes, bytes: Bytes, endStream: boolean): void {
+    const frameBytes = this.#peerMaxFrame;
+    const length = prefix.length + bytes.length;
+    this.#out.reserve(length + Math.ceil(length / frameBytes) * FRAME_HEADER_BYTES);
+    let at = frameBytes - prefix.length;
+    this.#writeFrame(streamId, prefix, bytes.subarray(0, at), false);
+    for (; at < bytes.length; at += frameBytes)
+      this.#writeFrame(streamId, NO_BYTES, bytes.subarray(at, at + frameBytes), endStream && at + frameBytes >= bytes.length);
   }
 
   /** The peer may fill this stream's window, which is not enlarged until `resume`. */
@@ -743,10 +758,6 @@ export class Http2Connection<App = unknown> {
   /** Returns the frames since the last call; undefined when there are none. */
   takeOutput(): Bytes | undefined {
     return this.#out.length === 0 ? undefined : this.#out.take();
-  }
-  /** The buffer that `takeOutput` returned last is no longer in use and can be reused. */
-  outputWritten(): void {
-    this.#out.written();
   }
 
   /**

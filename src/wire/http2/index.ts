@@ -5,4 +5,5 @@ export type { HeaderList } from "./hpack.js";
 export { encodeHeaders, HpackDecoder } from "./hpack.js";
 export { HpackEncoder, type RepeatedBlock, repeatedBlock } from "./hpack-encoder.js";
 export * as HTTP2_LIMITS from "./limits.js";
+export { writeOutput } from "./spares.js";
 export type { HeaderBlock, Http2Stream } from "./stream.js";

@@ -40,6 +40,10 @@ check(STREAM_WINDOW_BYTES <= CONNECTION_WINDOW_BYTES, "one stream must not be ab
 check(OUT_PAUSE_BYTES < OUT_CUT_BYTES, "a slow reader is paused before it is cut");
 check(OUT_WAIT_BYTES < OUT_CUT_BYTES, "the reads of a slow reader wait before it is cut");
 
-/** Size and number of the output buffers that are kept for reuse. */
-export const SPARE_BYTES = 16 * 1024;
-export const SPARES_MAX = 128;
+/** Sizes and numbers of the output buffers that are kept for reuse, the smallest first: 5 MB at most. */
+export const SPARE_SIZES = [
+  { bytes: 16 * 1024, countMax: 128 },
+  { bytes: 64 * 1024, countMax: 16 },
+  { bytes: 256 * 1024, countMax: 4 },
+  { bytes: 1024 * 1024, countMax: 1 },
+] as const;

@@ -1,19 +1,14 @@
 import { type Bytes, present } from "../../base/index.js";
 import { FRAME, FRAME_HEADER_BYTES } from "./constants.js";
-import { SPARE_BYTES, SPARES_MAX } from "./limits.js";
+import { bufferFor, release } from "./spares.js";
 
 const FIRST_BYTES = 4 * 1024;
 const HINT_BYTES_MAX = 256 * 1024;
-
-/** Written buffers that any connection can reuse: allocating one costs as much as answering two reads. */
-const SPARES: Buffer[] = [];
 
 /** A connection's next output: frames written one after the other, passed to the socket once per loop turn. */
 export class OutBuffer {
   #buffer: Buffer | undefined;
   #length = 0;
-  /** The buffer that `take` returned last. */
-  #taken: Buffer | undefined;
   /** Position and stream of the last DATA frame's header, as long as nothing follows the frame; -1: there is none. */
   #openAt = -1;
   #openId = 0;
@@ -28,10 +23,10 @@ export class OutBuffer {
   #room(bytes: number): Buffer {
     const need = this.#length + bytes;
     if (this.#buffer !== undefined && this.#buffer.length >= need) return this.#buffer;
-    const grown = room(Math.max(this.#hint, need, (this.#buffer?.length ?? 0) * 2));
+    const grown = bufferFor(Math.max(this.#hint, need, (this.#buffer?.length ?? 0) * 2));
     if (this.#buffer !== undefined) {
       this.#buffer.copy(grown, 0, 0, this.#length);
-      spare(this.#buffer);
+      release(this.#buffer);
     }
     this.#buffer = grown;
     return grown;
@@ -108,23 +103,10 @@ export class OutBuffer {
   take(): Bytes {
     const buffer = present(this.#buffer, "output to take");
     const out = buffer.subarray(0, this.#length);
-    this.#hint = Math.max(FIRST_BYTES, Math.min(this.#length * 2, HINT_BYTES_MAX));
-    this.#taken = buffer;
+    this.#hint = Math.max(FIRST_BYTES, Math.min(this.#length, HINT_BYTES_MAX));
     this.#buffer = undefined;
     this.#length = 0;
     this.#openAt = -1;
     return out;
   }
-
-  /** The buffer that was taken last is completely in the kernel and may be reused. */
-  written(): void {
-    if (this.#taken !== undefined) spare(this.#taken);
-    this.#taken = undefined;
-  }
-}
-
-const room = (bytes: number): Buffer =>
-  (bytes <= SPARE_BYTES ? SPARES.pop() : undefined) ?? Buffer.allocUnsafeSlow(Math.max(bytes, SPARE_BYTES));
-function spare(buffer: Buffer): void {
-  if (buffer.length === SPARE_BYTES && SPARES.length < SPARES_MAX) SPARES.push(buffer);
 }

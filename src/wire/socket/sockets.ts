@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { ERROR, HTTP2_LIMITS, type Http2Connection } from "../http2/index.js";
+import { ERROR, HTTP2_LIMITS, type Http2Connection, writeOutput } from "../http2/index.js";
 import { CONNECTIONS_BYTES_MAX, HANDSHAKE_TIMEOUT_MS, KEEPALIVE_LOOKS, LATE_PERIODS_MAX, LINGER_MS, MUCH_BYTES } from "./limits.js";
 import { type Holder, SharedMemory, UNCOUNTED } from "./memory.js";
 
@@ -7,7 +7,7 @@ import { type Holder, SharedMemory, UNCOUNTED } from "./memory.js";
 export interface Session {
   readonly connection: Pick<
     Http2Connection,
-    "isSettled" | "queuedBytes" | "unwrittenBytes" | "receive" | "takeOutput" | "outputWritten" | "ping" | "cut" | "lost"
+    "isSettled" | "queuedBytes" | "unwrittenBytes" | "receive" | "takeOutput" | "ping" | "cut" | "lost"
   >;
   /** Memory used by unfinished requests. */
   readonly heldBytes: number;
@@ -190,11 +190,7 @@ export class Http2Socket implements Holder {
     if (this.#session.connection.unwrittenBytes >= MUCH_BYTES) this.#write();
   }
   #write(): void {
-    const { connection } = this.#session;
-    const bytes = connection.takeOutput();
-    if (bytes !== undefined && this.#socket.writable) this.#socket.write(bytes);
-    // All of it is in the kernel and was not copied, so the buffer can be reused.
-    if (this.#socket.writableLength === 0) connection.outputWritten();
+    writeOutput(this.#socket, this.#session.connection.takeOutput());
   }
 
   /** Writes all output of this loop turn at once. */
