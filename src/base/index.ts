@@ -4,6 +4,7 @@ export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revisi
 export type { Bytes } from "./bytes.js";
 export {
   asBuffer,
+  asciiText,
   compareBytes,
   concatBytes,
   copyBytes,

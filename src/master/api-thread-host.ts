@@ -1,3 +1,4 @@
+import { totalmem } from "node:os";
 import { MessageChannel, Worker } from "node:worker_threads";
 import { bundled, mastersDown } from "../cluster/index.js";
 import type { StoreMember } from "../etcd/member/index.js";
@@ -37,7 +38,9 @@ export interface ApiThread {
 
 export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): ApiThread {
   const { port1: own, port2: store } = new MessageChannel();
-  const worker = new Worker(bundled("api-thread.js"), { workerData: { args, store }, transferList: [store] });
+  // The cache of all objects lives on this heap, which V8 would end at 2 or 4 GB, whatever the machine has.
+  const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
+  const worker = new Worker(bundled("api-thread.js"), { workerData: { args, store }, transferList: [store], resourceLimits });
   const order = (message: ApiOrder): void => worker.postMessage(message);
   const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
   let { frontFd } = args;

@@ -32,6 +32,7 @@ export class ConvertedObjects {
     const unknown: Stored[] = [];
     const objects: KubeObject[] = [];
     for (const item of items) {
+      if (item instanceof CachedObject) item.pin();
       const known = this.#known.get(item.value);
       if (known === AS_STORED || (known !== undefined && !isFresh)) continue;
       const asked = isFresh ? undefined : this.#running.get(item.value);

@@ -45,7 +45,10 @@ class StoredObjects {
     // Custom kinds have their defaults in schemas that change: what reads them applies those each time.
     this.decode =
       custom === undefined
-        ? Object.assign((value: Bytes) => this.#decodeBuiltin(value), { complete: (object: KubeObject) => this.#complete(object) })
+        ? Object.assign((value: Bytes) => this.#decodeBuiltin(value), {
+            fromText: decodeStoredJson,
+            complete: (object: KubeObject) => this.#complete(object),
+          })
         : (value) => this.#decodeCustom(value);
   }
   #decodeBuiltin(value: Bytes): KubeObject {

@@ -1,4 +1,3 @@
-import type { Bytes } from "../../base/index.js";
 import { onceThere, type Soon, stage } from "../../host/index.js";
 import { copyFields, copyJson, equalJson, internalError, type Json, type KubeObject, notFound } from "../../kube/meta/index.js";
 import type { AdmissionRequest } from "../admission/types.js";
@@ -198,7 +197,7 @@ async function storeChanged(write: Write, found: Stored, object: KubeObject, { s
   // What is equal is not written: no new revision, no event. Unless it is to be encrypted anew.
   const isThere =
     found.isStale !== true &&
-    isSame({ value: found.value, object: old }, { value, object }) &&
+    isSame(found, old, { value, object }) &&
     (reusable(target, encoded) !== undefined || isStored(found, encoded));
   if (writer.dryRun || isThere) return { kind: "saved", object: written(object, found.revision), created: false };
   await stage;
@@ -209,14 +208,12 @@ async function storeChanged(write: Write, found: Stored, object: KubeObject, { s
   return { kind: "saved", object: written(object, revision), created: false, stored };
 }
 
-interface Form {
-  readonly value: Bytes;
-  readonly object: KubeObject | undefined;
-}
 /** The order of keys says nothing: defaults and clients add them in different ones. In another order the same object has as many bytes. */
-function isSame(old: Form, now: Form): boolean {
-  if (old.value.length !== now.value.length || old.object === undefined || now.object === undefined) return false;
-  return Buffer.compare(old.value, now.value) === 0 || equalJson(withoutRevision(old.object) as Json, withoutRevision(now.object) as Json);
+function isSame(found: Stored, old: KubeObject | undefined, now: Pick<Encoded, "value" | "object">): boolean {
+  // The cache makes the bytes of a value only when they are asked for.
+  const size = found instanceof CachedObject ? found.size : found.value.length;
+  if (size !== now.value.length || old === undefined) return false;
+  return Buffer.compare(found.value, now.value) === 0 || equalJson(withoutRevision(old) as Json, withoutRevision(now.object) as Json);
 }
 
 /** In the version of the store: an equal object that is stored in an older one is written, which is how clients migrate them. */

@@ -1,14 +1,17 @@
-import { type Bytes, equalBytes, utf8, utf8Text, verify } from "../../base/index.js";
+import { asciiText, type Bytes, keptBytes, utf8, utf8Text, verify } from "../../base/index.js";
 import { asRead, equalJson, isObject, type Json, type JsonObject, type KubeObject, sharing } from "../../kube/meta/index.js";
-import { formatOf, isComplete, itemPieces, textWithRevision, withRevision } from "./codec.js";
+import { formatOf, isComplete, itemPieces, itemText, textWithRevision, withRevision } from "./codec.js";
 import { type Encoded, settled } from "./handover.js";
 import type { LargeObjects } from "./large-objects.js";
+import { TEXT_BYTES_MAX } from "./limits.js";
 import type { Packed, Packer } from "./packed.js";
 import type { Stored } from "./types.js";
 
 /** Reads stored bytes: our JSON, and what another apiserver or an earlier release wrote. */
 export interface DecodeStored {
   (value: Bytes): KubeObject;
+  /** The same for the text of a value that is complete. */
+  readonly fromText?: (text: string) => KubeObject;
   /** The bytes as they would be written today. Absent: whatever is stored of the kind is handed out as it is. */
   readonly complete?: (object: KubeObject) => Bytes;
 }
@@ -32,6 +35,8 @@ export interface Keeping {
   readonly packer?: Packer | undefined;
   /** Hears of what is decoded, and has large objects forgotten. */
   readonly large?: LargeObjects | undefined;
+  /** Its bytes stay. */
+  readonly isPinned?: true;
 }
 const AS_IT_IS: Keeping = {};
 /** The change is recent, and nothing was made of the object yet. */
@@ -43,9 +48,9 @@ export class CachedObject implements Stored {
   readonly revision: number;
   /** Of its value, in bytes. */
   readonly size: number;
-  /** The value, or what it can be made of again. */
-  #value: Bytes | Packed;
-  readonly #keeping: Keeping;
+  /** The value, or what it can be made of again. Only a complete value is kept in another form than bytes. */
+  #value: Bytes | string | Packed;
+  #keeping: Keeping;
   #object: KubeObject | undefined;
   #decodedBy: DecodeStored | undefined;
   #encoded: Encoded | undefined;
@@ -64,19 +69,45 @@ export class CachedObject implements Stored {
     this.#keeping = keeping;
   }
 
+  /**
+   * For the cache. The store's bytes may be a view of a larger buffer, which they would keep alive. Most values become a text: V8 moves texts together,
+   * while one value keeps a whole slab of bytes alive, and each 64 MB of them begin a full collection, however large the heap is.
+   */
+  static toKeep(from: Stored, encoded: Encoded | undefined, keeping: Keeping): CachedObject {
+    const { value } = from;
+    const object = new CachedObject(from, encoded, keeping);
+    object.#value = (value.length <= TEXT_BYTES_MAX && isComplete(value) ? asciiText(value) : undefined) ?? keptBytes(value);
+    return object;
+  }
+
   get value(): Bytes {
-    return this.#value instanceof Uint8Array ? this.#value : utf8(this.#value.text(this.key));
+    return this.#value instanceof Uint8Array ? this.#value : utf8(this.#text as string);
+  }
+  /** From now on `value` is the same bytes at each call, so that they can be the key of a map. */
+  pin(): Bytes {
+    if (!this.#keeping.isPinned) this.#keeping = { large: this.#keeping.large, isPinned: true };
+    this.#value = this.value;
+    return this.#value;
+  }
+  /** undefined: it is kept as bytes. */
+  get #text(): string | undefined {
+    const value = this.#value;
+    if (typeof value === "string") return value;
+    return value instanceof Uint8Array ? undefined : value.text(this.key);
   }
   get #isPacked(): boolean {
-    return !(this.#value instanceof Uint8Array);
+    return typeof this.#value !== "string" && !(this.#value instanceof Uint8Array);
+  }
+  get #isComplete(): boolean {
+    return !(this.#value instanceof Uint8Array) || isComplete(this.#value);
   }
 
   get isJson(): boolean {
-    return this.#isPacked || formatOf(this.value) === "json";
+    return this.#isComplete || formatOf(this.value) === "json";
   }
   /** False: the key that it is encrypted with is not there. To decode it fails. */
   get isReadable(): boolean {
-    return this.#isPacked || formatOf(this.value) !== "encrypted";
+    return this.#isComplete || formatOf(this.value) !== "encrypted";
   }
   /** The shared object, in the storage version, with its resourceVersion: copy it before you change it. */
   object(decode: DecodeStored): KubeObject {
@@ -107,7 +138,8 @@ export class CachedObject implements Stored {
     return object;
   }
   #read(decode: DecodeStored): KubeObject {
-    const object = decode(this.value);
+    const text = decode.fromText && this.#text;
+    const object = (text === undefined ? undefined : decode.fromText?.(text)) ?? decode(this.value);
     object.metadata.resourceVersion = String(this.revision);
     return sharing(object, newest.get(decode));
   }
@@ -143,31 +175,29 @@ export class CachedObject implements Stored {
 
   /** Its JSON can be had without decoding. */
   isEncoded(decode: DecodeStored): boolean {
-    return (
-      this.#isPacked ||
-      isComplete(this.value) ||
-      this.#today !== undefined ||
-      (decode.complete === undefined && formatOf(this.value) === "json")
-    );
+    return this.#isComplete || this.#today !== undefined || (decode.complete === undefined && formatOf(this.value) === "json");
   }
   /** The JSON of the storage version, its resourceVersion included. What was not written today is decoded for it, once. */
   storedJson(decode: DecodeStored): Bytes | undefined {
+    const text = this.storedText;
+    if (text !== undefined) return utf8(text);
     const json = this.#json(decode);
     return json && withRevision(json, this.revision);
   }
-  /** The same as text, where only differences are kept: bytes would be made of it, and many together take a quarter of the time. */
+  /** The same as text, where no bytes are kept: they would be made of it, and many together take a quarter of the time. */
   get storedText(): string | undefined {
-    const value = this.#value;
-    if (value instanceof Uint8Array) return undefined;
-    const text = textWithRevision(value.text(this.key), this.revision);
+    const stored = this.#text;
+    const text = stored && textWithRevision(stored, this.revision);
     verify(
       "the text says what the bytes say",
       () => text === undefined || text === utf8Text(withRevision(this.value, this.revision) as Bytes),
     );
     return text;
   }
-  /** The same as an item of a list, in pieces. */
-  storedItem(decode: DecodeStored): readonly Bytes[] | undefined {
+  /** The same as an item of a list: as text, or in pieces. */
+  storedItem(decode: DecodeStored): string | readonly Bytes[] | undefined {
+    const text = this.#text;
+    if (text !== undefined) return itemText(text, this.revision);
     const json = this.#json(decode);
     return json && itemPieces(json, this.revision);
   }
@@ -193,10 +223,11 @@ export class CachedObject implements Stored {
     this.#pack(packer);
   }
   #pack(packer: Packer | undefined): void {
-    if (packer === undefined || !(this.#value instanceof Uint8Array) || !isComplete(this.#value)) return;
-    const [value, packed] = [this.#value, packer.pack(this.#value, this.key)];
+    if (packer === undefined || this.#isPacked || !this.#isComplete || this.#keeping.isPinned) return;
+    const text = this.#text ?? utf8Text(this.value);
+    const packed = packer.pack(text, this.key);
     if (packed === undefined) return;
-    verify("a packed value has the same bytes", () => equalBytes(utf8(packed.text(this.key)), value));
+    verify("a packed value has the same text", () => packed.text(this.key) === text);
     this.#value = packed;
     this.settle();
     this.forget();

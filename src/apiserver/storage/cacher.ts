@@ -1,4 +1,4 @@
-import { type Bytes, keptBytes, utf8, utf8Text } from "../../base/index.js";
+import { type Bytes, utf8, utf8Text } from "../../base/index.js";
 import { prefixEnd, type WatchEvent, type WatchResponse, type WatchStream } from "../../etcd/api/index.js";
 import type { Clock, Log, Timer } from "../../host/index.js";
 import { CachedObject, type Keeping } from "./cached-object.js";
@@ -225,7 +225,7 @@ export class Cacher {
     }
   }
   #cached(stored: Stored, encoded?: Encoded): CachedObject {
-    return new CachedObject(own(stored), encoded, this.#packed.get(resourceOf(stored.key)) ?? this.#others);
+    return CachedObject.toKeep(stored, encoded, this.#packed.get(resourceOf(stored.key)) ?? this.#others);
   }
   #isKnown({ key, value }: Pick<Stored, "key" | "value">): boolean {
     const version = this.#unknown(value);
@@ -345,9 +345,6 @@ export class Cacher {
     for (const waiter of [...this.#waiters]) if (waiter.revision <= revision) waiter.done(true);
   }
 }
-
-/** The store's bytes may be a view of a larger buffer, which they would keep alive: copy them. */
-const own = ({ key, value, revision }: Stored): Stored => ({ key, value: keptBytes(value), revision });
 
 /** "/registry/pods/ns/name" is of "/registry/pods/"; services and the resources of a named group have one level more. */
 function resourceOf(key: string): string {

@@ -40,11 +40,18 @@ export function withRevision(value: Bytes, revision: number): Bytes | undefined 
   return pieces && Buffer.concat(pieces);
 }
 /** The same for a text that is complete. */
-export function textWithRevision(text: string, revision: number): string | undefined {
-  const uid = text.indexOf(UID_TEXT, text.indexOf(METADATA_TEXT));
-  if (uid < 0) return undefined;
+export const textWithRevision = (text: string, revision: number): string | undefined => textFrom(text, revision, () => 0);
+/** The same as an item of a list: without kind and apiVersion. */
+export function itemText(text: string, revision: number): string | undefined {
+  const rest = textFrom(text, revision, (metadata) => metadata);
+  return rest && `{${rest}`;
+}
+function textFrom(text: string, revision: number, begin: (metadata: number) => number): string | undefined {
+  const metadata = text.indexOf(METADATA_TEXT);
+  const uid = metadata < 0 ? -1 : text.indexOf(UID_TEXT, metadata);
+  if (uid < 0 || uid + UID_TEXT.length > HEAD_BYTES_MAX) return undefined;
   const after = uid + UID_TEXT.length + UID_BYTES;
-  return `${text.slice(0, after)},"resourceVersion":"${revision}"${text.slice(after, -COMPLETE.length)}`;
+  return `${text.slice(begin(metadata), after)},"resourceVersion":"${revision}"${text.slice(after, -COMPLETE.length)}`;
 }
 /**
  * Like `withRevision`, but for an item of a list: without kind and apiVersion, and in pieces, so that building the list copies each byte

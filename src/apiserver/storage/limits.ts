@@ -1,5 +1,7 @@
 /** Keys read from the store at a time when a cache fills; bounds the store's response. */
 export const FILL_PAGE_KEYS = 1_000;
+/** Values up to this size are kept as text on V8's heap. Larger ones have a buffer of their own, which young collections need not copy. Ours. */
+export const TEXT_BYTES_MAX = 16 * 1024;
 /** A larger object is decoded anew when it is read after some time. Ours: most pods take a tenth. */
 export const DECODED_BYTES_KEPT = 32 * 1024;
 /** It stays decoded so long, or up to twice as long. */

@@ -1,4 +1,3 @@
-import { type Bytes, utf8Text } from "../../base/index.js";
 import { Differences, differences } from "./differences.js";
 
 /** Longer texts are few, and to compare them would take its time. */
@@ -63,8 +62,8 @@ export class Packer {
   readonly #patterns = new Map<number, Pattern>();
 
   /** undefined: it takes least as it is. */
-  pack(value: Bytes, key: string): Packed | undefined {
-    const pieces = utf8Text(value).split('"');
+  pack(value: string, key: string): Packed | undefined {
+    const pieces = value.split('"');
     if (pieces.length > PIECES_MAX) return undefined;
     const pattern = this.#patterns.get(pieces.length);
     if (pattern !== undefined) {

@@ -1,4 +1,4 @@
-import { type Bytes, utf8 } from "../../base/index.js";
+import { type Bytes, concatBytes, utf8 } from "../../base/index.js";
 import { Turns } from "../../host/index.js";
 import { apiVersionOf, expired, failure, type KubeObject } from "../../kube/meta/index.js";
 import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
@@ -73,26 +73,30 @@ function wholeList(x: Exchange, objects: readonly KubeObject[], meta: ListMeta):
   return { ...listHead(x), metadata: meta, items } as unknown as KubeObject;
 }
 
-const COMMA = Buffer.from(",");
 /** The list as a concatenation of what the cache holds encoded; undefined when an item must be decoded first. */
 function joined(x: Exchange, items: readonly CachedObject[], meta: ListMeta): readonly Bytes[] | undefined {
   const head = JSON.stringify({ ...listHead(x), metadata: meta });
   const { decode } = storedObjects(x.found.row);
   const body: Bytes[] = [];
-  let chunk: Bytes[] = [utf8(`${head.slice(0, -1)},"items":[`)];
+  let chunk: Bytes[] = [];
+  /** The end of the chunk, as long as it is text. */
+  let text = `${head.slice(0, -1)},"items":[`;
   let bytes = 0;
   for (const [i, item] of items.entries()) {
     const own = item.storedItem(decode);
     if (!own) return undefined;
-    if (i > 0) chunk.push(COMMA);
-    chunk.push(...own);
+    if (i > 0) text += ",";
+    if (typeof own === "string") text += own;
+    else {
+      chunk.push(utf8(text), ...own);
+      text = "";
+    }
     bytes += item.size;
     if (bytes < STREAM_CHUNK_BYTES) continue;
-    body.push(Buffer.concat(chunk));
-    [chunk, bytes] = [[], 0];
+    body.push(concatBytes([...chunk, utf8(text)]));
+    [chunk, text, bytes] = [[], "", 0];
   }
-  chunk.push(utf8("]}\n"));
-  body.push(Buffer.concat(chunk));
+  body.push(concatBytes([...chunk, utf8(`${text}]}\n`)]));
   return body;
 }
 

@@ -251,7 +251,7 @@ class Watch {
       return;
     }
     const text = isShared || !this.#sendsStored(object, revision) ? undefined : object.storedText;
-    if (text !== undefined) return this.#writeText(`{"type":"${type}","object":${text}}\n`);
+    if (text !== undefined) return this.#writeText(eventText(type, text));
     const make = (): Bytes => this.#encode(type, object, revision);
     this.#write(isShared ? object.memo(`${type} ${this.#key} ${revision}`, make) : make());
   }
@@ -263,6 +263,8 @@ class Watch {
   #encode(type: EventType, object: CachedObject, revision: number): Bytes {
     const { output } = this.#plan;
     if (this.#sendsStored(object, revision)) {
+      const text = object.storedText;
+      if (text !== undefined) return utf8(eventText(type, text));
       const bytes = object.storedJson(storedObjects(this.#x.found.row).decode);
       if (bytes) return concatBytes([utf8(`{"type":"${type}","object":`), bytes, utf8("}\n")]);
     }
@@ -310,7 +312,7 @@ class Watch {
   #frame(type: EventType, object: KubeObject | Json): Bytes {
     if (this.#plan.output.format === "protobuf")
       return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, kindOf(object as KubeObject))));
-    return utf8(`{"type":"${type}","object":${encodeJson(object)}}\n`);
+    return utf8(eventText(type, encodeJson(object)));
   }
   /** The object cannot be decrypted: ends the watch with the error of its decoding. */
   #failWith(object: CachedObject): void {
@@ -360,6 +362,8 @@ class Watch {
     if (this.#sink.queuedBytes > WATCH_QUEUE_BYTES_MAX) this.#end();
   }
 }
+
+const eventText = (type: EventType, json: string): string => `{"type":"${type}","object":${json}}\n`;
 
 /** A frame of a protobuf stream: four bytes of length, then the message. */
 function lengthPrefixed(message: Bytes): Bytes {

@@ -6,7 +6,7 @@ import { property } from "../../kit/property.js";
 
 const KEY = "/registry/events/default/web-1.18f1";
 /** Packed and made of it again. */
-const again = (packer: Packer, value: Uint8Array, key = KEY): string => packer.pack(value, key)?.text(key) ?? utf8Text(value);
+const again = (packer: Packer, value: Uint8Array, key = KEY): string => packer.pack(utf8Text(value), key)?.text(key) ?? utf8Text(value);
 const event = (i: number, more: object = {}) =>
   utf8(
     JSON.stringify({
@@ -43,12 +43,12 @@ describe("texts of one kind", () => {
   );
 
   test("of too many pieces stay as they are", () => {
-    expect(new Packer().pack(utf8(JSON.stringify(Array.from({ length: 2_000 }, String))), KEY)).toBeUndefined();
+    expect(new Packer().pack(JSON.stringify(Array.from({ length: 2_000 }, String)), KEY)).toBeUndefined();
   });
 
   test("that share little with the pattern stay as they are, until another pattern is due", () => {
     const packer = new Packer();
-    const text = (i: number) => utf8(JSON.stringify({ a: String(i).repeat(100) }));
+    const text = (i: number) => JSON.stringify({ a: String(i).repeat(100) });
     expect(packer.pack(text(1), KEY)).toBeDefined();
     const packed = Array.from({ length: 64 }, () => packer.pack(text(2), KEY) !== undefined);
     expect(packed.indexOf(true)).toBe(63);

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { NEWS_CHANGES_MAX, NEWS_MS_MIN } from "../../../../src/apiserver/storage/limits.js";
 import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
 import type { ApiObject, RestClient } from "../../../../src/kube/client/index.js";
 import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.js";
@@ -152,6 +153,22 @@ describe("a watch in another version", () => {
     expect(seen).toEqual(["MODIFIED first b.dev", "MODIFIED first c.dev", "ADDED second d.dev", "DELETED first c.dev"]);
     await events.return();
     await doors(V1).delete("second");
+  });
+
+  test("that begins in the past gets versions converted that were replaced long ago", async () => {
+    const { resourceVersion } = await doors(V1).listAll();
+    await create("old", "a.dev:1");
+    for (const host of ["b", "c"]) await doors(V1).patch("old", "merge", { spec: { hostPort: `${host}.dev:1` } });
+    // Then the cache keeps only what differs in those versions.
+    const replacedMs = performance.now();
+    await until("they are no news", () => performance.now() - replacedMs > NEWS_MS_MIN);
+    const maps = client.resource(RESOURCES.configMaps, "default");
+    for (let i = 0; i < NEWS_CHANGES_MAX; i++) await maps.create({ metadata: { name: `later-${i}` } });
+    const events = await watch({ resourceVersion });
+    const seen = [await next(events), await next(events), await next(events)];
+    expect(seen).toEqual(["ADDED old a.dev", "MODIFIED old b.dev", "MODIFIED old c.dev"]);
+    await events.return();
+    await doors(V1).delete("old");
   });
 
   test("ends with an error at an object that cannot be converted", async () => {
