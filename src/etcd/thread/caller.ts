@@ -4,6 +4,7 @@ import { Reader } from "../../wire/index.js";
 import { type CallContext, type Credentials, Later } from "../api/index.js";
 import { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../rpc/stub/index.js";
 import { type Frame, openNumber } from "./frames.js";
+import { TAKEN_BYTES_MIN } from "./limits.js";
 import { eachFrame, Outbox, type Port } from "./outbox.js";
 
 /** What a call does with the frames that are sent to it. */
@@ -89,8 +90,13 @@ export class ThreadCalls implements Calls {
   duplex<Q, A>(method: ClientMethod<Q, A>, context: CallContext, on: StreamEnds<A>): Duplex<Q> {
     /** Answers that came while the stream is paused: no more than the window allows. */
     let waiting: Bytes[] | undefined;
+    let takenBytes = 0;
     const take = (bytes: Bytes): void => {
-      this.#outbox.add("taken", call, bytes.length, NO_BYTES);
+      takenBytes += bytes.length;
+      if (takenBytes >= TAKEN_BYTES_MIN) {
+        this.#outbox.add("taken", call, takenBytes, NO_BYTES);
+        takenBytes = 0;
+      }
       on.message(method.response.decode(Reader.create(bytes)));
     };
     const receive = (bytes: Bytes): void => {

@@ -1,5 +1,7 @@
 /** What a stream may have sent that its receiver has not handled: a thread that is busy for a second must not be sent more meanwhile. */
 export const STREAM_WINDOW_BYTES = 8 * 1024 ** 2;
+/** Handled bytes are reported from this many on: a report for each event woke the store's thread for nothing. It goes on at half of the window. */
+export const TAKEN_BYTES_MIN = STREAM_WINDOW_BYTES / 16;
 /** Frames up to here travel as text. */
 export const TEXT_BYTES_MAX = 32 * 1024;
 /** Frames of one message between the threads. Larger ones travel alone. */
