@@ -1,5 +1,5 @@
 import type { ApiObject } from "../api/index.js";
-import { BACKLOG_BYTES_MAX, EVENT_BYTES } from "./limits.js";
+import { BACKLOG_BYTES_MAX, BACKLOG_STEP_BYTES, EVENT_BYTES } from "./limits.js";
 import { keyOf } from "./objects.js";
 import type { WatchEvent } from "./watch.js";
 
@@ -22,17 +22,17 @@ export class Backlog<T extends ApiObject> {
     this.#drop(key);
     this.#events.set(key, event);
     this.#bytes += bytesOf(event);
-    while (this.#bytes > BACKLOG_BYTES_MAX) this.#applyOldest();
+    if (this.#bytes > BACKLOG_BYTES_MAX) this.#applyOldest(BACKLOG_BYTES_MAX - BACKLOG_STEP_BYTES);
   }
   catchUp(): void {
-    while (this.#events.size > 0) this.#applyOldest();
+    this.#applyOldest(-1);
   }
 
-  #applyOldest(): void {
+  #applyOldest(bytesLeft: number): void {
     for (const [key, event] of this.#events) {
+      if (this.#bytes <= bytesLeft) return;
       this.#drop(key);
       this.#apply(event);
-      return;
     }
   }
   #drop(key: string): void {

@@ -41,6 +41,10 @@ export class Indexer<T extends ApiObject> {
   by(index: string, value: string): readonly T[] {
     return [...(this.#indexes.get(index)?.at.get(value)?.values() ?? [])];
   }
+  /** The values that at least one object has. */
+  valuesOf(index: string): readonly string[] {
+    return [...(this.#indexes.get(index)?.at.keys() ?? [])];
+  }
 
   /**
    * Returns the previous object. A changed object keeps its position in the map: deleting and inserting it would cost three times as much

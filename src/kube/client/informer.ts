@@ -13,7 +13,7 @@ export interface Handlers<T> {
   delete?(last: T): void;
 }
 /** What reads an informer's objects. */
-export type Lister<T extends ApiObject> = Pick<Indexer<T>, "get" | "named" | "list" | "inNamespace" | "by" | "size" | "keys">;
+export type Lister<T extends ApiObject> = Pick<Indexer<T>, "get" | "named" | "list" | "inNamespace" | "by" | "valuesOf" | "size" | "keys">;
 
 export interface InformerOptions<T extends ApiObject> {
   readonly client: ResourceClient<T>;

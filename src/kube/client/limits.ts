@@ -39,6 +39,8 @@ export const HEALTHY_WATCH_MS = 5_000;
 
 /** Changes per kind that a standby keeps undecoded: about 0.2 s of work at a takeover. */
 export const BACKLOG_BYTES_MAX = 8 * 1024 * 1024;
+/** Decoded at once when there are more: to find the oldest entry of a map, V8 passes over all that were deleted before it. */
+export const BACKLOG_STEP_BYTES = 64 * 1024;
 /** What an event counts for there that came decoded: its size is not known any more. */
 export const EVENT_BYTES = 1_024;
 

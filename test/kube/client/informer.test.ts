@@ -3,7 +3,7 @@ import { seededRandom } from "../../../src/base/index.js";
 import { createNodeClock } from "../../../src/host/node/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { type ApiObject, Informer, RestClient, TransportError } from "../../../src/kube/client/index.js";
-import { BACKLOG_BYTES_MAX, EVENT_BYTES } from "../../../src/kube/client/limits.js";
+import { BACKLOG_BYTES_MAX, BACKLOG_STEP_BYTES, EVENT_BYTES } from "../../../src/kube/client/limits.js";
 import { until } from "../../kit/until.js";
 import { bookmark, configMap, Feed, ScriptedTransport, silent, status } from "./scripted.js";
 
@@ -182,9 +182,10 @@ describe("an informer", () => {
     const heldMax = BACKLOG_BYTES_MAX / EVENT_BYTES;
     for (let i = 0; i < heldMax + 3; i++) feed.push("ADDED", configMap(`m${i}`, 11 + i));
     // What changes again takes no more room.
-    for (let i = 0; i < heldMax; i++) feed.push("MODIFIED", configMap("m10", 20_000 + i));
-    await until("what is too much", () => told.length === 3);
-    expect(told).toEqual(["add m0@11", "add m1@12", "add m2@13"]);
+    for (let i = 0; i < heldMax; i++) feed.push("MODIFIED", configMap("m1000", 20_000 + i));
+    const decoded = 1 + BACKLOG_STEP_BYTES / EVENT_BYTES;
+    await until("what is too much", () => told.length === decoded);
+    expect(told).toEqual(Array.from({ length: decoded }, (_, i) => `add m${i}@${11 + i}`));
     informer.wake();
     expect(told).toHaveLength(heldMax + 3);
   });
