@@ -186,6 +186,7 @@ export class Store {
     const older = this.table.head[slot] as number;
     const pos = this.log.append({ main, sub, tombstone, slot, older, bytes });
     this.table.head[slot] = pos;
+    this.cache.forget(slot);
     this.recordBytes += bytes;
     if (!this.watched) return;
     const key = this.table.keys[slot] as string;

@@ -8,7 +8,7 @@ interface Entry {
 
 /**
  * Newest values by slot, in two generations: when the young one is full it replaces the old one, so that reads need no bookkeeping. An
- * entry stores its revision, so a write makes it stale without touching the cache.
+ * entry stores its revision, and is only found under that.
  */
 export class ValueCache {
   readonly #bytesMax: number;
@@ -31,6 +31,12 @@ export class ValueCache {
 
   set(slot: number, main: number, sub: number, kv: StoredKeyValue): void {
     this.#add(slot, { main, sub, kv });
+  }
+
+  /** The key was written. Left here, the values that failed transactions read would fill the cache of a member without readers. */
+  forget(slot: number): void {
+    if (this.#young.size > 0) this.#young.delete(slot);
+    if (this.#old.size > 0) this.#old.delete(slot);
   }
 
   #add(slot: number, entry: Entry): void {
