@@ -50,6 +50,7 @@ export class Informer<T extends ApiObject> {
       transform: options.transform,
       store: {
         replace: (objects) => this.#replace(objects),
+        has: (key) => this.#indexer.get(key) !== undefined,
         set: (object) => this.#set(object, false),
         delete: (object) => this.#delete(keyOf(object), object),
       },

@@ -26,6 +26,7 @@ const LATER: ReadonlySet<StatusReason | undefined> = new Set([
 export interface ReflectorStore<T> {
   /** Replaces the whole contents, by key; objects that are missing here were deleted. */
   replace(objects: ReadonlyMap<string, T>): void;
+  has(key: string): boolean;
   set(object: T): void;
   delete(object: T): void;
 }
@@ -52,7 +53,10 @@ export class Reflector<T extends ApiObject> {
   #watchList = true;
   #isResting = false;
   #newest: T | undefined;
-  readonly #backlog = new Backlog<T>((event) => this.#apply(event));
+  readonly #backlog = new Backlog<T>(
+    (event) => this.#apply(event),
+    (key) => this.#o.store.has(key),
+  );
   #running: Promise<void> | undefined;
 
   constructor(options: ReflectorOptions<T>) {

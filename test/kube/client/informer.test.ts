@@ -190,6 +190,26 @@ describe("an informer", () => {
     expect(told).toHaveLength(heldMax + 3);
   });
 
+  test("at rest, objects that came and went take no room from others", async () => {
+    const feed = stateFeed();
+    const transport = new ScriptedTransport().script(feed);
+    const { informer, told } = start(transport);
+    await informer.synced();
+    informer.rest();
+    feed.push("ADDED", configMap("stays", 11));
+    const count = BACKLOG_BYTES_MAX / EVENT_BYTES + 1;
+    for (let i = 0; i < count; i++) {
+      feed.push("ADDED", configMap(`m${i}`, 12 + 2 * i));
+      feed.push("DELETED", configMap(`m${i}`, 13 + 2 * i));
+    }
+    feed.push("MODIFIED", configMap("stays", 12 + 2 * count));
+    feed.push("ADDED", configMap("last", 13 + 2 * count));
+    feed.push("DELETED", configMap("last", 14 + 2 * count));
+    feed.end();
+    expect((await transport.asked(1)).get("resourceVersion")).toBe(String(14 + 2 * count));
+    expect(told).toEqual([`add stays@${12 + 2 * count}`]);
+  });
+
   test("events are read whole however the stream is cut", async () => {
     const feed = stateFeed();
     const { told } = start(new ScriptedTransport().script(feed));
