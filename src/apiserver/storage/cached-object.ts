@@ -1,6 +1,7 @@
 import { asciiText, type Bytes, keptBytes, utf8, utf8Text, verify } from "../../base/index.js";
 import { asRead, equalJson, isObject, type Json, type JsonObject, type KubeObject, sharing } from "../../kube/meta/index.js";
 import { formatOf, isComplete, itemPieces, itemText, textWithRevision, withRevision } from "./codec.js";
+import type { Sought } from "./differences.js";
 import { type Encoded, settled } from "./handover.js";
 import type { LargeObjects } from "./large-objects.js";
 import { TEXT_BYTES_MAX } from "./limits.js";
@@ -119,6 +120,11 @@ export class CachedObject implements Stored {
       this.#keeping.large?.note(this);
     }
     return this.#object;
+  }
+  /** False: no text in the object is this one, which needs no escapes in JSON. Packed objects are told apart by it without being decoded. */
+  mayHave(text: Sought): boolean {
+    const value = this.#value;
+    return typeof value === "string" || value instanceof Uint8Array || value.mayHave(text, this.key);
   }
   /** Decoded anew at the next use: the bytes mean something else by now, or it takes much memory. */
   forget(): void {

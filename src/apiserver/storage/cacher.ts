@@ -9,6 +9,7 @@ import { LargeObjects } from "./large-objects.js";
 import { CACHE_WAIT_MS, FILL_PAGE_KEYS, HISTORY_AT_START, REWATCH_PAUSE_MS } from "./limits.js";
 import { Locked } from "./locked.js";
 import { Packer } from "./packed.js";
+import { before, type Snapshot } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
 import type { Stored } from "./types.js";
@@ -130,6 +131,19 @@ export class Cacher {
   /** `prefix` names a resource, or a namespace in it. */
   below(prefix: string, from?: string): Iterable<CachedObject> {
     return this.#amounts.has(resourceOf(prefix)) ? this.#objects.below(prefix, from) : NONE;
+  }
+  /** What is there from a key on. It holds until the next change. */
+  now(prefix: string, from: string): Snapshot {
+    return { objects: this.below(prefix, from), count: this.#objects.count(prefix, from) };
+  }
+  /** The same at an earlier revision; undefined: the changes since are not known. */
+  snapshot(revision: number, prefix: string, from: string): Snapshot | undefined {
+    const changes = revision <= this.#revision ? this.changesAfter(revision, prefix) : undefined;
+    if (changes === undefined) return undefined;
+    return before(
+      this.now(prefix, from),
+      changes.filter(({ key }) => key >= from),
+    );
   }
   /** Number and size of all objects of the resource that `prefix` belongs to. */
   amount(prefix: string): Amount {

@@ -38,6 +38,16 @@ function learn(piece: string, known: string[]): void {
   if (piece.length > 1 && known.length < KNOWN_MAX) known.push(piece);
 }
 
+/** A piece of a text that is looked for, in the forms that it may have among differences. */
+export interface Sought {
+  readonly piece: string;
+  readonly shortened: string;
+}
+export const sought = (piece: string): Sought => ({ piece, shortened: shortened(piece, []) });
+/** False: the piece is none of these differences. */
+export const mayBeAmong = ({ piece, shortened: form }: Sought, text: string, key: string): boolean =>
+  text.includes(form) || key.includes(piece);
+
 /** What `differences` wrote, one piece after the other. */
 export class Differences {
   readonly #text: string;

@@ -1,4 +1,4 @@
-import { Differences, differences } from "./differences.js";
+import { Differences, differences, mayBeAmong, type Sought } from "./differences.js";
 
 /** Longer texts are few, and to compare them would take its time. */
 const PIECES_MAX = 1_000;
@@ -13,6 +13,8 @@ const PATTERNS_MAX = 64;
 export interface Packed {
   /** `key`: of the object, as when it was packed. */
   text(key: string): string;
+  /** False: the piece does not stand between two quotation marks of the text. */
+  mayHave(piece: Sought, key: string): boolean;
 }
 
 /** The parts between the quotation marks of a text. */
@@ -21,6 +23,7 @@ class Pattern implements Packed {
   /** Where each begins in the text. */
   readonly starts: readonly number[];
   readonly #text: string;
+  #distinct: ReadonlySet<string> | undefined;
   uses = 0;
   constructor(pieces: readonly string[]) {
     this.pieces = pieces;
@@ -33,6 +36,10 @@ class Pattern implements Packed {
   }
   text(): string {
     return this.#text;
+  }
+  mayHave({ piece }: Sought): boolean {
+    this.#distinct ??= new Set(this.pieces);
+    return this.#distinct.has(piece);
   }
 }
 
@@ -54,6 +61,9 @@ class Different implements Packed {
       at = start + (pieces[place] as string).length;
     }
     return whole + text.slice(at);
+  }
+  mayHave(piece: Sought, key: string): boolean {
+    return this.#from.mayHave(piece) || mayBeAmong(piece, this.#differences, key);
   }
 }
 

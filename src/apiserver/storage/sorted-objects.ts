@@ -45,12 +45,25 @@ export class SortedObjects {
     const first = from < prefix ? prefix : from;
     for (let at = this.#runOf(first); at < this.#runs.length; at++) {
       const run = this.#runs[at] as CachedObject[];
+      // To read each key would wait for memory most of the time.
+      const last = run.at(-1)?.key.startsWith(prefix) ? run.at(-1) : undefined;
       for (let i = firstFrom(run, first); i < run.length; i++) {
         const object = run[i] as CachedObject;
-        if (!object.key.startsWith(prefix)) return;
+        if (last !== run[run.length - 1] && !object.key.startsWith(prefix)) return;
         yield object;
       }
     }
+  }
+  /** How many `below` has. */
+  count(prefix: string, from = prefix): number {
+    return Math.max(0, this.#rankOf(behind(prefix)) - this.#rankOf(from < prefix ? prefix : from));
+  }
+  /** How many keys stand before it. */
+  #rankOf(key: string): number {
+    const at = this.#runOf(key);
+    let rank = firstFrom(this.#runs[at] ?? [], key);
+    for (let i = 0; i < at; i++) rank += (this.#runs[i] as CachedObject[]).length;
+    return rank;
   }
 
   #insert(object: CachedObject): void {
@@ -79,6 +92,9 @@ export class SortedObjects {
     return Math.max(0, low - 1);
   }
 }
+
+/** The first text behind all that begin with the prefix, which is not empty. */
+const behind = (prefix: string): string => `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
 
 /** The place of the first that is not before the key. */
 function firstFrom(run: readonly CachedObject[], key: string): number {

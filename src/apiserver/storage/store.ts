@@ -14,6 +14,14 @@ const stored = (kv: StoredKeyValue): Stored => {
   return kv.isStale ? { ...found, isStale: true } : found;
 };
 
+/** For questions about the store itself. */
+const NO_OBJECT = utf8("/registry");
+function asRevisionError(error: unknown): never {
+  if (error instanceof EtcdError && error.code === "compacted") throw new RevisionCompacted();
+  if (error instanceof EtcdError && error.code === "futureRevision") throw new RevisionInFuture();
+  throw error;
+}
+
 /** Objects as keys of an etcd: embedded, remote or a real one. Every write compares the revision it was made from. */
 export class ObjectStore {
   readonly etcd: StoreCalls;
@@ -44,30 +52,27 @@ export class ObjectStore {
 
   /** The revision that a read must not be older than to be called current. */
   async currentRevision(): Promise<number> {
-    const r = await this.etcd.range(this.#context(), rangeRequest({ key: utf8("/registry"), countOnly: true }));
+    const r = await this.etcd.range(this.#context(), rangeRequest({ key: NO_OBJECT, countOnly: true }));
     return r.header.revision;
   }
 
   /** Keys in [from, end of prefix) at a revision (0: now); rejects with RevisionCompacted or RevisionInFuture. */
   async page(prefix: string, options: { readonly from?: string; readonly revision?: number; readonly limit: number }): Promise<Page> {
     const began = this.clock.monotonicMs();
-    const r = await this.etcd
-      .range(
-        this.#context(),
-        rangeRequest({
-          key: utf8(options.from ?? prefix),
-          rangeEnd: prefixEnd(utf8(prefix)),
-          revision: options.revision ?? 0,
-          limit: options.limit,
-        }),
-      )
-      .catch((error: unknown) => {
-        if (error instanceof EtcdError && error.code === "compacted") throw new RevisionCompacted();
-        if (error instanceof EtcdError && error.code === "futureRevision") throw new RevisionInFuture();
-        throw error;
-      });
+    const request = {
+      key: utf8(options.from ?? prefix),
+      rangeEnd: prefixEnd(utf8(prefix)),
+      revision: options.revision ?? 0,
+      limit: options.limit,
+    };
+    const r = await this.etcd.range(this.#context(), rangeRequest(request)).catch(asRevisionError);
     this.times.observe("list", prefix, this.clock.monotonicMs() - began);
     return { items: r.kvs.map(stored), revision: options.revision || r.header.revision, more: r.more, count: r.count };
+  }
+
+  /** Rejects as `page` does where the store does not have this revision. */
+  async checkRevision(revision: number): Promise<void> {
+    await this.etcd.range(this.#context(), rangeRequest({ key: NO_OBJECT, revision, countOnly: true })).catch(asRevisionError);
   }
 
   create(key: string, value: Bytes, more: WriteOptions = {}): Promise<Written> {

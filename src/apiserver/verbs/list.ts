@@ -3,15 +3,16 @@ import { Turns } from "../../host/index.js";
 import { apiVersionOf, expired, failure, type KubeObject } from "../../kube/meta/index.js";
 import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
 import { convertedAhead, fromStored, prefixOf, showsStored, storedObjects } from "../registry/index.js";
-import { CachedObject, decodeAhead, RevisionCompacted, RevisionInFuture, type Stored } from "../storage/index.js";
-import { readAhead } from "./ahead.js";
+import { CachedObject, decodeAhead, RevisionCompacted, RevisionInFuture, type Snapshot, type Stored } from "../storage/index.js";
+import { isConverted, readAhead } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
+import { SELECTED_AT_ONCE } from "./limits.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
 import { encodeValue, type ListMeta, outputOf, shaped, warningHeaders } from "./respond.js";
 import { badRevision, tooLarge } from "./revisions.js";
-import { type Filter, filterOf } from "./selection.js";
+import { type Filter, filterOf, isPacked } from "./selection.js";
 
 /** Items of a list, all of one revision. */
 interface Listed {
@@ -117,11 +118,12 @@ async function select(x: Exchange, options: ListOptions, filter: Filter): Promis
   if (asked !== "" && !/^\d+$/.test(asked)) throw badRevision(asked, 400);
   const revision = Number(asked || 0);
   const exact = revision > 0 && (options.match === "Exact" || (options.match === "" && options.limit > 0));
-  if (exact) return fromStore(x, { prefix, from: prefix, revision, limit: options.limit, filter });
+  if (exact) return atRevision(x, { prefix, from: prefix, revision, limit: options.limit, filter });
   await freshEnough(x, asked, revision);
   if (!filter.all) await readAhead(x, prefix, asked === "");
   const limit = asked === "0" ? 0 : options.limit;
-  return fromCache(x, { prefix, from: prefix, limit, filter });
+  const { cacher } = x.api;
+  return fromCache(x, { prefix, from: prefix, limit, filter }, cacher.revision, cacher.now(prefix, prefix));
 }
 
 /** The cache is what the request may see: current, any, or not older than. */
@@ -138,32 +140,23 @@ interface Scan {
   readonly filter: Filter;
 }
 
-function fromCache(x: Exchange, scan: Scan): Listed | Promise<Listed> {
-  const { cacher } = x.api;
-  if (!scan.filter.all && x.found.row.stored?.ttlSeconds !== undefined) return selectedInTurns(x, scan);
-  const items: CachedObject[] = [];
-  let next: string | undefined;
-  let remaining = 0;
-  for (const item of cacher.below(scan.prefix, scan.from)) {
-    if (next !== undefined) remaining++;
-    else if (!scan.filter.all && !scan.filter.matches(item)) continue;
-    else if (scan.limit > 0 && items.length === scan.limit) {
-      next = `${items.at(-1)?.key}\0`;
-      remaining = 1;
-    } else items.push(item);
-    if (next !== undefined && !scan.filter.all) break;
-  }
-  return page(items, next, cacher.revision, scan, remaining);
-}
-/** Of events, which are packed: each is decoded for the selector, and there may be a hundred thousand. */
-async function selectedInTurns({ api }: Exchange, scan: Scan): Promise<Listed> {
-  const { revision } = api.cacher;
+function fromCache(x: Exchange, scan: Scan, revision: number, { objects, count }: Snapshot): Listed | Promise<Listed> {
   // Objects never change: what is written meanwhile are others.
-  const all = [...api.cacher.below(scan.prefix, scan.from)];
+  if (!scan.filter.all && isPacked(x)) return selectedInTurns(x, scan, revision, [...objects]);
+  const items: CachedObject[] = [];
+  for (const item of objects) {
+    if (!scan.filter.all && !scan.filter.matches(item)) continue;
+    if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, count - items.length);
+    items.push(item);
+  }
+  return page(items, undefined, revision, scan, 0);
+}
+/** Of events: each that may match is decoded for the selector, and there may be a hundred thousand. */
+async function selectedInTurns({ api }: Exchange, scan: Scan, revision: number, all: readonly CachedObject[]): Promise<Listed> {
   const turns = new Turns(api.clock);
   const items: CachedObject[] = [];
-  for (const item of all) {
-    await turns.next();
+  for (const [i, item] of all.entries()) {
+    if (i % SELECTED_AT_ONCE === 0) await turns.next();
     if (!scan.filter.matches(item)) continue;
     if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, 0);
     items.push(item);
@@ -180,8 +173,20 @@ function page(items: readonly CachedObject[], next: string | undefined, revision
   };
 }
 
+/** At exactly this revision; 0: the store's newest. Later pages of a list come from the cache too, as long as it has the changes since. */
+async function atRevision(x: Exchange, scan: Scan & { readonly revision: number }): Promise<Listed> {
+  const { cacher, registry } = x.api;
+  const { revision, prefix, from, filter } = scan;
+  const isCached = revision >= cacher.oldest(prefix) && revision <= cacher.revision;
+  if (revision === 0 || !isCached || isConverted(x)) return fromStore(x, scan);
+  // What the store has compacted is too old on every master, whatever its cache remembers.
+  await registry.store.checkRevision(revision);
+  if (!filter.all) await readAhead(x, prefix);
+  const snapshot = cacher.snapshot(revision, prefix, from);
+  return snapshot === undefined ? fromStore(x, scan) : fromCache(x, scan, revision, snapshot);
+}
+
 const PAGE_KEYS = 500;
-/** At exactly this revision: history is the store's. */
 async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }): Promise<Listed> {
   const items: CachedObject[] = [];
   let from = scan.from;
@@ -229,7 +234,7 @@ async function goOn(x: Exchange, options: ListOptions, filter: Filter, prefix: s
   // A client that accepts any revision gets all the rest at once, as from a cache.
   const limit = options.resourceVersion === "0" ? 0 : options.limit;
   try {
-    return await fromStore(x, { prefix, from: at.from, revision: Math.max(0, at.revision), limit, filter });
+    return await atRevision(x, { prefix, from: at.from, revision: Math.max(0, at.revision), limit, filter });
   } catch (error) {
     if (!(error instanceof RevisionCompacted)) throw error;
     throw expired(CONTINUE_EXPIRED, { continue: encodeContinue({ revision: -1, from: at.from }, prefix) });

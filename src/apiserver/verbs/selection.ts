@@ -9,7 +9,7 @@ import {
   SelectorError,
 } from "../../kube/meta/index.js";
 import { storedObjects } from "../registry/index.js";
-import type { CachedObject } from "../storage/index.js";
+import { type CachedObject, type Sought, sought } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 
 /** Objects that are stored nowhere, by the selectors of the request. */
@@ -31,14 +31,26 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
   const fields = fieldsOf(x, options.fieldSelector);
   const { decode } = storedObjects(x.found.row);
   const named = x.info.name;
+  const texts = isPacked(x) ? textsOf(labels, parseFieldSelector(options.fieldSelector)) : [];
   return {
     all: labels.length === 0 && fields.length === 0 && named === "",
     matches: (item) => {
+      for (const text of texts) if (!item.mayHave(text)) return false;
       const object = item.object(decode);
       if (named !== "" && object.metadata.name !== named) return false;
       return matchesLabels(labels, object.metadata.labels) && fields.every((holds) => holds(object));
     },
   };
+}
+
+/** Of events. The cache keeps them packed, and each field that selects them is a text as it is stored. */
+export const isPacked = ({ found }: Exchange): boolean => found.row.stored?.ttlSeconds !== undefined;
+const NEEDS_NO_ESCAPE = /^[\w.:/-]+$/;
+/** Texts that each selected object has. `kubectl describe` asks for the few events of one object among all of an hour. */
+function textsOf(labels: LabelSelector, fields: FieldSelector): readonly Sought[] {
+  const ofLabels = labels.flatMap(({ operator, values }) => (operator === "=" || operator === "==" ? values : []));
+  const ofFields = fields.flatMap(({ equal, value }) => (equal ? [value] : []));
+  return [...ofLabels, ...ofFields].filter((text) => NEEDS_NO_ESCAPE.test(text)).map(sought);
 }
 
 function labelsOf(text: string): LabelSelector {

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sought } from "../../../src/apiserver/storage/differences.js";
 import { Packer } from "../../../src/apiserver/storage/packed.js";
 import { utf8, utf8Text } from "../../../src/base/index.js";
 import { property } from "../../kit/property.js";
@@ -41,6 +42,25 @@ describe("texts of one kind", () => {
       for (const text of texts.map((all) => JSON.stringify([...all, ...common]))) expect(again(packer, utf8(text), key)).toBe(text);
     },
   );
+
+  property([fc.array(fc.array(piece, { minLength: 40, maxLength: 41 }), { maxLength: 20 }), fc.constantFrom(...keys)])(
+    "never deny a piece that they have",
+    (texts, key) => {
+      const packer = new Packer();
+      const common = Array.from({ length: 100 }, (_, i) => `this is in all of them: ${i}`);
+      for (const all of texts) {
+        const packed = packer.pack(JSON.stringify([...all, ...common]), key);
+        for (const one of all.filter((p) => /^[\w.:-]+$/.test(p))) expect(packed?.mayHave(sought(one), key) ?? true).toBe(true);
+      }
+    },
+  );
+
+  test("deny the names and identities of others", () => {
+    const packer = new Packer();
+    const [, , packed] = [1, 2, 3].map((i) => packer.pack(utf8Text(event(i, { uid: uuid.replace("61", `6${i}`) })), "events/x"));
+    const asked = ["web-3", "web-2", uuid.replace("61", "63"), uuid.replace("61", "62"), "Scheduled"];
+    expect(asked.map((one) => packed?.mayHave(sought(one), "events/x"))).toEqual([true, false, true, false, true]);
+  });
 
   test("of too many pieces stay as they are", () => {
     expect(new Packer().pack(JSON.stringify(Array.from({ length: 2_000 }, String)), KEY)).toBeUndefined();

@@ -29,6 +29,7 @@ describe("objects in key order", () => {
     for (const prefix of ["", "a/", "b/", "b/c"]) {
       expect(keysBelow(objects, prefix)).toEqual(sorted.filter((k) => k.startsWith(prefix)));
       expect(keysBelow(objects, prefix, from)).toEqual(sorted.filter((k) => k.startsWith(prefix) && k >= from));
+      if (prefix !== "") expect(objects.count(prefix, from)).toBe(keysBelow(objects, prefix, from).length);
     }
   });
 
@@ -41,7 +42,11 @@ describe("objects in key order", () => {
     const keys = Array.from({ length: SORTED_RUN_MAX * 5 }, (_, i) => `/k/${String(number(i)).padStart(5, "0")}`);
     for (const k of keys) objects.set(object(k));
     expect(keysBelow(objects, "/k/")).toEqual([...keys].sort());
-    for (const k of keys) objects.delete(k);
+    objects.set(object("/l/other"));
+    const middle = [...keys].sort()[SORTED_RUN_MAX * 2 + 7];
+    expect([objects.count("/k/"), objects.count("/k/", middle)]).toEqual([keys.length, SORTED_RUN_MAX * 3 - 7]);
+    expect(keysBelow(objects, "/k/", middle)).toHaveLength(SORTED_RUN_MAX * 3 - 7);
+    for (const k of [...keys, "/l/other"]) objects.delete(k);
     expect([objects.size, keysBelow(objects, "")]).toEqual([0, []]);
   });
 });
