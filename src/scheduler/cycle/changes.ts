@@ -1,11 +1,16 @@
 import { CHANGES_MAX } from "./limits.js";
 import type { PodInfo } from "./pod-info.js";
 
+/**
+ * What changed on a node, as far as counts of pods care: a pod came or went; the node came, went or has other labels or taints; or nothing that they
+ * read.
+ */
+export type Cause = PodInfo | "node" | "other";
+
 /** The changed nodes in order. Code that keeps a count over all nodes can then update it for the changed ones only. */
 export class Changes {
   #slots: number[] = [];
-  /** For each change: the pod that came or went, where nothing else changed. */
-  #pods: (PodInfo | undefined)[] = [];
+  #causes: Cause[] = [];
   /** Position of the oldest change that is still known. */
   #from = 0;
   /** By slot: position of its latest change. */
@@ -15,15 +20,15 @@ export class Changes {
   get end(): number {
     return this.#from + this.#slots.length;
   }
-  add(slot: number, pod?: PodInfo): void {
+  add(slot: number, cause: Cause): void {
     if (this.#slots.length >= CHANGES_MAX) {
       this.#slots = this.#slots.slice(CHANGES_MAX / 2);
-      this.#pods = this.#pods.slice(CHANGES_MAX / 2);
+      this.#causes = this.#causes.slice(CHANGES_MAX / 2);
       this.#from += CHANGES_MAX / 2;
     }
     this.#latest[slot] = this.end;
     this.#slots.push(slot);
-    this.#pods.push(pod);
+    this.#causes.push(cause);
   }
   /** Grows whenever the node in this slot changes. */
   latest(slot: number): number {
@@ -38,13 +43,13 @@ export class Changes {
     }
     return true;
   }
-  /** The changed slots, without those where only pods came or went that do not matter. undefined: the changes are no longer known. */
+  /** The slots whose node changed, or where pods came or went that matter. undefined: the changes are no longer known. */
   affecting(from: number, matters: (pod: PodInfo) => boolean): ReadonlySet<number> | undefined {
     if (from < this.#from) return undefined;
     const slots = new Set<number>();
     for (let i = from - this.#from; i < this.#slots.length; i++) {
-      const pod = this.#pods[i];
-      if (pod === undefined || matters(pod)) slots.add(this.#slots[i] as number);
+      const cause = this.#causes[i] as Cause;
+      if (typeof cause === "string" ? cause === "node" : matters(cause)) slots.add(this.#slots[i] as number);
     }
     return slots;
   }

@@ -1,4 +1,4 @@
-import type { KubeObject, LabelSelector } from "../../kube/meta/index.js";
+import { equalJson, type Json, type KubeObject, type LabelSelector } from "../../kube/meta/index.js";
 import { Changes } from "./changes.js";
 import { DryRuns } from "./dry-runs.js";
 import { KINDS_MAX } from "./limits.js";
@@ -106,6 +106,7 @@ export class Cluster {
     this.#forgetEmpty(node);
   }
   #change(node: NodeInfo, object: KubeObject | undefined): void {
+    const [wasThere, labels, taints] = [node.object !== undefined, node.labels, node.taints];
     this.#countImages(node, -1);
     this.#countTerms(node, -1);
     node.setNode(object);
@@ -113,7 +114,9 @@ export class Cluster {
     this.#countTerms(node, 1);
     this.#countImages(node, 1);
     this.table.writeNode(node);
-    this.#changes.add(node.slot);
+    // Most changes of a node are heartbeats in its status.
+    const isAlike = wasThere && object !== undefined && equalJson([labels, taints] as Json, [node.labels, node.taints] as Json);
+    this.#changes.add(node.slot, isAlike ? "other" : "node");
   }
   #countImages(node: NodeInfo, by: 1 | -1): void {
     for (const name of node.images.keys()) {
@@ -183,7 +186,7 @@ export class Cluster {
     const node = this.#nodes.get(nodeName);
     if (node === undefined) return;
     this.#writeNominated(node);
-    this.#changes.add(node.slot);
+    this.#changes.add(node.slot, "other");
   }
   #writeNominated(node: NodeInfo): void {
     node.nominated = this.nominatedTo(node.name);

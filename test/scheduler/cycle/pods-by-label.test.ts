@@ -45,6 +45,14 @@ test("a pod of another workload is looked at once, and its node is not counted a
   expect(counted(cluster, "app=web")).toEqual({ onNodes: [0, 30, 0], looked: 1 });
 });
 
+test("a node that only reports its status is not counted again", () => {
+  const cluster = emptyCluster();
+  for (let i = 0; i < 30; i++) place(cluster, { app: "web" }, "n1");
+  counted(cluster, "app=web");
+  cluster.setNode(node("n1", { allocatable: { cpu: "3" } }));
+  expect(counted(cluster, "app=web")).toEqual({ onNodes: [0, 30, 0], looked: 0 });
+});
+
 test("labels beyond those that are indexed are counted all the same", () => {
   const cluster = emptyCluster();
   const keys = Array.from({ length: INDEXED_LABELS_MAX + 2 }, (_, i) => `key-${i}`);
