@@ -39,21 +39,16 @@ export const openedBy = (number: number): { readonly method: number; readonly wa
 /** Kind, call, number, length of the body. */
 const HEAD_BYTES = 13;
 
-/** Frames one behind the other. `room`: gives memory for so many bytes at least. */
-export function encodeFrames(frames: readonly Frame[], room: (size: number) => Buffer): Buffer {
-  let size = 0;
-  for (const frame of frames) size += HEAD_BYTES + frame.body.length;
-  const out = room(size);
-  let at = 0;
-  for (const { kind, call, number, body } of frames) {
-    out[at] = KINDS.indexOf(kind);
-    out.writeUInt32LE(call, at + 1);
-    out.writeUInt32LE(number, at + 5);
-    out.writeUInt32LE(body.length, at + 9);
-    out.set(body, at + HEAD_BYTES);
-    at += HEAD_BYTES + body.length;
-  }
-  return out.subarray(0, size);
+export const frameBytes = (body: Bytes): number => HEAD_BYTES + body.length;
+
+/** Frames stand one behind the other. Returns where this one ends. */
+export function putFrame(out: Buffer, at: number, { kind, call, number, body }: Frame): number {
+  out[at] = KINDS.indexOf(kind);
+  out.writeUInt32LE(call, at + 1);
+  out.writeUInt32LE(number, at + 5);
+  out.writeUInt32LE(body.length, at + 9);
+  out.set(body, at + HEAD_BYTES);
+  return at + frameBytes(body);
 }
 
 /** Bodies are views of `bytes`. */

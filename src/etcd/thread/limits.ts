@@ -5,6 +5,6 @@ export const TAKEN_BYTES_MIN = STREAM_WINDOW_BYTES / 16;
 /** Frames up to here travel as text. */
 export const TEXT_BYTES_MAX = 32 * 1024;
 /** Frames of one message between the threads. Larger ones travel alone. */
-export const BATCH_BYTES_MAX = 4 * 1024 ** 2;
+export const BATCH_BYTES_MAX = 256 * 1024;
 /** Events of a watch are gathered this long, unless an answer goes anyway: each message wakes the other thread, also in masters that are asked nothing. */
 export const GATHER_MS = 1;

@@ -1,5 +1,5 @@
-import { type Bytes, fromLatin1, latin1 } from "../../base/index.js";
-import { decodeFrames, encodeFrames, type Frame, type FrameKind } from "./frames.js";
+import { type Bytes, fromLatin1 } from "../../base/index.js";
+import { decodeFrames, type Frame, type FrameKind, frameBytes, putFrame } from "./frames.js";
 import { BATCH_BYTES_MAX, GATHER_MS, TEXT_BYTES_MAX } from "./limits.js";
 
 /** Text has one char per byte: V8 takes three times as long to hand over an array, and each is more work for the collector. */
@@ -19,40 +19,46 @@ export function eachFrame(port: Port, take: (frame: Frame) => void): void {
   });
 }
 
-const scratch = Buffer.allocUnsafeSlow(TEXT_BYTES_MAX);
-/** Memory that can be handed over is not part of Node's pool. */
-const roomFor = (size: number): Buffer => (size <= TEXT_BYTES_MAX ? scratch : Buffer.allocUnsafeSlow(size));
-
 /** Sends what one turn of the loop has to say as one message: each wakes the other thread, which costs more than most calls. */
 export class Outbox {
   readonly #port: Port;
-  #frames: Frame[] = [];
+  /** The frames so far. It is used again for each message. */
+  readonly #buffer = Buffer.allocUnsafeSlow(BATCH_BYTES_MAX);
   #bytes = 0;
   #isDue = false;
+  readonly #sendDue = (): void => {
+    this.#isDue = false;
+    this.#send();
+  };
 
   constructor(port: Port) {
     this.#port = port;
   }
 
-  /** The body must not change before it is sent: at the end of the turn, or with `canWait` up to `GATHER_MS` later. */
+  /** The body is copied. It is sent at the end of the turn, or with `canWait` up to `GATHER_MS` later. */
   add(kind: FrameKind, call: number, number: number, body: Bytes, canWait = false): void {
-    if (canWait && this.#frames.length === 0) setTimeout(() => this.#send(), GATHER_MS);
+    const frame = { kind, call, number, body };
+    const size = frameBytes(body);
+    if (this.#bytes + size > BATCH_BYTES_MAX) this.#send();
+    if (size > BATCH_BYTES_MAX) return this.#handOver(size, (own) => putFrame(own, 0, frame));
+    if (canWait && this.#bytes === 0 && !this.#isDue) setTimeout(() => this.#send(), GATHER_MS);
     else if (!canWait && !this.#isDue) {
       this.#isDue = true;
-      setImmediate(() => this.#send());
+      setImmediate(this.#sendDue);
     }
-    this.#frames.push({ kind, call, number, body });
-    this.#bytes += body.length;
-    if (this.#bytes >= BATCH_BYTES_MAX) this.#send();
+    this.#bytes = putFrame(this.#buffer, this.#bytes, frame);
   }
 
   #send(): void {
-    this.#isDue = false;
-    if (this.#frames.length === 0) return;
-    const bytes = encodeFrames(this.#frames, roomFor);
-    this.#frames = [];
+    const bytes = this.#bytes;
     this.#bytes = 0;
-    if (bytes.length <= TEXT_BYTES_MAX) this.#port.postMessage(latin1(bytes));
-    else this.#port.postMessage(bytes, [bytes.buffer as ArrayBuffer]);
+    if (bytes > TEXT_BYTES_MAX) this.#handOver(bytes, (own) => this.#buffer.copy(own, 0, 0, bytes));
+    else if (bytes > 0) this.#port.postMessage(this.#buffer.toString("latin1", 0, bytes));
+  }
+  /** Memory that can be handed over is not part of Node's pool. */
+  #handOver(bytes: number, fill: (own: Buffer) => unknown): void {
+    const own = Buffer.allocUnsafeSlow(bytes);
+    fill(own);
+    this.#port.postMessage(own, [own.buffer as ArrayBuffer]);
   }
 }

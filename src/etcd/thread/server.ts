@@ -1,4 +1,4 @@
-import { type Bytes, copyBytes, NO_BYTES, utf8, utf8Text } from "../../base/index.js";
+import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../base/index.js";
 import { type CallContext, Later } from "../api/index.js";
 import type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "../rpc/index.js";
 import { type Frame, openedBy } from "./frames.js";
@@ -140,8 +140,7 @@ const BEGIN: { readonly [K in RpcMethod["kind"]]: Begin<K> } = {
     };
     const stream: RpcStream = {
       write: (message) => {
-        // The encoder writes the next message over this one.
-        call.data(copyBytes(message), true);
+        call.data(message, true);
         return window.sent(message.length);
       },
       end: () => finish(() => call.end()),

@@ -5,7 +5,7 @@ import { NO_LEASE } from "../../../src/base/index.js";
 import { prefixEnd, putRequest, rangeRequest } from "../../../src/etcd/api/index.js";
 import { etcdMethods, type RpcMethod, statusOf } from "../../../src/etcd/rpc/index.js";
 import { EtcdStub } from "../../../src/etcd/rpc/stub/index.js";
-import { decodeFrames, encodeFrames, KINDS, openedBy, openNumber } from "../../../src/etcd/thread/frames.js";
+import { decodeFrames, frameBytes, KINDS, openedBy, openNumber, putFrame } from "../../../src/etcd/thread/frames.js";
 import { serveThread, ThreadCalls } from "../../../src/etcd/thread/index.js";
 import { STREAM_WINDOW_BYTES } from "../../../src/etcd/thread/limits.js";
 import { openAlone } from "../../kit/alone.js";
@@ -25,7 +25,9 @@ afterEach(async () => {
 
 describe("frames between threads", () => {
   property([frames])("are read as they were written, whatever is in them", (list) => {
-    const read = decodeFrames(encodeFrames(list, Buffer.alloc));
+    const bytes = Buffer.alloc(list.reduce((sum, { body }) => sum + frameBytes(body), 0));
+    list.reduce((at, frame) => putFrame(bytes, at, frame), 0);
+    const read = decodeFrames(bytes);
     expect(read.map((f) => ({ ...f, body: [...f.body] }))).toEqual(list.map((f) => ({ ...f, body: [...f.body] })));
   });
 
