@@ -86,9 +86,12 @@ interface DecodedBlock {
   readonly block: Buffer;
   readonly list: HeaderList;
 }
-/** Byte by byte, because a block is only a few bytes long once its fields are in the table. */
+/** A call into Node costs as much as comparing so many bytes here. */
+const SHORT_BLOCK_BYTES = 64;
+/** Most blocks are only a few bytes long once their fields are in the table. A token is never put there. */
 function sameBytes(block: Buffer, input: Buffer, from: number, end: number): boolean {
   if (block.length !== end - from) return false;
+  if (block.length > SHORT_BLOCK_BYTES) return block.compare(input, from, end) === 0;
   for (let i = 0, at = from; at < end; i++, at++) if (block[i] !== input[at]) return false;
   return true;
 }

@@ -126,7 +126,10 @@ export class HpackDecoder {
   }
 }
 
-const EXACT = new Map(STATIC_TABLE.map(([name, value], i) => [`${name}\0${value}`, i + 1]));
+/** Indices by name and value, of the fields that have a value. */
+const EXACT = new Map<string, Map<string, number>>();
+for (const [i, [name, value]] of STATIC_TABLE.entries())
+  if (value !== "") EXACT.set(name, (EXACT.get(name) ?? new Map()).set(value, i + 1));
 /** The first index of each name. */
 const NAMED = new Map([...STATIC_TABLE.entries()].reverse().map(([i, [name]]) => [name, i + 1]));
 /** Longest encoding of an integer, for all lengths that a Buffer can have. */
@@ -153,8 +156,7 @@ export function encodeHeaders(list: HeaderList): Bytes {
 }
 
 /** The static table's index of a field with this name and value. */
-export const staticIndex = ([name, value]: readonly [string, string]): number | undefined =>
-  value === "" ? undefined : EXACT.get(`${name}\0${value}`);
+export const staticIndex = ([name, value]: readonly [string, string]): number | undefined => EXACT.get(name)?.get(value);
 
 /** RFC 7541 6.1, for an index that fits its first byte. */
 export const indexedField = (index: number): Bytes => Uint8Array.of(0x80 | index);
