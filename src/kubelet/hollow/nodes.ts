@@ -14,7 +14,7 @@ import {
 } from "../../kube/client/index.js";
 import { refusePod } from "../allocation/index.js";
 import { PodAddresses } from "./addresses.js";
-import { FIRST_LEASE_MS, LEASE_RENEW_MS, LEASE_SECONDS, NODE_STATUS_MS, NODE_WORKERS, POD_WORKERS } from "./limits.js";
+import { FIRST_LEASE_MS, LEASE_RENEW_MS, LEASE_SECONDS, NODE_STATUS_MS, NODE_WORKERS, POD_WORKERS, RENEW_TOGETHER_MS } from "./limits.js";
 import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus } from "./node.js";
 import { type PodAction, planPod, stateOf } from "./plan.js";
 import { DEFAULT_STAGES, type Stage } from "./stages.js";
@@ -169,7 +169,8 @@ export class HollowNodes {
     if (!(await this.#renew(name, known))) return;
     known.renewedMs = now;
     // Spreads the renewals permanently over the period.
-    this.#nodes.addAfter(name, LEASE_RENEW_MS - this.#o.random.below(LEASE_RENEW_MS / 5));
+    const delayMs = LEASE_RENEW_MS - this.#o.random.below(LEASE_RENEW_MS / 5);
+    this.#nodes.addAfter(name, delayMs - ((this.#o.clock.monotonicMs() + delayMs) % RENEW_TOGETHER_MS));
   }
   #client() {
     return this.#o.client.resource<Node>(RESOURCES.nodes);
@@ -186,7 +187,9 @@ export class HollowNodes {
       });
     const { uid } = node.metadata;
     const nowMs = this.#o.clock.monotonicMs();
-    const entry: Registered = { uid, since: facts.now, statusMs: nowMs, renewedMs: nowMs, lease: undefined };
+    // Nodes that joined together would all write their status in the same seconds, for good.
+    const statusMs = nowMs - this.#o.random.below(NODE_STATUS_MS / 2);
+    const entry: Registered = { uid, since: facts.now, statusMs, renewedMs: nowMs, lease: undefined };
     this.#registered.set(spec.name, entry);
     this.#taint.check(node);
     if (this.#registered.size === this.#specs.size) for (const resolve of this.#onRegistered.splice(0)) resolve();
