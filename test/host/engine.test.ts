@@ -13,9 +13,9 @@ describe("what V8 is told about a master", () => {
   });
 
   test("while a process is busy, a large heap of one thread does not keep the small ones of others from growing", () => {
-    expect(growthPercent(250 * MIB, 64 * MIB, true)).toBe(0);
+    expect(growthPercent(250 * MIB, 64 * MIB, true)).toBe(100);
     expect(growthPercent(250 * MIB, 64 * MIB)).toBe(25);
-    expect(growthPercent(64 * MIB, 64 * MIB, true)).toBe(100);
+    expect(growthPercent(32 * MIB, 64 * MIB, true)).toBe(200);
   });
 
   test("a heap that holds nearly nothing yet is not promised hundreds of megabytes: it may be about to fill", () => {

@@ -1,5 +1,6 @@
-import { constants, type PerformanceEntry, PerformanceObserver } from "node:perf_hooks";
+import { constants, type PerformanceEntry, PerformanceObserver, performance } from "node:perf_hooks";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { Trimmer } from "./allocator.js";
 
 /** Bytes of bytecode that a function runs between two looks at whether it is worth optimizing: V8's own, in Node 20. */
 const INTERRUPT_BUDGET_BYTES = 67_584;
@@ -27,10 +28,10 @@ const RARELY_MS = 20_000;
 /** Below it V8's own measure is the more generous one. */
 const GROWTH_PERCENT_MIN = 10;
 /**
- * The same in a busy process. The percentage is that of all its threads, and the store's heap is small: with 250 MB alive in the API's, and so 25 %, the
- * store collected its 20 MB twice a second, a sixth of a leader's work.
+ * What any heap of a busy process may grow by. The percentage is that of all its threads, and the store's heap is small: with less, or with V8's own
+ * measure, the store collected its 30 MB five times a second beside a large heap of the API.
  */
-const BUSY_GROWTH_PERCENT_MIN = 60;
+const BUSY_GROWTH_PERCENT_MIN = 100;
 /** What a heap that is about to grow fast may overshoot by: it is looked at after each collection only. */
 const GROWTH_PERCENT_MAX = 500;
 /** How often it is looked what the process has to do, in shares of a core that all its threads take together. */
@@ -56,6 +57,7 @@ const WORTHWHILE_BYTES = 64 * 1024 ** 2;
  */
 export function collectByLoad(): void {
   const load = new Load();
+  const trimmer = new Trimmer();
   let [isGiving, isBusy, looks] = [false, false, 0];
   let [garbageBytes, lastFull] = [GARBAGE_BYTES_MAX, performance.now()];
   const allowGarbage = (): void => {
@@ -84,22 +86,28 @@ export function collectByLoad(): void {
     isBusy = share > BUSY_SHARE;
     setGiving(givesBack(share, getHeapStatistics().total_heap_size, looks++));
     if (isBusy !== wasBusy) allowGarbage();
+    if (!isBusy || looks % ROUND_LOOKS === 0) trimmer.look();
   };
   setInterval(look, LOOK_MS).unref();
   allowGarbage();
 }
 
-/** What the process took of a core since it was last asked; undefined: that was just now. */
+/**
+ * What the process needed of a core since it was last asked; undefined: that was just now. On a machine whose cores are all taken a process gets less
+ * than it needs, and would count as one that has time to save memory. So the time counts too in which this thread was not waiting for work.
+ */
 class Load {
   #cpu = process.cpuUsage();
+  #loop = performance.eventLoopUtilization();
   #at = performance.now();
 
   share(): number | undefined {
     const now = performance.now();
     if (now - this.#at < SHARE_MS_MIN) return undefined;
     const { user, system } = process.cpuUsage(this.#cpu);
-    const share = (user + system) / 1_000 / (now - this.#at);
+    const share = Math.max((user + system) / 1_000 / (now - this.#at), performance.eventLoopUtilization(this.#loop).utilization);
     this.#cpu = process.cpuUsage();
+    this.#loop = performance.eventLoopUtilization();
     this.#at = now;
     return share;
   }
@@ -123,5 +131,6 @@ export function garbageAfter(bytes: number, apartMs: number): number {
 /** By how much a heap of so many bytes, all alive, may grow before V8 collects all again; 0: as V8 sees fit. */
 export function growthPercent(liveBytes: number, garbageBytes: number, isBusy = false): number {
   const percent = Math.floor((100 * garbageBytes) / liveBytes);
-  return percent < (isBusy ? BUSY_GROWTH_PERCENT_MIN : GROWTH_PERCENT_MIN) ? 0 : Math.min(percent, GROWTH_PERCENT_MAX);
+  if (isBusy) return Math.min(Math.max(percent, BUSY_GROWTH_PERCENT_MIN), GROWTH_PERCENT_MAX);
+  return percent < GROWTH_PERCENT_MIN ? 0 : Math.min(percent, GROWTH_PERCENT_MAX);
 }
