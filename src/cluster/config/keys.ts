@@ -53,7 +53,7 @@ export const STORE = {
     key: "snapshotCatchupEntries",
     type: value.integer({ minimum: 1 }),
     default: 5_000,
-    about: "log entries kept for late followers",
+    about: "log entries kept for late followers; a leader with a large store keeps more while one is behind",
     etcd: onceExperimental("snapshot-catchup-entries", flag.number),
   }),
   quotaBytes: key({

@@ -1,17 +1,18 @@
 import type { Backend } from "../../backend/types.js";
-import type { Index } from "../../base/index.js";
+import { type Index, index } from "../../base/index.js";
 import type { Entry, Raft } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
 import type { State } from "./applier.js";
 import type { MemberCounters } from "./counters.js";
 import { KeptEntries } from "./kept.js";
+import { LateFollowers } from "./late-followers.js";
 import { CHECKPOINT_BYTES, CHECKPOINT_MS, KEEP_BYTES } from "./limits.js";
 import type { Loop } from "./loop.js";
 
 export interface CheckpointsOptions {
   readonly backend: Backend;
   readonly wal: Pick<Wal, "cut">;
-  readonly raft: Pick<Raft, "termAt" | "firstIndex">;
+  readonly raft: Pick<Raft, "termAt" | "firstIndex" | "progress">;
   readonly state: State;
   readonly loop: Pick<Loop, "add" | "wake" | "isPaused">;
   readonly counters: MemberCounters;
@@ -25,6 +26,7 @@ export class Checkpoints {
   readonly #options: CheckpointsOptions;
   /** Index and bytes of entries held in memory behind the checkpoint. */
   readonly #kept = new KeptEntries();
+  readonly #late = new LateFollowers();
   #dirtySinceMs = Number.POSITIVE_INFINITY;
   #running: Promise<void> | undefined;
 
@@ -72,9 +74,16 @@ export class Checkpoints {
   }
 
   async #finish(at: Index): Promise<void> {
-    const { raft, wal, loop, counters, keepEntries } = this.#options;
+    const { raft, wal, loop, state, counters, keepEntries } = this.#options;
     counters.checkpoints++;
-    const keepFrom = this.#kept.compactTo(at, { entries: keepEntries, bytes: KEEP_BYTES });
+    const cutMax = this.#late.cutMax({
+      checkpoint: at,
+      base: index(raft.firstIndex() - 1),
+      followers: raft.progress(),
+      storeBytes: state.mvcc.sizeInUseBytes(),
+      bytesAfter: (after) => this.#kept.bytesAfter(after),
+    });
+    const keepFrom = this.#kept.compactTo(cutMax, { entries: keepEntries, bytes: KEEP_BYTES });
     const keepTerm = raft.termAt(keepFrom);
     if (keepTerm !== undefined && keepFrom >= raft.firstIndex()) {
       await wal.cut({ index: keepFrom, term: keepTerm });

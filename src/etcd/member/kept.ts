@@ -25,6 +25,12 @@ export class KeptEntries {
     this.#bytes = 0;
   }
 
+  bytesAfter(at: Index): number {
+    let bytes = 0;
+    for (let i = Math.max(0, at + 1 - this.#first); i < this.#sizes.length; i++) bytes += this.#sizes[i] as number;
+    return bytes;
+  }
+
   /** Forgets what is below the checkpoint, but for the newest; the index up to which the log may be cut, 0 for nowhere. */
   compactTo(checkpoint: Index, keep: KeepLimits): Index {
     let drop = 0;

@@ -49,6 +49,11 @@ export const CHECKPOINT_BYTES = 4 * 1024 * 1024;
 /** Entries kept in memory behind the checkpoint for followers that are a little late. etcd --snapshot-catchup-entries: 5000. */
 export const KEEP_ENTRIES = 5_000;
 export const KEEP_BYTES = 8 * 1024 * 1024;
+/** For a follower that is away or slow a leader keeps more, up to this share of the store's size. Ours: a restart of a master lasts less. */
+export const HELD_SHARE = 1 / 8;
+/** For one that gets a snapshot and then catches up: this share, and these bytes at least. etcd keeps all while it sends one. */
+export const HELD_AFTER_SNAPSHOT_SHARE = 1 / 2;
+export const HELD_AFTER_SNAPSHOT_BYTES_MIN = 128 * 1024 * 1024;
 
 /** etcd --quota-backend-bytes. */
 export const QUOTA_BYTES = 2 * 1024 * 1024 * 1024;
