@@ -92,6 +92,38 @@ test("a node whose runtime is gone for long says so until it is back", async () 
   await agent.stop();
 });
 
+test("a node that was marked as unknown reports its status with the next renewal, although nothing changed on it", async () => {
+  const clock = new MovableClock();
+  const counts = { reports: 0, renewals: 0 };
+  const node = { metadata: { name: "n1", uid: "u" }, spec: { podCIDR: "10.0.0.0/24" } };
+  const patch = async (_name: string, _kind: string, { status }: { readonly status?: object }) => {
+    counts.reports++;
+    return { ...node, status };
+  };
+  const unread = { patch: async () => void counts.renewals++ };
+  const client = { resource: () => ({ create: async () => node, patch, unread }) } as unknown as RestClient;
+  const about = { address: "127.0.0.1", port: 1, version: "v1", pressures: () => [], volumesInUse: () => [] };
+  const devices = () => ({ capacity: {}, allocatable: {} });
+  const cri = new MemoryCri(() => clock.wallMs());
+  const agent = new NodeAgent({ client, clock, log: SILENT, cri, name: "n1", machine: await readMachine("/"), ...about, devices });
+  /** Reports in so many rounds. */
+  const reportsIn = async (rounds: number): Promise<number> => {
+    const before = { ...counts };
+    for (let round = 1; round <= rounds; round++) {
+      clock.advance(10_000);
+      await until("the lease is renewed", () => counts.renewals >= before.renewals + round);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    return counts.reports - before.reports;
+  };
+  await agent.register();
+  await reportsIn(2);
+  expect(await reportsIn(2)).toBe(0);
+  await agent.see({ ...node, status: { conditions: [{ type: "Ready", status: "Unknown" }] } } as never);
+  expect(await reportsIn(3)).toBe(1);
+  await agent.stop();
+});
+
 test("a node is ready as soon as it has its part of the pods' network", async () => {
   const machine = createNodeClock();
   // Only what is due at once happens: the next round would be later.

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
+import { type Node, type Pod, RESOURCES } from "../../src/kube/api/index.js";
 import { startCluster, type TestCluster } from "../../src/testing/index.js";
 import { until } from "../kit/until.js";
 
@@ -48,4 +48,13 @@ test.each([
   { name: "elsewhere", container: {}, more: { nodeSelector: { disk: "ssd" } }, reason: "NodeAffinity" },
 ])("$name: $reason", async ({ name, container, more, reason }) => {
   expect(await placed(name, container, more)).toMatchObject({ phase: "Failed", reason });
+});
+
+test("a node that was marked as unknown is ready again with its next renewal", async () => {
+  const nodes = cluster.client.resource<Node>(RESOURCES.nodes);
+  const conditions = [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown" }];
+  await nodes.patch("node-1", "strategic", { status: { conditions } }, { subresource: "status" });
+  const ready = async () => (await nodes.get("node-1")).status?.conditions?.find(({ type }) => type === "Ready");
+  await until("it is ready", async () => (await ready())?.status === "True");
+  expect((await ready())?.reason).toBe("KubeletReady");
 });

@@ -106,7 +106,13 @@ export class NodeAgent {
     await this.see(node);
   }
   /** The node as the API has it: its part of the pods' network comes a moment after it has registered, and only then it is ready. */
-  async see({ spec }: Node): Promise<void> {
+  async see({ spec, status }: Node): Promise<void> {
+    // After a silence the controller has marked its conditions as unknown, and nothing but the next report takes that back.
+    for (const { type, status: shown } of status?.conditions ?? []) {
+      if ((this.#since.get(type)?.status ?? shown) === shown) continue;
+      this.#told = "";
+      if (shown === "Unknown") this.#since.delete(type);
+    }
     const before = this.#podCidr;
     await this.#usePodCidr(spec?.podCIDRs?.join(",") ?? spec?.podCIDR);
     if (before === undefined && this.#podCidr !== undefined) this.tell();

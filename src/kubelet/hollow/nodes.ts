@@ -154,7 +154,7 @@ export class HollowNodes {
     const spec = this.#specs.get(name) as HollowNodeSpec;
     const known = this.#registered.get(name) as Registered;
     const now = this.#o.clock.monotonicMs();
-    const wasSilent = now - known.renewedMs > LEASE_SECONDS * 1_000;
+    const wasSilent = now - known.renewedMs > LEASE_SECONDS * 1_000 || this.#isMarked(name);
     if (wasSilent || now - known.statusMs >= NODE_STATUS_MS) {
       // Another component may have marked it as not ready meanwhile.
       if (wasSilent) known.since = this.#facts().now;
@@ -171,6 +171,11 @@ export class HollowNodes {
     // Spreads the renewals permanently over the period.
     const delayMs = LEASE_RENEW_MS - this.#o.random.below(LEASE_RENEW_MS / 5);
     this.#nodes.addAfter(name, delayMs - ((this.#o.clock.monotonicMs() + delayMs) % RENEW_TOGETHER_MS));
+  }
+  /** The controller found it silent. Nodes are watched from the first renewal on: those that join have enough to do. */
+  #isMarked(name: string): boolean {
+    const node = this.#informers.of<Node>(RESOURCES.nodes, { labelSelector: "trimast.dev/hollow=true" }).lister.get(name);
+    return node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "Unknown") === true;
   }
   #client() {
     return this.#o.client.resource<Node>(RESOURCES.nodes);

@@ -30,7 +30,7 @@ export interface HollowTaintOptions {
 /** While a node runs containers, hollow ones take only pods that tolerate it: others would seem to run there. */
 export class HollowTaint {
   readonly #options: HollowTaintOptions;
-  /** Those of thousands of hollow nodes would be work for nothing. */
+  /** Without the hollow ones: each change of a node looks through them. */
   readonly #real: Informer<Node>;
   readonly #queue: WorkQueue;
   readonly #worker: Promise<void>;
