@@ -43,6 +43,7 @@ describe("what V8 is told about a master", () => {
 
   test("this Node knows the flags: an unknown one would be ignored, with a line on stderr", () => {
     const known = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
-    for (const flag of ["--heap-growing-percent ", "--interrupt-budget ", "--optimize-for-size "]) expect(known).toContain(flag);
+    for (const flag of ["--heap-growing-percent ", "--interrupt-budget ", "--optimize-for-size ", "--semi-space-growth-factor "])
+      expect(known).toContain(flag);
   });
 });

@@ -43,6 +43,8 @@ const SHARE_MS_MIN = 1_000;
 /** A process that is neither quiet nor busy gives back memory for two looks of six. */
 const ROUND_LOOKS = 6;
 const GIVING_LOOKS = 2;
+/** V8's own. */
+const SEMI_SPACE_GROWTH_FACTOR = 2;
 /** Smaller heaps have nothing to give back that would be worth the collections: a master that was just started has 40 MB. */
 const WORTHWHILE_BYTES = 64 * 1024 ** 2;
 
@@ -68,6 +70,8 @@ export function collectByLoad(): void {
     if (giving === isGiving) return;
     isGiving = giving;
     setFlagsFromString(giving ? "--optimize-for-size" : "--no-optimize-for-size");
+    // The room for new objects would grow back between two full collections, 24 MB a thread.
+    setFlagsFromString(`--semi-space-growth-factor=${giving ? 1 : SEMI_SPACE_GROWTH_FACTOR}`);
     allowGarbage();
   };
   const adapt = (at: number): void => {

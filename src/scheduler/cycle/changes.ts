@@ -1,11 +1,11 @@
 import { CHANGES_MAX } from "./limits.js";
-import type { PodInfo } from "./pod-info.js";
+import type { CountedPod } from "./pod-info.js";
 
 /**
  * What changed on a node, as far as counts of pods care: a pod came or went; the node came, went or has other labels or taints; or nothing that they
  * read.
  */
-export type Cause = PodInfo | "node" | "other";
+export type Cause = CountedPod | "node" | "other";
 
 /** The changed nodes in order. Code that keeps a count over all nodes can then update it for the changed ones only. */
 export class Changes {
@@ -44,7 +44,7 @@ export class Changes {
     return true;
   }
   /** The slots whose node changed, or where pods came or went that matter. undefined: the changes are no longer known. */
-  affecting(from: number, matters: (pod: PodInfo) => boolean): ReadonlySet<number> | undefined {
+  affecting(from: number, matters: (pod: CountedPod) => boolean): ReadonlySet<number> | undefined {
     if (from < this.#from) return undefined;
     const slots = new Set<number>();
     for (let i = from - this.#from; i < this.#slots.length; i++) {

@@ -147,7 +147,8 @@ export class Cluster {
   #moved(pod: PodInfo, node: NodeInfo, by: 1 | -1): void {
     this.table.writeUse(node);
     if (isSaying(pod)) this.terms.count(pod, node.slot, by);
-    this.#changes.add(node.slot, pod);
+    // Not the pod itself, which would stay in memory for thousands of changes.
+    this.#changes.add(node.slot, { namespace: pod.namespace, labels: pod.labels, isTerminating: pod.isTerminating });
   }
   #of(name: string): NodeInfo {
     const known = this.#nodes.get(name);

@@ -61,6 +61,9 @@ export interface PodInfo {
   readonly containers: number;
 }
 
+/** What selectors and counts read of a pod. */
+export type CountedPod = Pick<PodInfo, "namespace" | "labels" | "isTerminating">;
+
 export function podInfo(object: KubeObject): PodInfo {
   const { metadata } = object;
   const [spec, status] = [podSpec(object), podStatus(object)];
@@ -157,7 +160,7 @@ const preferred = (a: PodAffinity | undefined, own: string): readonly WeightedTe
   NONE;
 
 /** Whether a term matches this pod. `labelsOf` returns a namespace's labels. */
-export function termSelects(term: AffinityTerm, pod: PodInfo, labelsOf: (namespace: string) => Labels): boolean {
+export function termSelects(term: AffinityTerm, pod: CountedPod, labelsOf: (namespace: string) => Labels): boolean {
   if (term.selector === undefined) return false;
   const isNear =
     term.namespaces.has(pod.namespace) ||

@@ -3,7 +3,7 @@ import type { Changes } from "./changes.js";
 import { TALLIES_MAX, TALLIES_MIN, TALLY_CELLS_MAX } from "./limits.js";
 import type { NodeInfo } from "./node-info.js";
 import type { NodeTable } from "./node-table.js";
-import type { PodInfo } from "./pod-info.js";
+import type { CountedPod } from "./pod-info.js";
 import type { PodsByLabel } from "./pods-by-label.js";
 import { EMPTY_VALUE, NOWHERE, type Topologies, type Topology } from "./topology.js";
 
@@ -16,7 +16,7 @@ export interface Selection {
   readonly orEmpty: boolean;
   /** Every pod that counts matches it. */
   readonly selector: LabelSelector;
-  counts(pod: PodInfo): boolean;
+  counts(pod: CountedPod): boolean;
   /** Whether what is on this node counts for its value. */
   isCounted(node: NodeInfo): boolean;
   /** Returns false if other data that the answers depend on has changed. */

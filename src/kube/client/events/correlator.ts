@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { listKey } from "../../../base/index.js";
 import { EVENT_BURST, EVENT_CACHE_ENTRIES, EVENTS_ALIKE_MAX, EVENTS_ALIKE_MS, EVENTS_PER_SECOND } from "../limits.js";
 import { timeText } from "../times.js";
@@ -23,14 +24,15 @@ export class EventCorrelator {
   readonly #counted = new Lru<Counted>(EVENT_CACHE_ENTRIES);
 
   correlate(given: CoreEvent, nowMs: number): Verdict {
-    const { event, key } = this.#aggregate(given, nowMs);
+    const source = sourceKey(given);
+    const { event, key } = this.#aggregate(given, source, nowMs);
     const last = this.#counted.get(key);
     const observed =
       last === undefined
         ? event
         : { ...event, metadata: { ...event.metadata, name: last.name }, firstTimestamp: last.firstTimestamp, count: last.count + 1 };
     this.#counted.set(key, { name: observed.metadata.name, count: observed.count, firstTimestamp: observed.firstTimestamp });
-    if (this.#isSpam(observed, nowMs)) return { kind: "dropped" };
+    if (this.#isSpam(source, nowMs)) return { kind: "dropped" };
     if (last === undefined) return { kind: "create", event: observed, key };
     const { count, message } = observed;
     return { kind: "patch", event: observed, key, patch: { count, lastTimestamp: timeText(nowMs), message } };
@@ -40,14 +42,15 @@ export class EventCorrelator {
     this.#counted.delete(key);
   }
 
-  #aggregate(event: CoreEvent, nowMs: number): { readonly event: CoreEvent; readonly key: string } {
-    const aggregateKey = listKey([sourceKey(event), event.reason, event.reportingComponent, event.reportingInstance]);
+  #aggregate(event: CoreEvent, source: string, nowMs: number): { readonly event: CoreEvent; readonly key: string } {
+    const aggregateKey = source + listKey([event.reason, event.reportingComponent, event.reportingInstance]);
     const known = this.#alike.get(aggregateKey);
     const fresh = known !== undefined && nowMs - known.lastMs <= EVENTS_ALIKE_MS;
     const messages = fresh ? known.messages : new Set<string>();
     messages.add(event.message);
     this.#alike.set(aggregateKey, { messages, lastMs: nowMs });
-    if (messages.size < EVENTS_ALIKE_MAX) return { event, key: exactKey(event) };
+    if (messages.size < EVENTS_ALIKE_MAX)
+      return { event, key: source + listKey(["", event.involvedObject.fieldPath ?? "", event.reason, event.message]) };
     // Keep the set's size: remove one entry for each new one.
     for (const oldest of messages) {
       messages.delete(oldest);
@@ -55,8 +58,7 @@ export class EventCorrelator {
     }
     return { event: { ...event, message: `(combined from similar events): ${event.message}` }, key: aggregateKey };
   }
-  #isSpam(event: CoreEvent, nowMs: number): boolean {
-    const key = sourceKey(event);
+  #isSpam(key: string, nowMs: number): boolean {
     const bucket = this.#spam.get(key) ?? { tokens: EVENT_BURST, atMs: nowMs };
     bucket.tokens = Math.min(EVENT_BURST, bucket.tokens + ((nowMs - bucket.atMs) / 1_000) * EVENTS_PER_SECOND);
     bucket.atMs = nowMs;
@@ -67,9 +69,9 @@ export class EventCorrelator {
   }
 }
 
+/** A digest: three caches have thousands of keys that begin with it, and the text itself took 10 MB of a master. */
 function sourceKey(event: CoreEvent): string {
   const { kind, namespace, name, uid, apiVersion } = event.involvedObject;
-  return listKey([event.source.component, event.source.host ?? "", kind, namespace ?? "", name, uid, apiVersion, event.type]);
+  const text = listKey([event.source.component, event.source.host ?? "", kind, namespace ?? "", name, uid, apiVersion, event.type]);
+  return hash("sha256", text, "base64");
 }
-const exactKey = (event: CoreEvent): string =>
-  listKey([sourceKey(event), event.involvedObject.fieldPath ?? "", event.reason, event.message]);

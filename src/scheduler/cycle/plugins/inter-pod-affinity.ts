@@ -1,7 +1,7 @@
 import type { Cluster } from "../cluster.js";
 import { HARD_POD_AFFINITY_WEIGHT, MAX_NODE_SCORE } from "../limits.js";
 import type { NodeInfo } from "../node-info.js";
-import { type AffinityTerm, type PodInfo, termSelects } from "../pod-info.js";
+import { type AffinityTerm, type CountedPod, type PodInfo, termSelects } from "../pod-info.js";
 import type { Labels } from "../shapes.js";
 import type { Selection, Tally } from "../tally.js";
 import type { SaidTerm } from "../term-index.js";
@@ -18,7 +18,7 @@ const labelsIn =
   ({ objects }: Cluster): LabelsOf =>
   (namespace) =>
     objects.namespaceLabels(namespace);
-const selectsAll = (terms: readonly AffinityTerm[], pod: PodInfo, labelsOf: LabelsOf): boolean =>
+const selectsAll = (terms: readonly AffinityTerm[], pod: CountedPod, labelsOf: LabelsOf): boolean =>
   terms.length > 0 && terms.every((t) => termSelects(t, pod, labelsOf));
 
 /** The pods that match all these terms, counted by the value of one label of their node. */

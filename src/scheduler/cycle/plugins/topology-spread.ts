@@ -2,7 +2,7 @@ import { type LabelSelector, matchesLabels } from "../../../kube/meta/index.js";
 import type { Cluster } from "../cluster.js";
 import { MAX_NODE_SCORE } from "../limits.js";
 import type { NodeInfo } from "../node-info.js";
-import type { PodInfo, SpreadConstraint } from "../pod-info.js";
+import type { CountedPod, PodInfo, SpreadConstraint } from "../pod-info.js";
 import type { Tally } from "../tally.js";
 import { untolerated } from "../tolerations.js";
 import { EMPTY_VALUE, NOWHERE } from "../topology.js";
@@ -37,7 +37,7 @@ const hasAllKeys = (constraints: readonly SpreadConstraint[], node: NodeInfo): b
 const selects = (selector: LabelSelector | undefined, pod: PodInfo): boolean =>
   selector !== undefined && matchesLabels(selector, pod.labels);
 /** Whether a constraint counts a placed pod; terminating ones do not count. An empty selector counts none. */
-const counts = (selector: LabelSelector, namespace: string, pod: PodInfo): boolean =>
+const counts = (selector: LabelSelector, namespace: string, pod: CountedPod): boolean =>
   selector.length > 0 && pod.namespace === namespace && !pod.isTerminating && matchesLabels(selector, pod.labels);
 
 /** Matching pods of one constraint by its label. `needed`: a node must have the labels of all these to count. */
