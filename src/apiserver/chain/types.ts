@@ -28,6 +28,7 @@ export interface ByteSink extends HttpSink {
 }
 export interface EventToShare {
   readonly type: string;
+  /** The object's name, behind its namespace and a slash where it has one. */
   readonly key: string;
   readonly length: number;
   /** Builds the object: at once, or when it is first used. */

@@ -72,7 +72,9 @@ class Watch {
   readonly #x: Exchange;
   readonly #plan: Plan;
   readonly #sink: ByteSink;
+  /** What the keys of the watched objects begin with, and those of all objects of their resource. */
   readonly #prefix: string;
+  readonly #resource: string;
   readonly #key: string;
   /** Where the client is in this process and wants what is stored: it takes it as it lies in the cache. */
   readonly #share: ByteSink["share"];
@@ -103,6 +105,7 @@ class Watch {
     this.#plan = plan;
     this.#sink = sink;
     this.#prefix = prefixOf(targetOf(x));
+    this.#resource = prefixOf({ row: x.found.row, namespace: "" });
     if (isConverted(x)) this.#gate = new ConversionGate(x, { open: () => this.#catchUp(), failed: (error) => this.#fail(error) });
     const { row, version } = x.found;
     this.#key = listKey([
@@ -132,8 +135,7 @@ class Watch {
     this.#endDue = options.sendInitialEvents === true && options.bookmarks;
     this.#behind = [...missed];
     const shown = cacher.revision;
-    const resource = this.#x.found.row.stored?.prefix as string;
-    this.#unsubscribe.push(cacher.subscribe(resource, { change: (c) => this.#change(c), broken: () => this.#end() }));
+    this.#unsubscribe.push(cacher.subscribe(this.#resource, { change: (c) => this.#change(c), broken: () => this.#end() }));
     const retired = this.#x.found.row.custom?.onRetired(() => this.#end());
     if (retired) this.#unsubscribe.push(retired);
     const seconds = options.timeoutSeconds || WATCH_SECONDS_MIN * (1 + this.#x.api.registry.ids.below(1_000) / 1_000);
@@ -242,7 +244,8 @@ class Watch {
   #send(type: EventType, object: CachedObject, revision = object.revision, isShared = true): void {
     if (this.#over) return;
     if (this.#share !== undefined && object.isJson) {
-      this.#sent(this.#share({ type, key: object.key, length: object.size, object: () => this.#asked(object, revision) }));
+      const key = object.key.slice(this.#resource.length);
+      this.#sent(this.#share({ type, key, length: object.size, object: () => this.#asked(object, revision) }));
       return;
     }
     if (this.#plan.output.as === "Table" && this.#tableHead) {

@@ -35,7 +35,7 @@ export interface TransportRequest {
 /** An event of a watch in this process: the apiserver's own object, frozen, instead of its bytes. */
 export interface SharedEvent {
   readonly type: string;
-  /** Identifies the event's object without building it. */
+  /** What `keyOf` says of the event's object, without building it. */
   readonly key: string;
   readonly object: object;
   /** Approximate size of the event in bytes. */

@@ -10,7 +10,7 @@ export interface WatchEvent<T> {
   /** A bookmark's object has a resource version and annotations, no more. */
   readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
   readonly object: T;
-  /** Identifies the object where it is only built at its first use. */
+  /** What `keyOf` says of the object, where it is only built at its first use. */
   readonly key?: string;
   /** Its size in bytes, there too. */
   readonly length?: number;
