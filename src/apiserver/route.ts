@@ -49,6 +49,8 @@ export async function toResource({ request, info, user, trail }: Asking, parts: 
   if (info.isVerbInPath) checkOldWatch(request, info);
   const part = found.row.subresources.find((s) => s.name === info.subresource);
   if (info.subresource !== "" && !part) throw found.row.custom ? notFound(found.row, info.name) : serverNotFound();
+  const loading = api.cacher.loading(found.row.stored?.prefix ?? "");
+  if (loading !== undefined) await loading;
   const x: Exchange = {
     api,
     request,

@@ -1,4 +1,3 @@
-import type { Bytes } from "../base/index.js";
 import { EtcdError, type KeyValue, type RangeRequest, type RangeResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import { encodeRecord, IndexKeyValue } from "./record.js";
@@ -14,7 +13,7 @@ export function range(store: Store, request: RangeRequest): RangeResult {
   const at = request.revision <= 0 ? now : request.revision;
   if (at < store.compactRevision) throw new EtcdError("compacted");
   if (request.rangeEnd.length === 0) return pointRange(store, request, at);
-  if (request.countOnly) return { kind: "range", kvs: [], more: false, count: countAt(store, request, at) };
+  if (request.countOnly) return countRange(store, request, at);
   return isSorted(request) || hasRevisionFilters(request) ? sortedRange(store, request, at) : keyOrderRange(store, request, at);
 }
 
@@ -30,12 +29,10 @@ function pointRange(store: Store, request: RangeRequest, at: number): RangeResul
   return { kind: "range", kvs: [answer(store, request, pos)], more: false, count: 1 };
 }
 
-function countAt(store: Store, request: { readonly key: Bytes; readonly rangeEnd: Bytes }, at: number): number {
+function countRange(store: Store, request: RangeRequest, at: number): RangeResult {
   const span = keySpan(request);
-  if (span.kind === "span" && at >= store.readRevision) return store.tree.countLive(span.from, span.to);
-  let count = 0;
-  for (const slot of store.slotsOf(span)) if (store.posAt(slot, at) !== NONE) count++;
-  return count;
+  if (span.kind === "point") return pointRange(store, request, at);
+  return { kind: "range", kvs: NO_KVS, more: false, count: countBetween(store, span.from, span.to, at) };
 }
 
 /** Returns keys up to the limit and only counts the rest. */
@@ -43,23 +40,45 @@ function keyOrderRange(store: Store, request: RangeRequest, at: number): RangeRe
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, at);
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-  const newest = at >= store.readRevision;
   const kvs: KeyValue[] = [];
-  let count = 0;
   let rest: string | undefined;
   store.tree.scan(span.from, span.to, (slot) => {
     const pos = store.posAt(slot, at);
     if (pos === NONE) return true;
     if (kvs.length < limit) kvs.push(answer(store, request, pos));
-    else if (newest) {
-      rest = store.table.keys[slot];
-      return false;
-    }
-    count++;
+    else rest = store.table.keys[slot];
+    return rest === undefined;
+  });
+  const count = kvs.length + (rest === undefined ? 0 : countBetween(store, rest, span.to, at));
+  return { kind: "range", kvs, more: count > kvs.length, count };
+}
+
+/**
+ * Keys that lived at a revision. Each page of a long list counts all that follow it, so it takes the cheaper way: those that live now, corrected by
+ * the records since; or a look at each key.
+ */
+function countBetween(store: Store, from: string, to: string | undefined, at: number): number {
+  const { log, table, tree } = store;
+  let count = tree.countLive(from, to);
+  if (at >= store.readRevision) return count;
+  if (store.readRevision - at > count) return countEach(store, from, to, at);
+  log.walk(at + 1, 0, (pos) => {
+    const [older, slot] = [log.older(pos), log.slot(pos)];
+    // Only a key's first record since then counts.
+    if (older !== NONE && log.main(older) > at) return true;
+    const key = table.keys[slot] as string;
+    if (key >= from && (to === undefined || key < to)) count += Number(store.posAt(slot, at) !== NONE) - Number(store.isLive(slot));
     return true;
   });
-  if (rest !== undefined) count += store.tree.countLive(rest, span.to);
-  return { kind: "range", kvs, more: count > kvs.length, count };
+  return count;
+}
+function countEach(store: Store, from: string, to: string | undefined, at: number): number {
+  let count = 0;
+  store.tree.scan(from, to, (slot) => {
+    if (store.posAt(slot, at) !== NONE) count++;
+    return true;
+  });
+  return count;
 }
 
 /**

@@ -6,15 +6,27 @@ import { RevisionCompacted } from "./errors.js";
 import type { Encoded } from "./handover.js";
 import { type CacheChange, History } from "./history.js";
 import { LargeObjects } from "./large-objects.js";
+import { LateLoad, type LateParts } from "./late-load.js";
 import { CACHE_WAIT_MS, FILL_PAGE_KEYS, HISTORY_AT_START, REWATCH_PAUSE_MS } from "./limits.js";
 import { Locked } from "./locked.js";
 import { Packer } from "./packed.js";
 import { before, type Snapshot } from "./snapshot.js";
-import { SortedObjects } from "./sorted-objects.js";
+import { behind, SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
 import type { Stored } from "./types.js";
 
 const ROOT = "/registry/";
+/** Keys from one on, and before another. */
+interface Span {
+  readonly from: string;
+  readonly to: string;
+}
+const spanOf = (prefix: string): Span => ({ from: prefix, to: behind(prefix) });
+/** All keys but those of these resources. */
+function spansBeside(resources: readonly string[]): readonly Span[] {
+  const left = [...resources].sort().map(spanOf);
+  return [ROOT, ...left.map(({ to }) => to)].map((from, i) => ({ from, to: left[i]?.from ?? behind(ROOT) }));
+}
 const ignore = (): void => {};
 const NONE: readonly CachedObject[] = [];
 interface Amount {
@@ -41,7 +53,7 @@ export type UnknownVersion = (value: Bytes) => string | undefined;
 export interface CacherOptions {
   /** By default every value can be read. */
   readonly unknown?: UnknownVersion;
-  /** Resources, as prefixes of keys, that have many objects and are hardly read: they take little memory, and more time to read. */
+  /** Resources, as prefixes of keys, that have many objects and are hardly read: they take little memory, and are loaded last. */
   readonly packed?: readonly string[];
 }
 
@@ -67,6 +79,8 @@ export class Cacher {
   readonly #unknown: UnknownVersion;
   /** By resource, of those that are packed. */
   readonly #packed: ReadonlyMap<string, Keeping>;
+  /** Those of them that are not loaded yet. */
+  readonly #late = new Map<string, LateLoad>();
   readonly #others: Keeping;
   readonly #large: LargeObjects;
 
@@ -103,11 +117,35 @@ export class Cacher {
     const revision = await this.#fillBehind(now, HISTORY_AT_START);
     this.#history.reset(revision);
     this.#reach(revision);
+    for (const resource of this.#packed.keys()) this.#loadLate(resource, revision);
     this.#watch();
     while (!this.#stopped && !(await this.waitFor(now)));
   }
+  /** To be awaited before objects of the resource are read, where it is a promise: it is one of those that are loaded after the start. */
+  loading(resource: string): Promise<void> | undefined {
+    return this.#late.get(resource)?.done;
+  }
+  #loadLate(resource: string, revision: number): void {
+    const parts: LateParts = {
+      clock: this.#clock,
+      log: this.#log,
+      fill: (at, isWanted) => this.#fill(at, spanOf(resource), isWanted),
+      waitFor: (at) => this.waitFor(at),
+      finish: (changes, unknownUpTo) => {
+        this.#late.delete(resource);
+        if (unknownUpTo !== undefined) this.#breakOff(resource, unknownUpTo);
+        for (const change of changes) this.#change(change);
+      },
+    };
+    this.#late.set(resource, new LateLoad(parts, revision));
+  }
+  #cancelLate(): void {
+    for (const load of this.#late.values()) load.cancel();
+    this.#late.clear();
+  }
   stop(): void {
     this.#stopped = true;
+    this.#cancelLate();
     this.#locked.stop();
     this.#large.stop();
     this.#stream?.close();
@@ -200,7 +238,9 @@ export class Cacher {
   /** Fills the cache at an older revision: as old as requested, or as the store's history allows. */
   async #fillBehind(now: number, distance: number): Promise<number> {
     try {
-      return await this.#fill(Math.max(now - distance, 1));
+      const revision = Math.max(now - distance, 1);
+      for (const span of spansBeside([...this.#packed.keys()])) await this.#fill(revision, span);
+      return revision;
     } catch (error) {
       if (!(error instanceof RevisionCompacted) || distance === 0) throw error;
       return this.#fillBehind(now, Math.floor(distance / 4));
@@ -210,25 +250,26 @@ export class Cacher {
    * With what was there at a revision; 0: now. Page by page, each at once: the plugins of admission and the authorizers read the cache meanwhile,
    * and must not find it without webhooks, policies or quotas.
    */
-  async #fill(at: number): Promise<number> {
+  async #fill(at: number, { from: first, to }: Span, isWanted = (): boolean => true): Promise<number> {
     let revision = at;
-    let from = ROOT;
+    let from = first;
     for (;;) {
-      const page = await this.#store.page(ROOT, { from, revision, limit: FILL_PAGE_KEYS });
+      const page = await this.#store.page(ROOT, { from, to, revision, limit: FILL_PAGE_KEYS });
       revision = page.revision;
+      if (!isWanted()) return revision;
       const last = page.more ? page.items.at(-1) : undefined;
-      this.#replace(page.items, from, last?.key);
+      const next = last === undefined ? to : `${last.key}\0`;
+      this.#replace(page.items, { from, to: next });
       if (!last) return revision;
-      from = `${last.key}\0`;
+      from = next;
     }
   }
-  /** Everything from one key to another, or to the end. */
-  #replace(items: readonly Stored[], from: string, to: string | undefined): void {
+  #replace(items: readonly Stored[], { from, to }: Span): void {
     const known = items.filter((item) => this.#isKnown(item));
     const there = new Set(known.map(({ key }) => key));
     const gone: string[] = [];
     for (const { key } of this.#objects.below(ROOT, from)) {
-      if (to !== undefined && key > to) break;
+      if (key >= to) break;
       if (!there.has(key)) gone.push(key);
     }
     for (const key of gone) this.#delete(key);
@@ -291,6 +332,8 @@ export class Cacher {
 
   #change(event: WatchEvent): void {
     const text = utf8Text(event.kv.key);
+    const late = this.#late.size === 0 ? undefined : this.#late.get(resourceOf(text));
+    if (late !== undefined) return late.hold(event);
     // One text for all versions: each would bring its own.
     const key = this.#objects.get(text)?.key ?? text;
     const { value, modRevision: revision } = event.kv;
@@ -339,7 +382,8 @@ export class Cacher {
   /** The store compacted its history while the watch was broken: read everything again, and make watchers start again. */
   #refill(): void {
     this.#log.warn("cache fell behind the compaction, reloading it");
-    this.#fill(0).then(
+    this.#cancelLate();
+    this.#fill(0, spanOf(ROOT)).then(
       (revision) => {
         this.#history.reset(revision);
         for (const all of [...this.#subscribers.values()]) for (const subscriber of [...all]) subscriber.broken();

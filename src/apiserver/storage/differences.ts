@@ -1,5 +1,3 @@
-import { latin1, utf8, utf8Text } from "../../base/index.js";
-
 /** A place is written as one character, which must not be the quotation mark. */
 const FIRST_PLACE = '"'.charCodeAt(0) + 1;
 /** JSON has no control characters, so a piece never begins with one of these. */
@@ -9,23 +7,42 @@ const AS_UUID = "\u0002";
 const KNOWN_MAX = 32;
 const UUID_CHARACTERS = 36;
 const UUID_BYTES = 16;
-const uuid = Buffer.alloc(UUID_BYTES);
-const uuidCharacters = Buffer.alloc(UUID_CHARACTERS, "-");
 /** Where the two digits of each byte stand. */
 const DIGITS_AT = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
-const DIGITS = Buffer.from("0123456789abcdef");
+const DASHES_AT = [8, 13, 18, 23];
+const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
+const DASH = "-".charCodeAt(0);
+const QUOTE = '"'.charCodeAt(0);
+/** Codes of the characters that are being put together: a call into Node for each would take as long as all the rest. */
+const uuid: number[] = Array(UUID_BYTES).fill(0);
+const uuidCharacters: number[] = Array(UUID_CHARACTERS).fill(DASH);
 
 /**
- * The pieces of a text that are not as in `from`, each after the character of its place. An object's name and times stand in it several times, and
+ * The pieces of a text that are not as in `from`, which has as many, each after the character of its place. An object's name and times stand in it several times, and
  * in its key: again they take two characters. A UUID takes its 16 bytes.
  */
-export function differences(from: readonly string[], pieces: readonly string[], key: string): string {
+export function differences(from: readonly string[], whole: string, key: string): string {
   const known = namesIn(key);
-  let text = "";
-  for (const [at, piece] of pieces.entries())
-    if (piece !== from[at]) text += `${String.fromCharCode(at + FIRST_PLACE)}${shortened(piece, known)}`;
-  // A text of its own: V8 would keep the whole of which these are parts.
-  return utf8Text(utf8(text));
+  const parts: string[] = [];
+  let start = 0;
+  for (let at = 0; at < from.length; at++) {
+    const expected = from[at] as string;
+    let end = start + expected.length;
+    const isSame = (end === whole.length || whole.charCodeAt(end) === QUOTE) && whole.startsWith(expected, start);
+    if (!isSame) {
+      end = at === from.length - 1 ? whole.length : whole.indexOf('"', start);
+      parts.push(String.fromCharCode(at + FIRST_PLACE), shortened(whole.slice(start, end), known));
+    }
+    start = end + 1;
+  }
+  // Joined, it is a text of its own: V8 would keep the whole of which these are parts.
+  return parts.join("");
+}
+/** Of a text, between its quotation marks. */
+export function countPieces(whole: string): number {
+  let count = 1;
+  for (let at = whole.indexOf('"'); at >= 0; at = whole.indexOf('"', at + 1)) count++;
+  return count;
 }
 function shortened(piece: string, known: string[]): string {
   const which = known.indexOf(piece);
@@ -93,16 +110,22 @@ function namesIn(key: string): string[] {
 
 /** As characters of one byte each. undefined: it is none, or is written otherwise. */
 function uuidBytes(piece: string): string | undefined {
-  if (piece.length !== UUID_CHARACTERS || piece[8] !== "-") return undefined;
-  uuid.write(piece.replaceAll("-", ""), "hex");
-  const bytes = latin1(uuid);
-  return uuidText(bytes) === piece ? bytes : undefined;
+  if (piece.length !== UUID_CHARACTERS || DASHES_AT.some((at) => piece.charCodeAt(at) !== DASH)) return undefined;
+  for (let i = 0; i < UUID_BYTES; i++) {
+    const at = DIGITS_AT[i] as number;
+    const [high, low] = [digitValue(piece.charCodeAt(at)), digitValue(piece.charCodeAt(at + 1))];
+    if (high < 0 || low < 0) return undefined;
+    uuid[i] = (high << 4) | low;
+  }
+  return String.fromCharCode(...uuid);
 }
+/** -1: no hexadecimal digit in lower case. */
+const digitValue = (code: number): number => (code >= 0x30 && code <= 0x39 ? code - 0x30 : code >= 0x61 && code <= 0x66 ? code - 0x57 : -1);
 function uuidText(bytes: string): string {
-  for (const [i, at] of DIGITS_AT.entries()) {
-    const byte = bytes.charCodeAt(i);
+  for (let i = 0; i < UUID_BYTES; i++) {
+    const [at, byte] = [DIGITS_AT[i] as number, bytes.charCodeAt(i)];
     uuidCharacters[at] = DIGITS[byte >>> 4] as number;
     uuidCharacters[at + 1] = DIGITS[byte & 15] as number;
   }
-  return latin1(uuidCharacters);
+  return String.fromCharCode(...uuidCharacters);
 }

@@ -16,7 +16,9 @@ export const NEWS_CHANGES_MAX = 512;
 export const NEWS_MS_MIN = 1_000;
 /** Revisions that a cache reads from the store's history when it starts, for watchers that come from elsewhere. Ours. */
 export const HISTORY_AT_START = 4_096;
-/** Bytes of values in that history. */
+/** Changes of events that wait while events are loaded. With more, they are loaded again. Ours. */
+export const LATE_CHANGES_MAX = 50_000;
+/** Bytes of values in the history of changes. */
 export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
 /** Kubernetes: how long a read waits for a cache to reach the revision that it names. */
 export const CACHE_WAIT_MS = 3_000;

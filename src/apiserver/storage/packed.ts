@@ -1,4 +1,4 @@
-import { Differences, differences, mayBeAmong, type Sought } from "./differences.js";
+import { countPieces, Differences, differences, mayBeAmong, type Sought } from "./differences.js";
 
 /** Longer texts are few, and to compare them would take its time. */
 const PIECES_MAX = 1_000;
@@ -73,18 +73,18 @@ export class Packer {
 
   /** undefined: it takes least as it is. */
   pack(value: string, key: string): Packed | undefined {
-    const pieces = value.split('"');
-    if (pieces.length > PIECES_MAX) return undefined;
-    const pattern = this.#patterns.get(pieces.length);
+    const count = countPieces(value);
+    if (count > PIECES_MAX) return undefined;
+    const pattern = this.#patterns.get(count);
     if (pattern !== undefined) {
       pattern.uses++;
-      const text = differences(pattern.pieces, pieces, key);
+      const text = differences(pattern.pieces, value, key);
       if (text.length < value.length * SHARE_MAX) return new Different(pattern, text);
       if (pattern.uses < USES_MIN) return undefined;
     }
-    const next = new Pattern(pieces);
-    this.#patterns.delete(pieces.length);
-    this.#patterns.set(pieces.length, next);
+    const next = new Pattern(value.split('"'));
+    this.#patterns.delete(count);
+    this.#patterns.set(count, next);
     const [oldest] = this.#patterns.keys();
     if (this.#patterns.size > PATTERNS_MAX && oldest !== undefined) this.#patterns.delete(oldest);
     return next;

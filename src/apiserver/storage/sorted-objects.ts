@@ -94,7 +94,7 @@ export class SortedObjects {
 }
 
 /** The first text behind all that begin with the prefix, which is not empty. */
-const behind = (prefix: string): string => `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
+export const behind = (prefix: string): string => `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
 
 /** The place of the first that is not before the key. */
 function firstFrom(run: readonly CachedObject[], key: string): number {

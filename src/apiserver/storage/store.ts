@@ -56,12 +56,15 @@ export class ObjectStore {
     return r.header.revision;
   }
 
-  /** Keys in [from, end of prefix) at a revision (0: now); rejects with RevisionCompacted or RevisionInFuture. */
-  async page(prefix: string, options: { readonly from?: string; readonly revision?: number; readonly limit: number }): Promise<Page> {
+  /** Keys in [from, to), by default those of the prefix, at a revision (0: now); rejects with RevisionCompacted or RevisionInFuture. */
+  async page(
+    prefix: string,
+    options: { readonly from?: string; readonly to?: string; readonly revision?: number; readonly limit: number },
+  ): Promise<Page> {
     const began = this.clock.monotonicMs();
     const request = {
       key: utf8(options.from ?? prefix),
-      rangeEnd: prefixEnd(utf8(prefix)),
+      rangeEnd: options.to === undefined ? prefixEnd(utf8(prefix)) : utf8(options.to),
       revision: options.revision ?? 0,
       limit: options.limit,
     };

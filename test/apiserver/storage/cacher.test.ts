@@ -1,8 +1,8 @@
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Cacher, ObjectStore } from "../../../src/apiserver/storage/index.js";
 import { HISTORY_AT_START } from "../../../src/apiserver/storage/limits.js";
 import { revision, utf8 } from "../../../src/base/index.js";
-import { rangeRequest, type WatchSink } from "../../../src/etcd/api/index.js";
+import { putRequest, rangeRequest, type WatchSink } from "../../../src/etcd/api/index.js";
 import { createNodeClock } from "../../../src/host/node/index.js";
 import { type MemoryMember, openInMemory, SILENT } from "../../../src/testing/member.js";
 import { until } from "../../kit/until.js";
@@ -104,4 +104,59 @@ test("a cache that is filled anew has everything meanwhile, and in the end nothi
   await until("it is filled", () => cacher.revision > header.revision);
   expect(shown()).toEqual(["a"]);
   expect(told(a)).toBeUndefined();
+});
+
+describe("a resource that is loaded after the others", () => {
+  const OTHER = "/registry/secrets/";
+  /** A cache whose reads of config maps wait, or fail, as the test says. */
+  function held() {
+    const page = store.page.bind(store);
+    const gate = { release: (): void => {}, failures: 0 };
+    const released = new Promise<void>((resolve) => {
+      gate.release = resolve;
+    });
+    store.page = async (prefix, options) => {
+      if (!options.from?.startsWith(PREFIX)) return page(prefix, options);
+      await released;
+      if (gate.failures-- > 0) throw new Error("the store is away");
+      return page(prefix, options);
+    };
+    cacher = new Cacher(store, clock, SILENT, { packed: [PREFIX] });
+    return gate;
+  }
+  /** Config maps a, b and c become a and d while they are not loaded yet. */
+  async function changedMeanwhile(): Promise<number> {
+    const [a, b, c] = [await create("a"), await create("b"), await create("c")];
+    for (const key of ["/registry/a/first", `${OTHER}s`]) await store.create(key, utf8("{}"));
+    for (let i = 0; i < HISTORY_AT_START; i += 1) await member.api.put({}, putRequest({ key: utf8("elsewhere"), value: utf8("") }));
+    await store.delete(`${PREFIX}b`, b);
+    await cacher.start();
+    await store.update(`${PREFIX}a`, a, utf8("{ }"));
+    await store.delete(`${PREFIX}c`, c);
+    await create("d");
+    await cacher.current();
+    return cacher.oldest(PREFIX);
+  }
+
+  test("does not hold up the start, and then has every change since, in order", async () => {
+    const gate = held();
+    const since = await changedMeanwhile();
+    expect([cacher.size, cacher.get(`${OTHER}s`)?.key, cacher.loading(OTHER)]).toEqual([2, `${OTHER}s`, undefined]);
+    gate.release();
+    await cacher.loading(PREFIX);
+    expect([shown(), cacher.loading(PREFIX)]).toEqual([["a", "d"], undefined]);
+    expect(told(since)).toEqual(["deleted b", "changed a", "deleted c", "added d"]);
+  });
+
+  test("is read as it is now after a failure, and watches from before must list again", async () => {
+    const gate = held();
+    const since = await changedMeanwhile();
+    gate.failures = 2;
+    gate.release();
+    await cacher.loading(PREFIX);
+    expect([shown(), told(since)]).toEqual([["a", "d"], undefined]);
+    const now = cacher.revision;
+    await cacher.waitFor(await create("e"));
+    expect(told(now)).toEqual(["added e"]);
+  });
 });
