@@ -84,7 +84,7 @@ export function createCore(config: RaftConfig, start: RaftStart, faults: Faults)
 }
 
 function startState(config: RaftConfig, start: RaftStart, faults: Faults): State {
-  const log = new RaftLog(start.snapshot, start.entries, start.hardState.commit);
+  const log = new RaftLog(start.snapshot, start.entries, start.hardState.commit, start.applied);
   const { term, vote } = start.hardState;
   check(term >= log.lastTerm, `the disk remembers term ${term} but the log has term ${log.lastTerm}`);
   const s: State = {

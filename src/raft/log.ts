@@ -29,11 +29,16 @@ export class RaftLog {
   #written: Index;
   #persisted: Index;
 
-  constructor(snapshot: SnapshotMeta, entries: readonly Entry[], committed: Index) {
-    this.#base = snapshot.index;
-    this.#baseTerm = snapshot.term;
-    this.#packed = snapshot.index;
-    this.#entries = entries.slice();
+  /** `applied`: as in `RaftStart`. */
+  constructor(snapshot: SnapshotMeta, entries: readonly Entry[], committed: Index, applied: readonly Entry[] = NONE) {
+    const [base = snapshot, ...kept] = applied;
+    const end = applied.at(-1) ?? snapshot;
+    check(end.index === snapshot.index && end.term === snapshot.term, `the applied entries end at ${end.index}, not with the snapshot`);
+    checkContiguous(base, kept);
+    this.#base = base.index;
+    this.#baseTerm = base.term;
+    this.#packed = base.index;
+    this.#entries = [...kept, ...entries];
     this.#applied = snapshot.index;
     this.#delivered = snapshot.index;
     this.#written = this.last;
@@ -41,6 +46,9 @@ export class RaftLog {
     checkContiguous(snapshot, entries);
     check(committed <= this.last, `the disk remembers commit ${committed} but the log ends at ${this.last}`);
     this.#committed = committed > snapshot.index ? committed : snapshot.index;
+    this.#loose = this.bytes(index(base.index + 1), snapshot.index);
+    // Their data may be views of all that was read from the disk.
+    while (this.#packed < this.#applied) this.#packNext();
   }
 
   get base(): Index {
@@ -269,7 +277,7 @@ export class RaftLog {
 
 const least = (a: number, b: number): Index => Math.min(a, b) as Index;
 
-function checkContiguous(snapshot: SnapshotMeta, entries: readonly Entry[]): void {
+function checkContiguous(snapshot: Pick<SnapshotMeta, "index" | "term">, entries: readonly Entry[]): void {
   let before: { readonly index: Index; readonly term: Term } = snapshot;
   for (const entry of entries) {
     check(entry.index === before.index + 1, `the log on disk jumps from ${before.index} to ${entry.index}`);

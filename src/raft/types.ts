@@ -215,6 +215,11 @@ export interface RaftStart {
   readonly snapshot: SnapshotMeta;
   /** The log after the snapshot, without gaps. */
   readonly entries: readonly Entry[];
+  /**
+   * Entries that end with the snapshot's own, without gaps. Followers that lack only some of those after the first get them, and no snapshot. Default:
+   * none.
+   */
+  readonly applied?: readonly Entry[];
   /** A new cluster's first start: the member with the lowest id campaigns at once, the others wait for it. */
   readonly firstStart: boolean;
   /** A restarted process: it asks for pre-votes soon instead of waiting for a full election timeout. Not with lease reads. */

@@ -53,6 +53,19 @@ test.each(["follower", "leader"])(
   },
 );
 
+test("members that stopped a few entries apart need no snapshot when all start again", async () => {
+  const world = await filled(33);
+  const first = world.nodes.find((node) => node !== leaderOf(world)) as Node;
+  world.crash(first, "kill");
+  for (let i = 0; i < 5; i++) await put(world, "small", utf8("last"));
+  // The others have written their checkpoints by then.
+  await world.run(world.nowMs + 5_000);
+  for (const node of world.nodes) world.crash(node, "kill");
+  for (const node of world.nodes) void world.start(node);
+  await world.run(world.nowMs + 10_000);
+  expect([memberOf(first).counters.snapshotsInstalled, lagOf(world, first)]).toEqual([0, 0]);
+});
+
 test("nothing is kept for one that stays away, and one snapshot is enough for it, however slowly it arrives", async () => {
   const world = await filled(32);
   const away = world.nodes.find((node) => node !== leaderOf(world)) as Node;

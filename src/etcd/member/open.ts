@@ -3,11 +3,11 @@ import { hexId, type Index, index, memberId, NO_MEMBER, term, utf8, utf8Text } f
 import { StoreContradiction } from "../../mvcc/index.js";
 import type { Mvcc, MvccOptions } from "../../mvcc/types.js";
 import { DEFAULT_RAFT_LIMITS } from "../../raft/index.js";
-import type { Entry, HardState, Raft, RaftConfig, SnapshotMeta } from "../../raft/types.js";
+import type { Entry, HardState, Raft, RaftConfig, RaftStart } from "../../raft/types.js";
 import type { Wal, WalContents } from "../../wal/types.js";
 import { AUTH_FROM, AUTH_TO, AuthState } from "../auth/index.js";
 import { Applier, NO_TOKENS, type State } from "./applier.js";
-import { JITTER_MS, LEADERLESS_RETRY_MS, STAGGER_MS, TICK_MS } from "./limits.js";
+import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, STAGGER_MS, TICK_MS } from "./limits.js";
 import { ClusterMembers } from "./membership.js";
 import type { MemberParts } from "./options.js";
 
@@ -135,7 +135,12 @@ async function bornNow(parts: MemberParts, hooks: StateHooks): Promise<Opened> {
   const mvcc = await loadMvcc(parts, backend, hooks);
   const members = new ClusterMembers(clusterId, initialMembers);
   const state: State = { mvcc, auth: await loadAuth(backend), members, appliedIndex: start.index, appliedTerm: start.term };
-  const raft = createRaftOf(parts, { ...start, membership: members.raftMembership() }, hardState, [], founding);
+  const raft = createRaftOf(parts, {
+    hardState,
+    snapshot: { ...start, membership: members.raftMembership() },
+    entries: [],
+    firstStart: founding,
+  });
   return { backend, wal, raft, state, hardState, rebuildingUpTo: index(0), hooks };
 }
 
@@ -164,8 +169,26 @@ async function reopen(parts: MemberParts, wal: Wal, contents: WalContents, loade
   const at = { index: state.appliedIndex, term: state.appliedTerm };
   const last = contents.entries.at(-1)?.index ?? contents.start.index;
   if (parts.config.forceNewCluster || last < at.index) await wal.reset(at, { ...hardState, commit: at.index });
-  const raft = createRaftOf(parts, { ...at, membership: state.members.raftMembership() }, hardState, entries, false);
+  const snapshot = { ...at, membership: state.members.raftMembership() };
+  const kept = parts.config.forceNewCluster ? [] : keptBefore(at, contents.entries, parts.config.keepEntries);
+  const raft = createRaftOf(parts, { hardState, snapshot, entries, applied: kept, firstStart: false });
   return { backend, wal, raft, state, hardState, rebuildingUpTo: await readRebuilding(parts), hooks };
+}
+
+/**
+ * The newest entries up to the checkpoint, for followers that are late. Members that are stopped together end a few entries apart: without these, the
+ * first of them would be sent the whole store.
+ */
+function keptBefore(checkpoint: Pick<Entry, "index" | "term">, entries: readonly Entry[], countMax: number): readonly Entry[] {
+  const end = entries.findIndex((entry) => entry.index === checkpoint.index);
+  // A crash while a snapshot was installed may have left another leader's entries. If the last one is the same, so are all before it (Raft 5.3).
+  if (entries[end]?.term !== checkpoint.term) return [];
+  let from = end;
+  for (let bytes = 0; from > 0 && end - from < countMax; from--) {
+    bytes += (entries[from] as Entry).data.length;
+    if (bytes > KEEP_BYTES) break;
+  }
+  return entries.slice(from, end + 1);
 }
 
 /** --force-new-cluster: what is committed here counts, all other members are removed. */
@@ -196,7 +219,12 @@ async function rebuildFromPeers(parts: MemberParts, wal: Wal, contents: WalConte
   const backend = await parts.openBackend();
   const mvcc = await loadMvcc(parts, backend, hooks);
   const members = new ClusterMembers(parts.config.clusterId, []);
-  const raft = createRaftOf(parts, { ...NOTHING, membership: members.raftMembership() }, hardState, [], false);
+  const raft = createRaftOf(parts, {
+    hardState,
+    snapshot: { ...NOTHING, membership: members.raftMembership() },
+    entries: [],
+    firstStart: false,
+  });
   const state: State = { mvcc, auth: await loadAuth(backend), members, appliedIndex: NOTHING.index, appliedTerm: NOTHING.term };
   return { backend, wal, raft, state, hardState, rebuildingUpTo: last, hooks };
 }
@@ -211,13 +239,7 @@ async function readRebuilding(parts: MemberParts): Promise<Index> {
   return index(Number.isSafeInteger(value) && value > 0 ? value : 0);
 }
 
-function createRaftOf(
-  parts: MemberParts,
-  snapshot: SnapshotMeta,
-  hardState: HardState,
-  entries: readonly Entry[],
-  firstStart: boolean,
-): Raft {
+function createRaftOf(parts: MemberParts, start: RaftStart): Raft {
   const { id, electionMs, heartbeatMs, leaseReads, requestBytesMax } = parts.config;
   const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
   const config: RaftConfig = {
@@ -231,5 +253,5 @@ function createRaftOf(
     leaseReads,
     limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: requestBytesMax },
   };
-  return parts.createRaft(config, { hardState, snapshot, entries, firstStart, returning: !firstStart });
+  return parts.createRaft(config, { ...start, returning: !start.firstStart });
 }
