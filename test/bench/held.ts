@@ -20,6 +20,7 @@ const sizeFor = (nodes: number): Size => ({ nodes, deployments: Math.ceil((nodes
 const SMALL = { nodes: 3, deployments: 2, replicas: 5 };
 const READY_MS_A_POD = 20;
 const READY_MS_MIN = 60_000;
+const BACK_MS_MAX = 300_000;
 const LOOK_MS = 1_000;
 /** With more of them each would wait until this process has read what the others got. */
 const CLIENTS = 2;
@@ -40,6 +41,7 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
     await pause(options.settleSeconds * 1_000);
     const memory = megabytesOf(api);
     const waits = await asked(client, options.seconds * 1_000);
+    const back = await killedLeader(api);
     const what = `${size.nodes} hollow nodes and ${size.deployments * size.replicas} pods`;
     const lower = { better: "lower", peer: [] } as const;
     return [
@@ -52,6 +54,7 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
         note: "what they share counts once",
       },
       ...[...waits].map(([name, ms]) => ({ ...lower, name: `- ${name}, p99 of ${ms.length}`, unit: "ms", ours: [p99(ms)] })),
+      { ...lower, name: "- the leader is killed and started again, until its API is ready", unit: "ms", ours: [back] },
     ];
   } finally {
     await api.stop();
@@ -73,6 +76,15 @@ async function filled(client: RestClient, { deployments, replicas }: Size): Prom
     return (await resource.list()).items.every((d) => d.status?.readyReplicas === replicas);
   };
   await until("all pods are ready", areReady, Math.max(READY_MS_MIN, deployments * replicas * READY_MS_A_POD));
+}
+
+async function killedLeader(api: TestApi): Promise<number> {
+  await api.killLeader();
+  const from = performance.now();
+  await api.trimast("start", "--all");
+  const isReady = async (server: string): Promise<boolean> => (await api.requestAt(server, "GET", "/readyz", undefined, {})).code === 200;
+  for (const server of api.servers) await until(`${server} is ready`, () => isReady(server), BACK_MS_MAX);
+  return performance.now() - from;
 }
 
 /** Proportional set sizes: pages of the program that several have in common are counted once. */
