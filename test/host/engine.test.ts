@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { garbageAfter, givesBack, growthPercent } from "../../src/host/node/engine.js";
+import { BUDGET, garbageAfter, givesBack, growthPercent } from "../../src/host/node/engine.js";
 
 const MIB = 1024 ** 2;
 
@@ -43,7 +43,7 @@ describe("what V8 is told about a master", () => {
 
   test("this Node knows the flags: an unknown one would be ignored, with a line on stderr", () => {
     const known = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
-    for (const flag of ["--heap-growing-percent ", "--interrupt-budget ", "--optimize-for-size ", "--semi-space-growth-factor "])
+    for (const flag of ["--heap-growing-percent ", `${BUDGET.flag} `, "--optimize-for-size ", "--semi-space-growth-factor "])
       expect(known).toContain(flag);
   });
 });

@@ -2,8 +2,14 @@ import { constants, type PerformanceEntry, PerformanceObserver, performance } fr
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { Trimmer } from "./allocator.js";
 
-/** Bytes of bytecode that a function runs between two looks at whether it is worth optimizing: V8's own, in Node 20. */
-const INTERRUPT_BUDGET_BYTES = 67_584;
+/**
+ * How much a function runs before it is optimized, with V8's own value: bytes of bytecode in Node 20, calls from Node 22 on. Each V8 knows one of the
+ * two flags, and prints an error for the other.
+ */
+export const BUDGET =
+  Number.parseInt(process.versions.v8, 10) < 12
+    ? { flag: "--interrupt-budget", usual: 67_584 }
+    : { flag: "--invocation-count-for-turbofan", usual: 3_000 };
 const YOUNG_FACTOR = 8;
 /** A process is young so long. */
 const YOUNG_MS = 10_000;
@@ -17,7 +23,7 @@ export function optimizeLater(): void {
   setBudget(YOUNG_FACTOR);
   setTimeout(() => setBudget(1), YOUNG_MS).unref();
 }
-const setBudget = (factor: number): void => setFlagsFromString(`--interrupt-budget=${factor * INTERRUPT_BUDGET_BYTES}`);
+const setBudget = (factor: number): void => setFlagsFromString(`${BUDGET.flag}=${factor * BUDGET.usual}`);
 
 /** What may gather between two full collections: little while they are rare, more where one would follow the other. */
 const GARBAGE_BYTES_MIN = 16 * 1024 ** 2;
