@@ -85,10 +85,9 @@ export class CachedObject implements Stored {
     return this.#value instanceof Uint8Array ? this.#value : utf8(this.#text as string);
   }
   /** From now on `value` is the same bytes at each call, so that they can be the key of a map. */
-  pin(): Bytes {
+  pin(): void {
     if (!this.#keeping.isPinned) this.#keeping = { large: this.#keeping.large, isPinned: true };
-    this.#value = this.value;
-    return this.#value;
+    if (!(this.#value instanceof Uint8Array)) this.#value = keptBytes(this.value);
   }
   /** undefined: it is kept as bytes. */
   get #text(): string | undefined {

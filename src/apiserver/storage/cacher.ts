@@ -5,28 +5,17 @@ import { CachedObject, type Keeping } from "./cached-object.js";
 import { RevisionCompacted } from "./errors.js";
 import type { Encoded } from "./handover.js";
 import { type CacheChange, History } from "./history.js";
+import { ROOT, resourceOf, type Span, spanOf, spansBeside } from "./keys.js";
 import { LargeObjects } from "./large-objects.js";
 import { LateLoad, type LateParts } from "./late-load.js";
 import { CACHE_WAIT_MS, FILL_PAGE_KEYS, HISTORY_AT_START, REWATCH_PAUSE_MS } from "./limits.js";
 import { Locked } from "./locked.js";
 import { Packer } from "./packed.js";
 import { before, type Snapshot } from "./snapshot.js";
-import { behind, SortedObjects } from "./sorted-objects.js";
+import { SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
 import type { Stored } from "./types.js";
 
-const ROOT = "/registry/";
-/** Keys from one on, and before another. */
-interface Span {
-  readonly from: string;
-  readonly to: string;
-}
-const spanOf = (prefix: string): Span => ({ from: prefix, to: behind(prefix) });
-/** All keys but those of these resources. */
-function spansBeside(resources: readonly string[]): readonly Span[] {
-  const left = [...resources].sort().map(spanOf);
-  return [ROOT, ...left.map(({ to }) => to)].map((from, i) => ({ from, to: left[i]?.from ?? behind(ROOT) }));
-}
 const ignore = (): void => {};
 const NONE: readonly CachedObject[] = [];
 interface Amount {
@@ -402,12 +391,4 @@ export class Cacher {
     this.#revision = revision;
     for (const waiter of [...this.#waiters]) if (waiter.revision <= revision) waiter.done(true);
   }
-}
-
-/** "/registry/pods/ns/name" is of "/registry/pods/"; services and the resources of a named group have one level more. */
-function resourceOf(key: string): string {
-  const second = key.indexOf("/", ROOT.length);
-  const first = key.slice(ROOT.length, second);
-  if (first !== "services" && !first.includes(".")) return key.slice(0, second + 1);
-  return key.slice(0, key.indexOf("/", second + 1) + 1);
 }

@@ -1,7 +1,7 @@
 import { copyBytes } from "../../base/index.js";
 import type { WatchEvent } from "../../etcd/api/index.js";
 import type { Clock, Log } from "../../host/index.js";
-import { LATE_CHANGES_MAX, REWATCH_PAUSE_MS } from "./limits.js";
+import { LATE_CHANGES_MAX, READ_AGAIN_MS } from "./limits.js";
 
 /** What a late load needs of the cache, for its one resource. */
 export interface LateParts {
@@ -44,14 +44,17 @@ export class LateLoad {
 
   async #run(first: number): Promise<void> {
     const { clock, log } = this.#parts;
+    let logged = "";
     // The first revision may have been compacted by now: later attempts read the newest.
     for (let revision = first; !this.#isCancelled; revision = 0) {
       try {
         if (await this.#load(revision)) return;
       } catch (error) {
         if (this.#isCancelled) return;
-        log.debug("cannot load events into the cache, retrying", { why: (error as Error).message });
-        await new Promise<void>((resolve) => clock.after(REWATCH_PAUSE_MS, resolve));
+        const why = (error as Error).message;
+        if (why !== logged) log.warn("cannot load events into the cache, retrying", { why });
+        logged = why;
+        await new Promise<void>((resolve) => clock.after(READ_AGAIN_MS, resolve));
       }
     }
   }

@@ -22,7 +22,7 @@ export const LATE_CHANGES_MAX = 50_000;
 export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
 /** Kubernetes: how long a read waits for a cache to reach the revision that it names. */
 export const CACHE_WAIT_MS = 3_000;
-/** Between attempts to read values whose keys are not there: at first, and in the end. Ours. */
+/** Between attempts to read values whose keys are not there, or events after a failure: at first, and in the end. Ours. */
 export const READ_AGAIN_MS = 500;
 export const READ_AGAIN_MS_MAX = 10_000;
 /** So many of them are read at a time. */

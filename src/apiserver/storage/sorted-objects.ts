@@ -1,4 +1,5 @@
 import type { CachedObject } from "./cached-object.js";
+import { behind } from "./keys.js";
 import { SORTED_RUN_MAX } from "./limits.js";
 
 /** Objects in key order, in runs that are split when full: an insertion moves only the rest of one run, however many objects there are. */
@@ -92,9 +93,6 @@ export class SortedObjects {
     return Math.max(0, low - 1);
   }
 }
-
-/** The first text behind all that begin with the prefix, which is not empty. */
-export const behind = (prefix: string): string => `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
 
 /** The place of the first that is not before the key. */
 function firstFrom(run: readonly CachedObject[], key: string): number {

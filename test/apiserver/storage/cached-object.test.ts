@@ -39,7 +39,8 @@ describe.each([
 
   test("that is pinned has the same bytes from then on", () => {
     const object = kept(stored(note, end));
-    const bytes = object.pin();
+    object.pin();
+    const bytes = object.value;
     object.supersede(new Packer());
     expect(object.value).toBe(bytes);
   });
