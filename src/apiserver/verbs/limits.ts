@@ -28,5 +28,5 @@ export const WARNING_RUNES_MAX = 4 * 1024;
 export const CUT_WARNING_RUNES = 256;
 /** Questions to a conversion webhook about the owners of one object: a few for each version that its managers use. */
 export const OWNER_CONVERSIONS_MAX = 100;
-/** Events that a selector looks at between two looks at the clock: a few milliseconds, where all have to be decoded. */
+/** Objects that a selector looks at between two looks at the clock: a few milliseconds, where all have to be decoded. */
 export const SELECTED_AT_ONCE = 64;

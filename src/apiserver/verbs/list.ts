@@ -7,12 +7,12 @@ import { CachedObject, decodeAhead, RevisionCompacted, RevisionInFuture, type Sn
 import { isConverted, readAhead } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
-import { SELECTED_AT_ONCE } from "./limits.js";
+import { LARGE_BODY_BYTES, SELECTED_AT_ONCE } from "./limits.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
 import { encodeValue, type ListMeta, outputOf, shaped, warningHeaders } from "./respond.js";
 import { badRevision, tooLarge } from "./revisions.js";
-import { type Filter, filterOf, isPacked } from "./selection.js";
+import { type Filter, filterOf } from "./selection.js";
 
 /** Items of a list, all of one revision. */
 interface Listed {
@@ -120,7 +120,7 @@ async function select(x: Exchange, options: ListOptions, filter: Filter): Promis
   const exact = revision > 0 && (options.match === "Exact" || (options.match === "" && options.limit > 0));
   if (exact) return atRevision(x, { prefix, from: prefix, revision, limit: options.limit, filter });
   await freshEnough(x, asked, revision);
-  if (!filter.all) await readAhead(x, prefix, asked === "");
+  if (!filter.all && isConverted(x)) await readAhead(x, prefix, asked === "");
   const limit = asked === "0" ? 0 : options.limit;
   const { cacher } = x.api;
   return fromCache(x, { prefix, from: prefix, limit, filter }, cacher.revision, cacher.now(prefix, prefix));
@@ -142,21 +142,20 @@ interface Scan {
 
 function fromCache(x: Exchange, scan: Scan, revision: number, { objects, count }: Snapshot): Listed | Promise<Listed> {
   // Objects never change: what is written meanwhile are others.
-  if (!scan.filter.all && isPacked(x)) return selectedInTurns(x, scan, revision, [...objects]);
+  if (!scan.filter.all) return selectedInTurns(x, scan, revision, [...objects]);
   const items: CachedObject[] = [];
   for (const item of objects) {
-    if (!scan.filter.all && !scan.filter.matches(item)) continue;
     if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, count - items.length);
     items.push(item);
   }
   return page(items, undefined, revision, scan, 0);
 }
-/** Of events: each that may match is decoded for the selector, and there may be a hundred thousand. */
+/** A selector may have to look at a hundred thousand objects, and to decode them: other requests go on meanwhile. */
 async function selectedInTurns({ api }: Exchange, scan: Scan, revision: number, all: readonly CachedObject[]): Promise<Listed> {
   const turns = new Turns(api.clock);
   const items: CachedObject[] = [];
   for (const [i, item] of all.entries()) {
-    if (i % SELECTED_AT_ONCE === 0) await turns.next();
+    if (i % SELECTED_AT_ONCE === 0 || item.size > LARGE_BODY_BYTES) await turns.next();
     if (!scan.filter.matches(item)) continue;
     if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, 0);
     items.push(item);
@@ -176,12 +175,11 @@ function page(items: readonly CachedObject[], next: string | undefined, revision
 /** At exactly this revision; 0: the store's newest. Later pages of a list come from the cache too, as long as it has the changes since. */
 async function atRevision(x: Exchange, scan: Scan & { readonly revision: number }): Promise<Listed> {
   const { cacher, registry } = x.api;
-  const { revision, prefix, from, filter } = scan;
+  const { revision, prefix, from } = scan;
   const isCached = revision >= cacher.oldest(prefix) && revision <= cacher.revision;
   if (revision === 0 || !isCached || isConverted(x)) return fromStore(x, scan);
   // What the store has compacted is too old on every master, whatever its cache remembers.
   await registry.store.checkRevision(revision);
-  if (!filter.all) await readAhead(x, prefix);
   const snapshot = cacher.snapshot(revision, prefix, from);
   return snapshot === undefined ? fromStore(x, scan) : fromCache(x, scan, revision, snapshot);
 }

@@ -44,7 +44,7 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
 }
 
 /** Of events. The cache keeps them packed, and each field that selects them is a text as it is stored. */
-export const isPacked = ({ found }: Exchange): boolean => found.row.stored?.ttlSeconds !== undefined;
+const isPacked = ({ found }: Exchange): boolean => found.row.stored?.ttlSeconds !== undefined;
 const NEEDS_NO_ESCAPE = /^[\w.:/-]+$/;
 /** Texts that each selected object has. `kubectl describe` asks for the few events of one object among all of an hour. */
 function textsOf(labels: LabelSelector, fields: FieldSelector): readonly Sought[] {
