@@ -31,14 +31,12 @@ describe("what V8 is told about a master", () => {
   });
 
   test.each([
-    ["small", 0.1, 40, "never"],
-    ["in a quiet process", 0.1, 100, "always"],
-    ["in a process with some work", 0.4, 100, "two looks of six"],
-    ["in a busy process", 0.9, 2_000, "never"],
-  ])("a heap that is %s", (_, share, megabytes, when) => {
-    const looks = Array.from({ length: 12 }, (_, look) => givesBack(share, megabytes * MIB, look));
-    const often = { never: 0, always: 12, "two looks of six": 4 }[when];
-    expect(looks.filter(Boolean)).toHaveLength(often ?? -1);
+    ["small", 0.1, 40, false],
+    ["in a quiet process", 0.1, 100, true],
+    ["in a process with some work", 0.4, 100, true],
+    ["in a busy process", 0.9, 2_000, false],
+  ])("a heap that is %s", (_, share, megabytes, isMadeSmaller) => {
+    expect(givesBack(share, megabytes * MIB)).toBe(isMadeSmaller);
   });
 
   test("this Node knows the flags: an unknown one would be ignored, with a line on stderr", () => {

@@ -42,13 +42,11 @@ const BUSY_GROWTH_PERCENT_MIN = 100;
 const GROWTH_PERCENT_MAX = 500;
 /** How often it is looked what the process has to do, in shares of a core that all its threads take together. */
 const LOOK_MS = 10_000;
-const QUIET_SHARE = 0.25;
 const BUSY_SHARE = 0.5;
 /** A shorter time says nothing: the collector works where there is work. */
 const SHARE_MS_MIN = 1_000;
-/** A process that is neither quiet nor busy gives back memory for two looks of six. */
-const ROUND_LOOKS = 6;
-const GIVING_LOOKS = 2;
+/** A busy process trims its allocator at one of so many looks. */
+const BUSY_TRIM_LOOKS = 6;
 /** V8's own. */
 const SEMI_SPACE_GROWTH_FACTOR = 2;
 /** Smaller heaps have nothing to give back that would be worth the collections: a master that was just started has 40 MB. */
@@ -60,11 +58,12 @@ const WORTHWHILE_BYTES = 64 * 1024 ** 2;
  * grow by an amount instead, which is larger where collections follow each other; a large one keeps V8's measure.
  *
  * Full collections leave pages with holes in them, and V8 moves what lives there together only where next to nothing happens. A cluster's Leases are
- * renewed all the time: masters that were in use kept 60 to 90 MB for nothing. So they are told to save memory while they are quiet, and now and then
- * while they are not. Always would make puts a fifth slower.
+ * renewed all the time: masters that were in use kept 60 to 90 MB for nothing. So they are told to save memory unless they are busy: it takes a fifth
+ * more processor time.
  */
 export function collectByLoad(): void {
   const load = new Load();
+  const loop = new LoopLoad();
   const trimmer = new Trimmer();
   let [isGiving, isBusy, looks] = [false, false, 0];
   let [garbageBytes, lastFull] = [GARBAGE_BYTES_MAX, performance.now()];
@@ -86,48 +85,55 @@ export function collectByLoad(): void {
     allowGarbage();
   };
   new PerformanceObserver((list) => {
-    if (isGiving && (load.share() ?? 0) > BUSY_SHARE) setGiving(false);
+    // Requests that come in a burst do not wait for the next look. The database's own bursts are in other threads, and may.
+    if ((loop.share() ?? 0) > BUSY_SHARE) setGiving(false);
     const full = list.getEntries().findLast(isFull);
     if (full !== undefined) adapt(full.startTime);
   }).observe({ entryTypes: ["gc"] });
   const look = (): void => {
-    const share = load.share() ?? 0;
+    const share = load.share();
     const wasBusy = isBusy;
     isBusy = share > BUSY_SHARE;
-    setGiving(givesBack(share, getHeapStatistics().total_heap_size, looks++));
+    setGiving(givesBack(share, getHeapStatistics().total_heap_size));
     if (isBusy !== wasBusy) allowGarbage();
-    if (!isBusy || looks % ROUND_LOOKS === 0) trimmer.look();
+    if (!isBusy || ++looks % BUSY_TRIM_LOOKS === 0) trimmer.look();
   };
   setInterval(look, LOOK_MS).unref();
   allowGarbage();
 }
 
-/**
- * What the process needed of a core since it was last asked; undefined: that was just now. On a machine whose cores are all taken a process gets less
- * than it needs, and would count as one that has time to save memory. So the time counts too in which this thread was not waiting for work.
- */
-class Load {
-  #cpu = process.cpuUsage();
-  #loop = performance.eventLoopUtilization();
-  #at = performance.now();
+/** The share of the time since it was last asked in which this thread was not waiting for work; undefined: that was just now. */
+class LoopLoad {
+  #since = performance.eventLoopUtilization();
 
   share(): number | undefined {
+    const { active, idle, utilization } = performance.eventLoopUtilization(this.#since);
+    if (active + idle < SHARE_MS_MIN) return undefined;
+    this.#since = performance.eventLoopUtilization();
+    return utilization;
+  }
+}
+
+/**
+ * What the process needed of a core since it was last asked. On a machine whose cores are all taken a process gets less than it needs, and would count
+ * as one that has time to save memory. So the load of this thread's loop counts too.
+ */
+class Load {
+  readonly #loop = new LoopLoad();
+  #cpu = process.cpuUsage();
+  #at = performance.now();
+
+  share(): number {
     const now = performance.now();
-    if (now - this.#at < SHARE_MS_MIN) return undefined;
     const { user, system } = process.cpuUsage(this.#cpu);
-    const share = Math.max((user + system) / 1_000 / (now - this.#at), performance.eventLoopUtilization(this.#loop).utilization);
-    this.#cpu = process.cpuUsage();
-    this.#loop = performance.eventLoopUtilization();
-    this.#at = now;
-    return share;
+    const taken = (user + system) / 1_000 / (now - this.#at);
+    [this.#cpu, this.#at] = [process.cpuUsage(), now];
+    return Math.max(taken, this.#loop.share() ?? 0);
   }
 }
 
 /** Whether a heap of so many bytes should become smaller now, although that takes more collections. */
-export function givesBack(share: number, heapBytes: number, look: number): boolean {
-  if (heapBytes < WORTHWHILE_BYTES || share > BUSY_SHARE) return false;
-  return share < QUIET_SHARE || look % ROUND_LOOKS < GIVING_LOOKS;
-}
+export const givesBack = (share: number, heapBytes: number): boolean => heapBytes >= WORTHWHILE_BYTES && share <= BUSY_SHARE;
 
 const isFull = (collection: PerformanceEntry & { readonly detail?: { readonly kind?: number } }): boolean =>
   collection.detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
