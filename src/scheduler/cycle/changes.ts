@@ -20,7 +20,7 @@ export class Changes {
   get end(): number {
     return this.#from + this.#slots.length;
   }
-  add(slot: number, cause: Cause): void {
+  add(slot: number, cause: Cause = "node"): void {
     if (this.#slots.length >= CHANGES_MAX) {
       this.#slots = this.#slots.slice(CHANGES_MAX / 2);
       this.#causes = this.#causes.slice(CHANGES_MAX / 2);
@@ -43,14 +43,15 @@ export class Changes {
     }
     return true;
   }
-  /** The slots whose node changed, or where pods came or went that matter. undefined: the changes are no longer known. */
-  affecting(from: number, matters: (pod: CountedPod) => boolean): ReadonlySet<number> | undefined {
-    if (from < this.#from) return undefined;
+  /** The same for the slots whose node changed, or where pods came or went that matter. */
+  affecting(from: number, matters: (pod: CountedPod) => boolean, tell: (slot: number) => void): boolean {
+    if (from < this.#from) return false;
     const slots = new Set<number>();
     for (let i = from - this.#from; i < this.#slots.length; i++) {
       const cause = this.#causes[i] as Cause;
       if (typeof cause === "string" ? cause === "node" : matters(cause)) slots.add(this.#slots[i] as number);
     }
-    return slots;
+    for (const slot of slots) tell(slot);
+    return true;
   }
 }

@@ -7,6 +7,21 @@ import type { CountedPod } from "./pod-info.js";
 import type { PodsByLabel } from "./pods-by-label.js";
 import { EMPTY_VALUE, NOWHERE, type Topologies, type Topology } from "./topology.js";
 
+export interface PodSelection {
+  /** Every pod that counts matches it. */
+  readonly selector: LabelSelector;
+  counts(pod: CountedPod): boolean;
+}
+/** The part of a selection that says what is counted. */
+export const countingPods = (pods: PodSelection): Pick<Selection, "countOn" | "pods"> => ({
+  pods,
+  countOn: (node) => {
+    let n = 0;
+    for (const pod of node.pods.values()) if (pods.counts(pod)) n++;
+    return n;
+  },
+});
+
 /** The question that a tally answers: which pods are counted, on which nodes, and by which label. */
 export interface Selection {
   /** Equal for equal questions of different pods. */
@@ -14,9 +29,12 @@ export interface Selection {
   readonly topologyKey: string;
   /** A node without the label counts as one whose label is empty. */
   readonly orEmpty: boolean;
-  /** Every pod that counts matches it. */
-  readonly selector: LabelSelector;
-  counts(pod: CountedPod): boolean;
+  countOn(node: NodeInfo): number;
+  /**
+   * Where `countOn` counts the pods that this says, and `isCounted` reads only a node's name, labels and taints. Then far fewer pods and nodes are
+   * looked at.
+   */
+  readonly pods?: PodSelection;
   /** Whether what is on this node counts for its value. */
   isCounted(node: NodeInfo): boolean;
   /** Returns false if other data that the answers depend on has changed. */
@@ -53,25 +71,26 @@ export class Tally {
     this.#nodes = new Int32Array(topology.size);
   }
 
-  update(changes: Changes, labeled: PodsByLabel): void {
+  update(changes: Changes, labeled?: PodsByLabel): void {
     if (this.#table.capacity > this.onNode.length) this.#growSlots();
     if (this.topology.size > this.byValue.length) this.#growValues();
-    const changed = changes.affecting(this.#seen, this.selection.counts);
-    if (changed === undefined) this.#recountAll(labeled);
-    else for (const slot of changed) this.#set(slot, this.#countOn(slot));
+    const { pods } = this.selection;
+    const recount = (slot: number): void => this.#set(slot, this.#countOn(slot));
+    const isKnown = pods === undefined ? changes.since(this.#seen, recount) : changes.affecting(this.#seen, pods.counts, recount);
+    if (!isKnown) this.#recountAll(labeled);
     this.#seen = changes.end;
   }
-  #recountAll(labeled: PodsByLabel): void {
-    const candidates = labeled.candidates(this.selection.selector);
+  #recountAll(labeled: PodsByLabel | undefined): void {
+    const { pods } = this.selection;
+    const candidates = pods && labeled?.candidates(pods.selector);
     const counts = new Int32Array(this.#table.capacity);
-    for (const pods of candidates ?? [])
-      for (const [pod, slot] of pods) if (this.selection.counts(pod)) counts[slot] = (counts[slot] as number) + 1;
+    for (const group of candidates ?? [])
+      for (const [pod, slot] of group) if (pods?.counts(pod)) counts[slot] = (counts[slot] as number) + 1;
     for (let slot = 0; slot < counts.length; slot++) this.#set(slot, candidates ? (counts[slot] as number) : this.#countOn(slot));
   }
   #countOn(slot: number): number {
-    let n = 0;
-    for (const pod of this.#table.at(slot)?.pods.values() ?? []) if (this.selection.counts(pod)) n++;
-    return n;
+    const node = this.#table.at(slot);
+    return node?.object === undefined ? 0 : this.selection.countOn(node);
   }
   #growSlots(): void {
     this.onNode = grown(this.onNode, this.#table.capacity, 0);
@@ -165,8 +184,8 @@ export class Tallies {
   readonly #table: NodeTable;
   readonly #topologies: Topologies;
   readonly #changes: Changes;
-  readonly #labeled: PodsByLabel;
-  constructor(table: NodeTable, topologies: Topologies, changes: Changes, labeled: PodsByLabel) {
+  readonly #labeled: PodsByLabel | undefined;
+  constructor(table: NodeTable, topologies: Topologies, changes: Changes, labeled?: PodsByLabel) {
     this.#labeled = labeled;
     this.#table = table;
     this.#topologies = topologies;

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { type LabelSelector, matchesLabels, parseLabelSelector } from "../../../src/kube/meta/index.js";
 import { type Cluster, podInfo } from "../../../src/scheduler/cycle/index.js";
 import { INDEXED_LABELS_MAX } from "../../../src/scheduler/cycle/limits.js";
+import { countingPods } from "../../../src/scheduler/cycle/tally.js";
 import { clusterOf, node, pod } from "./kit.js";
 
 const NODES = ["n0", "n1", "n2"];
@@ -19,11 +20,14 @@ function counted(cluster: Cluster, text: string) {
   looks.set(cluster, known);
   known.pods = 0;
   const tally = cluster.tallies.of({
-    ...{ key: text, topologyKey: "kubernetes.io/hostname", orEmpty: false, selector, isCounted: () => true },
-    counts: ({ labels }) => {
-      known.pods++;
-      return matchesLabels(selector, labels);
-    },
+    ...{ key: text, topologyKey: "kubernetes.io/hostname", orEmpty: false, isCounted: () => true },
+    ...countingPods({
+      selector,
+      counts: ({ labels }) => {
+        known.pods++;
+        return matchesLabels(selector, labels);
+      },
+    }),
   });
   return { onNodes: NODES.map((name) => tally.onNode[cluster.node(name)?.slot ?? -1]), looked: known.pods };
 }
@@ -51,6 +55,17 @@ test("a node that only reports its status is not counted again", () => {
   counted(cluster, "app=web");
   cluster.setNode(node("n1", { allocatable: { cpu: "3" } }));
   expect(counted(cluster, "app=web")).toEqual({ onNodes: [0, 30, 0], looked: 0 });
+});
+
+test("a plugin's own count of a node is asked again after every change of it", () => {
+  const cluster = emptyCluster();
+  const room = { key: "room", topologyKey: "kubernetes.io/hostname", orEmpty: false, isCounted: () => true };
+  const total = (): number => cluster.tallies.of({ ...room, countOn: ({ maxPods, pods }) => maxPods - pods.size }).total;
+  for (const name of NODES) cluster.setNode(node(name, { allocatable: { pods: "10" } }));
+  expect(total()).toBe(30);
+  place(cluster, {}, "n0");
+  cluster.setNode(node("n1", { allocatable: { pods: "20" } }));
+  expect(total()).toBe(39);
 });
 
 test("labels beyond those that are indexed are counted all the same", () => {

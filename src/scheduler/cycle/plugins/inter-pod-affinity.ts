@@ -3,7 +3,7 @@ import { HARD_POD_AFFINITY_WEIGHT, MAX_NODE_SCORE } from "../limits.js";
 import type { NodeInfo } from "../node-info.js";
 import { type AffinityTerm, type CountedPod, type PodInfo, termSelects } from "../pod-info.js";
 import type { Labels } from "../shapes.js";
-import type { Selection, Tally } from "../tally.js";
+import { countingPods, type Selection, type Tally } from "../tally.js";
 import type { SaidTerm } from "../term-index.js";
 import { NOWHERE, type Topology } from "../topology.js";
 import type { CyclePlugin, FilterStage, Rejection } from "../types.js";
@@ -34,8 +34,7 @@ function selection(terms: readonly AffinityTerm[], topologyKey: string, labelsOf
     key: `terms ${topologyKey} ${terms.map((t) => t.key).join(" ")}`,
     topologyKey,
     orEmpty: false,
-    selector: terms.flatMap((term) => term.selector ?? []),
-    counts: (other) => selectsAll(terms, other, reading),
+    ...countingPods({ selector: terms.flatMap((term) => term.selector ?? []), counts: (other) => selectsAll(terms, other, reading) }),
     isCounted: () => true,
     isCurrent: () => {
       for (const [namespace, labels] of read) if (labelsOf(namespace) !== labels) return false;

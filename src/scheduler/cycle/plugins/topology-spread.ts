@@ -3,7 +3,7 @@ import type { Cluster } from "../cluster.js";
 import { MAX_NODE_SCORE } from "../limits.js";
 import type { NodeInfo } from "../node-info.js";
 import type { CountedPod, PodInfo, SpreadConstraint } from "../pod-info.js";
-import type { Tally } from "../tally.js";
+import { countingPods, type Tally } from "../tally.js";
 import { untolerated } from "../tolerations.js";
 import { EMPTY_VALUE, NOWHERE } from "../topology.js";
 import type { CyclePlugin, FilterStage, Rejection } from "../types.js";
@@ -52,8 +52,7 @@ function tallyOf(c: SpreadConstraint, pod: PodInfo, cluster: Cluster, needed: re
     key: `spread ${JSON.stringify([c.topologyKey, namespace, c.selector ?? null, keys, nodes ?? null, tolerations ?? null])}`,
     topologyKey: c.topologyKey,
     orEmpty: needed.length === 0,
-    selector,
-    counts: (other) => counts(selector, namespace, other),
+    ...countingPods({ selector, counts: (other) => counts(selector, namespace, other) }),
     isCounted: (node) =>
       hasAllKeys(needed, node) && (!isNear || isNear(node)) && (!tolerations || untolerated(node.taints, tolerations) === undefined),
   });
