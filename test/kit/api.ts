@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { parse } from "yaml";
 
 /** TRIMAST_CLI: another build of the same. */
-const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js");
+export const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js");
 const FIRST_BYTES_MS_MAX = 60_000;
 const KUBECTL_MS_MAX = 120_000;
 const LEADERLESS_MS_MAX = 30_000;

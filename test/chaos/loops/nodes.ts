@@ -1,15 +1,13 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import type { Random } from "../../../src/base/index.js";
 import { type ComponentProcess, readClusterFile, updateClusterFile } from "../../../src/cluster/cluster-file.js";
 import { isAlive, type ProcessRef, refOf } from "../../../src/host/process/index.js";
-import type { TestApi } from "../../kit/api.js";
+import { PROGRAM, type TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
 import { wait } from "../clients.js";
 
-/** As in the kit: another build of the same. */
-const PROGRAM = process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../../dist/trimast.js");
 const NODES_PROGRAM = join(PROGRAM, "..", "component-process.js");
 
 /** The process that carries hollow nodes, as a machine whose power somebody plays with. */
@@ -31,13 +29,27 @@ export class NodesProcess {
     this.#process = found;
   }
   pause(): void {
-    process.kill(this.#process.pid, "SIGSTOP");
+    this.#follow();
+    this.#signal("SIGSTOP");
   }
   resume(): void {
-    process.kill(this.#process.pid, "SIGCONT");
+    this.#signal("SIGCONT");
+  }
+  /** `trimast restart` and `trimast start`, which the attack on masters runs, put another process in its place. */
+  #follow(): void {
+    this.#process = readClusterFile(this.#directory)?.nodes?.find((entry) => entry.name === this.#name) ?? this.#process;
+  }
+  #signal(signal: NodeJS.Signals): void {
+    try {
+      process.kill(this.#process.pid, signal);
+    } catch (error) {
+      // It is being replaced right now.
+      if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+    }
   }
   async kill(): Promise<void> {
-    process.kill(this.#process.pid, "SIGKILL");
+    this.#follow();
+    this.#signal("SIGKILL");
     await until("the nodes' process is gone", () => !isAlive(this.#process));
   }
   /** With the arguments that it had, unless `trimast start` has brought the nodes back already. It ends with its cluster. */
