@@ -20,6 +20,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   pki: { may: ["base", "pki/codec"], node: true },
   "pki/codec": { may: ["base"], pure: true },
   raft: { may: ["base"], pure: true },
+  disposal: { may: ["base", "host"] },
   // node: a native checksum.
   wal: { may: ["base", "host"], node: true },
   backend: { may: ["base", "host"], node: true },
