@@ -13,7 +13,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   host: { may: ["base"] },
   // Whose folder it is.
   "host/folders": { may: [], node: true },
-  "host/node": { may: ["base", "host", "host/folders", "host/process", "wire"], node: true },
+  "host/node": { may: ["base", "base/ip", "host", "host/folders", "host/process", "wire"], node: true },
   "host/node/tls": { may: ["base", "host"], node: true },
   "host/sim": { may: ["base", "host"] },
   // Certificates, their requests, JSON web tokens. The sub-room has their formats, which the pure validation reads too.
@@ -55,6 +55,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "etcd/peer",
     ],
   },
+  // The store's interface with checked arguments, for trimast/kv.
+  "etcd/checked": { may: ["base", "etcd/api"], node: true },
   "etcd/peer": { may: ["base", "host", "raft", "wire"] },
   "etcd/rpc": { may: ["base", "host", "wire", "wire/socket", "etcd/api", "etcd/codec"], node: true },
   // Calls as methods of EtcdApi, whatever carries them.
@@ -604,6 +606,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "mvcc",
       "wire",
       "etcd/api",
+      "etcd/checked",
       "etcd/database",
       "etcd/member",
       "etcd/peer",

@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { SocketOwners } from "../../src/host/node/socket-owner.js";
+import { admitOwner, SocketOwners } from "../../src/host/node/socket-owner.js";
 import { TestCluster } from "../kit/masters.js";
 
 const STRANGER = 54_321;
@@ -72,6 +72,15 @@ describe.skipIf(!isRoot)("somebody else on this machine", () => {
     expect(await run("unshare", [...spaces, join(directory, "node"), "-e", script()], 0)).toContain(answer);
   });
 
+  test("is refused whichever address of the machine the connection comes from", async () => {
+    const addresses = "ip link set lo up; ip addr add 192.0.2.10/32 dev lo; ip addr add 2001:db8::10/128 dev lo nodad 2>/dev/null";
+    const program = [resolve(import.meta.dirname, "source-addresses.mjs"), join(directory, "node"), String(STRANGER)];
+    const output = await run("unshare", ["--net", "sh", "-c", `${addresses}; exec "$@"`, "sh", process.execPath, ...program], 0);
+    const lines = output.trim().split("\n");
+    expect(lines.length, output).toBeGreaterThanOrEqual(2);
+    for (const line of lines) expect(line).toMatch(new RegExp(`: owner 200, stranger 403 .* not user ${STRANGER}`));
+  });
+
   test("cannot speak to members as if it were one", async () => {
     const { port } = new URL(cluster.masters[0]?.peerUrl as string);
     const dial = `require("node:net").connect(${port}, "127.0.0.1").on("close", () => console.log("closed")).on("data", (d) => console.log("heard", d.length))`;
@@ -116,5 +125,20 @@ test.skipIf(process.platform !== "linux")("a client that leaves while processes 
   });
   expect(await owners.ownerOf(accepted)).toBeUndefined();
   accepted.destroy();
+  await new Promise((resolve) => server.close(resolve));
+});
+
+test.skipIf(process.platform !== "linux").each([
+  ["its client reset it", (client: Socket) => client.resetAndDestroy(), undefined],
+  ["processes cannot be listed", () => {}, () => Promise.reject(new Error("EMFILE"))],
+])("a connection is refused if %s", async (_, leave, readContained) => {
+  const server = createServer({ pauseOnConnect: true });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
+  const [[accepted]] = (await Promise.all([once(server, "connection"), once(client, "connect")])) as [[Socket], unknown];
+  leave(client);
+  if (client.destroyed) await once(client, "close");
+  expect(await admitOwner([], new SocketOwners(undefined, readContained))?.(accepted)).toContain("its user cannot be told");
+  for (const socket of [client, accepted]) socket.destroy();
   await new Promise((resolve) => server.close(resolve));
 });

@@ -47,11 +47,14 @@ const filesOf = (pid: string): readonly string[] =>
   read(() => readdirSync(`/proc/${pid}/fd`).join("\n"))
     .split("\n")
     .filter((file) => file !== "");
-/** Processes end while they are looked at. */
+/** Processes end while they are looked at, and those of other users are closed to us. */
+const EXPECTED = ["ENOENT", "ESRCH", "EACCES", "EPERM", "EINVAL"];
+/** Other errors, such as running out of descriptors, are thrown: a container must not pass because it could not be looked at. */
 function read(text: () => string): string {
   try {
     return text();
-  } catch {
-    return "";
+  } catch (error) {
+    if (EXPECTED.includes((error as NodeJS.ErrnoException).code ?? "")) return "";
+    throw error;
   }
 }

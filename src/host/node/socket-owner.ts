@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
+import { type Ip, parseIp, plainBytes } from "../../base/ip/index.js";
 import { socketsOfContainers } from "./containers.js";
 import { OWNER_BURST_MS, OWNER_SHARE } from "./limits.js";
 
@@ -12,13 +13,14 @@ export type AllowedUsers = readonly (number | "*")[];
 
 /**
  * All users of a machine share its loopback addresses, and the store requires no credentials: connections of other users are refused.
- * Returns undefined when all users are allowed, or when the system cannot tell a connection's user.
+ * So is a connection whose user cannot be found. Returns undefined when all users are allowed, or on a system that does not name the
+ * owners of sockets.
  */
 export function admitOwner(allowed: AllowedUsers, owners: SocketOwners = new SocketOwners()): AdmitSocket | undefined {
   const me = process.getuid?.();
   if (process.platform !== "linux" || me === undefined || allowed.includes("*")) return undefined;
   return async (socket) => {
-    if (!isLoopback(socket.remoteAddress ?? "")) return undefined;
+    if (!isGuarded(socket)) return undefined;
     const owner = await owners.ownerOf(socket);
     if (owner === undefined) return "the connection is gone, or its user cannot be told";
     const { user, isContained } = owner;
@@ -30,6 +32,12 @@ export function admitOwner(allowed: AllowedUsers, owners: SocketOwners = new Soc
   };
 }
 
+/**
+ * Our own end decides, because a client chooses its source address, and one that reset the connection has none any more. Unix sockets have
+ * no addresses: their file's mode guards them.
+ */
+const isGuarded = ({ localAddress = "", remoteAddress = "", destroyed }: Socket): boolean =>
+  destroyed || isLoopback(localAddress) || isLoopback(remoteAddress);
 const isLoopback = (address: string): boolean => address === "::1" || /^(?:::ffff:)?127\./.test(address);
 
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
@@ -42,10 +50,10 @@ interface SocketOwner {
 /** Finds the user at the other end of a loopback connection in the system's connection tables. */
 export class SocketOwners {
   readonly #tables: readonly SharedReader<string>[];
-  readonly #contained: SharedReader<ReadonlySet<string>>;
+  readonly #contained: SharedReader<ReadonlySet<string> | undefined>;
   constructor(read = (table: string): Promise<string> => readFile(table, "latin1"), readContained = socketsOfContainers) {
     this.#tables = TABLES.map((table) => new SharedReader(() => read(table), ""));
-    this.#contained = new SharedReader(readContained, new Set());
+    this.#contained = new SharedReader<ReadonlySet<string> | undefined>(readContained, undefined);
   }
 
   async ownerOf(socket: Socket): Promise<SocketOwner | undefined> {
@@ -53,6 +61,7 @@ export class SocketOwners {
     // Read the processes before the connection table: a socket that the table still lists was open during that read. In the other order, a
     // client that closes in between would have no owner.
     const contained = await this.#contained.readAfter();
+    if (contained === undefined) return undefined;
     for (const table of this.#tables) {
       const text = await table.readAfter();
       const row = ends.map((end) => rowOf(text, end)).find((found) => found !== undefined);
@@ -113,21 +122,27 @@ class SharedReader<T> {
  * connection of a dual-stack socket is in the second table.
  */
 function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): readonly string[] {
-  const row = (write: (address: string) => string): string =>
-    `${write(remoteAddress)}:${hexPort(remotePort)} ${write(localAddress)}:${hexPort(localPort)} `;
-  return remoteAddress === "::1" ? [row(() => LOOPBACK_6)] : [row(hex4), row((address) => `${MAPPED_4}${hex4(address)}`)];
+  const [remote, local] = [ipOf(remoteAddress), ipOf(localAddress)];
+  if (remote === undefined || local === undefined) return [];
+  const row = (prefix: readonly number[]): string => {
+    const end = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...plainBytes(ip)])}:${hexPort(port)}`;
+    return `${end(remote, remotePort)} ${end(local, localPort)} `;
+  };
+  return plainBytes(remote).length === WORD_BYTES ? [row([]), row(MAPPED_PREFIX)] : [row([])];
 }
+/** The tables have no zones, as in fe80::1%eth0. */
+const ipOf = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
+const WORD_BYTES = 4;
+const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
 const isLittle = endianness() === "LE";
 const word = (bytes: readonly number[]): string =>
   (isLittle ? [...bytes].reverse() : bytes)
     .map((b) => b.toString(16).padStart(2, "0"))
     .join("")
     .toUpperCase();
-const hex4 = (address: string): string => word(address.replace("::ffff:", "").split(".").map(Number));
+const hexAddress = (bytes: readonly number[]): string =>
+  Array.from({ length: bytes.length / WORD_BYTES }, (_, i) => word(bytes.slice(i * WORD_BYTES, (i + 1) * WORD_BYTES))).join("");
 const hexPort = (port: number): string => port.toString(16).padStart(4, "0").toUpperCase();
-const ZEROS = word([0, 0, 0, 0]);
-const MAPPED_4 = `${ZEROS}${ZEROS}${word([0, 0, 0xff, 0xff])}`;
-const LOOPBACK_6 = `${ZEROS}${ZEROS}${ZEROS}${word([0, 0, 0, 1])}`;
 
 /** Columns after the two addresses: state, queues, timer, retransmits, user, timeout, inode. */
 const USER_COLUMN = 4;
@@ -135,10 +150,11 @@ const INODE_COLUMN = 6;
 /** Inode of a socket that its program has closed. Its row then names user 0, although data of another user may still wait to be read. */
 const CLOSED = "0";
 function rowOf(table: string, end: string): { readonly user: number; readonly inode: string } | undefined {
-  const at = table.indexOf(end);
+  // With the space before it, an IPv4 address cannot match the last word of an IPv6 address.
+  const at = table.indexOf(` ${end}`);
   if (at < 0) return undefined;
   const columns = table
-    .slice(at + end.length, table.indexOf("\n", at))
+    .slice(at + 1 + end.length, table.indexOf("\n", at))
     .split(" ")
     .filter((c) => c !== "");
   const inode = columns[INODE_COLUMN] ?? CLOSED;
