@@ -76,7 +76,7 @@ export function clusterBackupFrom(path: string): ClusterBackup {
   if (!statSync(path).isDirectory()) return parse(path);
   const file = readClusterFile(path);
   if (file === undefined) throw new ClusterBackupUnreadable(`no cluster in ${path}`);
-  return clusterBackupOf(path, file);
+  return checkNames(path, clusterBackupOf(path, file));
 }
 
 function parse(path: string): ClusterBackup {
@@ -89,8 +89,19 @@ function parse(path: string): ClusterBackup {
   if (value?.formatVersion !== BACKUP_VERSION)
     throw new ClusterBackupUnreadable(`${path} has format ${value?.formatVersion}; this version reads ${BACKUP_VERSION}`);
   if (!Array.isArray(value.spec?.masters) || typeof value.keys !== "object") throw new ClusterBackupUnreadable(`${path} is incomplete`);
-  return value as ClusterBackup;
+  return checkNames(path, value as ClusterBackup);
 }
+
+/** The file may come from elsewhere, and these names become folders that a restore writes and `reset` deletes. */
+function checkNames(path: string, backup: ClusterBackup): ClusterBackup {
+  const volumes = backup.volumes ?? [];
+  if (!Array.isArray(volumes)) throw new ClusterBackupUnreadable(`${path} is incomplete`);
+  const names = [...backup.spec.masters.map((master) => master?.name), ...volumes.flatMap((volume) => [volume?.node, volume?.name])];
+  const wrong = names.findIndex((name) => !isFileName(name));
+  if (wrong >= 0) throw new ClusterBackupUnreadable(`${path} has ${JSON.stringify(names[wrong])} as the name of a master or volume`);
+  return backup;
+}
+const isFileName = (name: unknown): boolean => typeof name === "string" && !["", ".", ".."].includes(name) && !/[/\\\p{Cc}]/u.test(name);
 
 /** The directory has keys already, and they are others than the backup's: what one of them signed would be refused. */
 export function hasOtherKeys(dataDir: string, { keys }: ClusterBackup): boolean {

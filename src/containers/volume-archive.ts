@@ -1,4 +1,4 @@
-import { mkdtemp, open, rename, rm, writeFile } from "node:fs/promises";
+import { lstat, mkdtemp, open, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { ProgramError, tryProgram } from "../host/programs/index.js";
@@ -73,7 +73,23 @@ export async function readVolumeIndex(file: string): Promise<VolumeIndex> {
   if (index === undefined) throw new VolumesUnreadable(`${file} is no archive of volumes, or is damaged`);
   if (index.formatVersion !== INDEX_VERSION)
     throw new VolumesUnreadable(`${file} has format ${index.formatVersion}; this version reads ${INDEX_VERSION}`);
+  checkPaths(file, index.paths);
   return index;
+}
+
+/** node/NODE/claims/pvc-NAME: a volume, or the file beside it. */
+function isVolumePath(path: unknown): boolean {
+  if (typeof path !== "string" || /[\\\p{Cc}]/u.test(path)) return false;
+  const [nodes, node = "", claims, volume = "", ...more] = path.split("/");
+  return nodes === "node" && !["", ".", ".."].includes(node) && claims === "claims" && volume.startsWith("pvc-") && more.length === 0;
+}
+/** The archive may have been changed, and its paths are written to and, after a failure, deleted. */
+function checkPaths(file: string, paths: readonly unknown[]): void {
+  // Without names tar would unpack everything.
+  if (paths.length === 0) throw new VolumesUnreadable(`${file} names no volumes`);
+  const wrong = paths.findIndex((path) => !isVolumePath(path));
+  if (wrong >= 0)
+    throw new VolumesUnreadable(`${file} names ${JSON.stringify(paths[wrong])}, which is no volume (node/NODE/claims/pvc-NAME)`);
 }
 function parse(text: string): VolumeIndex | undefined {
   try {
@@ -86,6 +102,7 @@ function parse(text: string): VolumeIndex | undefined {
 
 /** Puts them below `base`, where none of them is yet. What was written is taken away again if it fails. */
 export async function unpackVolumes(file: string, { base, paths }: ArchivedFolders): Promise<void> {
+  checkPaths(file, paths);
   // Only what the index names: the archive may have been changed.
   const selected = ["--null", "--verbatim-files-from", "--files-from=-"];
   const args = [
@@ -99,9 +116,16 @@ export async function unpackVolumes(file: string, { base, paths }: ArchivedFolde
     ...ATTRIBUTES,
   ];
   const result = await tar([...args, ...selected], paths.map((path) => `${path}\0`).join(""));
-  if (result.exitCode === 0) return;
+  const fault = result.exitCode === 0 ? await linkFault({ base, paths }) : lastLine(result.stderr);
+  if (fault === undefined) return;
   await asRootOfOwnIds("rm", ["-rf", "--", ...paths.map((path) => resolve(base, path))]);
-  throw new VolumesUnreadable(`${file}: ${lastLine(result.stderr)}`);
+  throw new VolumesUnreadable(`${file}: ${fault}`);
+}
+
+/** A volume that is a link would give its pod whatever the link points to. */
+async function linkFault({ base, paths }: ArchivedFolders): Promise<string | undefined> {
+  for (const path of paths) if ((await lstat(resolve(base, path))).isSymbolicLink()) return `${path} is a symbolic link, not a volume`;
+  return undefined;
 }
 
 const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";

@@ -1,6 +1,8 @@
 // Files of claims: what backups, restores and `reset` say and do of them.
+import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { checksumOf } from "../../src/cluster/index.js";
 import { Workshop } from "../kit/command-line.js";
 
 const CLAIMS = "node/here/claims";
@@ -56,6 +58,38 @@ test("volumes that are there are not overwritten, and those of another snapshot 
   writeFileSync(at.path("b.db.volumes"), "no archive");
   expect(await restore("fourth")).toMatchObject({ code: 1, stderr: expect.stringContaining("is no archive of volumes, or is damaged") });
   rmSync(at.path("b.db.volumes"));
+});
+
+/** Replaces the archive beside b.db by one with this index, and a link in place of a volume. */
+function forgeArchive(paths: readonly unknown[]): void {
+  at.write("forged/trimast-volumes.json", JSON.stringify({ formatVersion: 1, snapshot: checksumOf(at.path("b.db")), paths }));
+  at.write(`forged/${CLAIMS}/pvc-1/file`, "");
+  if (!existsSync(at.path("forged", CLAIMS, "pvc-link"))) symlinkSync(at.path("outside"), at.path("forged", CLAIMS, "pvc-link"));
+  execFileSync("tar", ["--create", "--file", at.path("b.db.volumes"), "--directory", at.path("forged"), "trimast-volumes.json", "node"]);
+}
+
+test("an index that names anything but volumes is refused, and nothing outside is touched", async () => {
+  at.write("outside/kept", "kept");
+  await save(at.path("b.db"));
+  const wrong = [at.path("outside"), "../outside", `${CLAIMS}/pvc-1/../../../../../outside`, "node/../claims/pvc-1", "pki", 7];
+  const cases = [
+    ...wrong.map((path) => ({ paths: [`${CLAIMS}/pvc-1`, path], message: "which is no volume" })),
+    { paths: [], message: "names no volumes" },
+    { paths: [`${CLAIMS}/pvc-link`], message: "is a symbolic link" },
+  ];
+  for (const { paths, message } of cases) {
+    forgeArchive(paths);
+    expect(await restore("forged-restore")).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+    expect(at.read("outside/kept")).toBe("kept");
+  }
+  rmSync(at.path("b.db.volumes"));
+});
+
+test("a .cluster file whose master is named like a path is refused", async () => {
+  await save(at.path("b.db"));
+  at.write("b.db.cluster", at.read("b.db.cluster").replace('"name": "m1"', '"name": "../escaped"'));
+  expect(await restore("renamed")).toMatchObject({ code: 1, stderr: expect.stringMatching(/TE0603 .*"..\/escaped" as the name/) });
+  expect(existsSync(at.path("escaped"))).toBe(false);
 });
 
 test("reset names the volumes that it deletes, before and after", async () => {
