@@ -1,4 +1,5 @@
-import { isMap, isScalar, isSeq, parseDocument, Scalar, type YAMLMap, type YAMLSeq } from "yaml";
+import { isMap, isScalar, isSeq, Scalar, type YAMLMap, type YAMLSeq } from "yaml";
+import { readYaml } from "../yaml.js";
 
 // Changes a kubeconfig as text: comments, order, quotes and fields that we do not know stay. Loaded only for files that have something in them.
 
@@ -112,11 +113,11 @@ const listNames = (): readonly List[] => Object.keys(LISTS) as List[];
 
 /** Without a schema every value stays as it is written: `0123` is no number here. */
 function parse(text: string, file: string) {
-  const document = parseDocument(text, { schema: "failsafe" });
-  const [error] = document.errors;
-  if (error !== undefined) throw new NotAKubeconfig(`${file} is not YAML: ${error.message.split("\n")[0]}`);
+  const read = readYaml(text, { schema: "failsafe" });
+  if (read.kind === "fault") throw new NotAKubeconfig(`${file} is not YAML: ${read.message}`);
+  const { document } = read;
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === ""))
-    document.contents = document.createNode({}) as unknown as typeof document.contents;
+    document.contents = document.createNode({});
   if (!isMap(document.contents)) throw new NotAKubeconfig(`${file} is not a kubeconfig`);
   return document;
 }

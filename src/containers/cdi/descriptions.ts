@@ -56,7 +56,7 @@ async function devicesIn(folder: string): Promise<ReadonlyMap<string, Found>> {
 async function readDescription(file: string): Promise<Description | undefined> {
   try {
     const text = await readFile(file, "utf8");
-    const parsed: unknown = file.endsWith(".json") ? JSON.parse(text) : (await import("yaml")).parse(text);
+    const parsed: unknown = file.endsWith(".json") ? JSON.parse(text) : (await import("yaml")).parse(text, { prettyErrors: false });
     const { kind, devices } = parsed as Partial<Description>;
     return typeof kind === "string" && Array.isArray(devices) ? (parsed as Description) : undefined;
   } catch {

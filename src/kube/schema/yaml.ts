@@ -136,11 +136,32 @@ export function parseYamlBody(body: Bytes | string): ParsedBody {
 export function parseYaml(body: Bytes | string): { readonly value: Json; readonly repeated: readonly string[] } {
   const text = typeof body === "string" ? body : utf8Text(body);
   const lines = new LineCounter();
-  const document = parseDocument(text, { schema: "failsafe", uniqueKeys: false, logLevel: "silent", lineCounter: lines, version: "1.1" });
+  const document = readDocument(text, lines);
   const error = document.errors[0];
-  if (error !== undefined) throw broken(`line ${error.linePos?.[0].line ?? 0}: ${error.code}`);
+  if (error !== undefined) throw broken(`line ${lines.linePos(error.pos[0]).line}: ${error.code}`);
   const conversion = new Conversion(lines);
   return { value: conversion.value(document.contents, 0), repeated: conversion.repeated };
+}
+
+/**
+ * The library makes an Error for each fault and warning, and a text can have one per byte. `prettyErrors` would scan the line again for each
+ * of them, which is quadratic, and their stack traces would cost five times the parsing.
+ */
+function readDocument(text: string, lineCounter: LineCounter): Document {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return parseDocument(text, {
+      schema: "failsafe",
+      uniqueKeys: false,
+      logLevel: "silent",
+      prettyErrors: false,
+      lineCounter,
+      version: "1.1",
+    });
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }
 
 /** For configurations: a key that stands twice is refused, for one of its values would be dropped. Throws DecodeError. */

@@ -204,6 +204,12 @@ describe("YAML", () => {
   const data = (text: string): unknown =>
     decodeYaml(`spec:\n  nodeSelector:\n    a: ${text}`, POD, { fieldValidation: "ignore" }).object["spec"];
 
+  // With quadratic work these outlast the test's timeout.
+  test("half a million errors on a line are refused with the first one's line", () => {
+    const body = `a: b\nx: [${",".repeat(500_000)}]`;
+    expect(() => decodeYaml(body, POD, { fieldValidation: "ignore" })).toThrow("yaml: line 2: UNEXPECTED_TOKEN");
+  });
+
   test("words of YAML 1.1 are booleans, and so no strings", () => {
     for (const word of ["y", "n", "on", "off", "yes", "True"]) expect(() => data(word)).toThrow("cannot unmarshal bool");
     for (const word of ["010", "0x1f", "1_000", "1e3", ".5"]) expect(() => data(word)).toThrow("cannot unmarshal number");

@@ -1,4 +1,4 @@
-import { isMap, isNode, isScalar, isSeq, type ParseOptions, parseDocument, type SchemaOptions, stringify } from "yaml";
+import { isMap, isNode, isScalar, isSeq, LineCounter, type ParseOptions, parseDocument, type SchemaOptions, stringify } from "yaml";
 
 /** Objects as text and back, so that kubectl reads the text in the same way, and long numbers stay what they are. */
 
@@ -11,16 +11,26 @@ type Tags = Exclude<SchemaOptions["customTags"], readonly unknown[] | null | und
 /** Kubernetes reads YAML 1.1, without its times: `yes` is true, 12:30 is text. */
 const withoutTimes: Tags = (tags) =>
   tags.filter((tag) => typeof tag === "string" || (tag.format !== "TIME" && !/timestamp|binary|set|omap|pairs/.test(tag.tag)));
-const READ: ParseOptions & SchemaOptions & { readonly version: "1.1" } = { version: "1.1", intAsBigInt: true, customTags: withoutTimes };
+/** `prettyErrors` scans the line again for each error, which is quadratic. */
+const READ: ParseOptions & SchemaOptions & { readonly version: "1.1" } = {
+  version: "1.1",
+  prettyErrors: false,
+  intAsBigInt: true,
+  customTags: withoutTimes,
+};
 
 export type Read =
   | { readonly kind: "object"; readonly value: Fields }
   | { readonly kind: "wrong"; readonly message: string; readonly line: number };
 
 export function readYaml(text: string): Read {
-  const document = parseDocument(text, { ...READ, prettyErrors: true });
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { ...READ, lineCounter });
   const [error] = document.errors;
-  if (error !== undefined) return { kind: "wrong", message: error.message.split("\n")[0] as string, line: error.linePos?.[0].line ?? 1 };
+  if (error !== undefined) {
+    const { line, col } = lineCounter.linePos(error.pos[0]);
+    return { kind: "wrong", message: `${error.message} at line ${line}, column ${col}`, line };
+  }
   try {
     const value = document.toJS({ maxAliasCount: 100 }) as Value;
     if (isFields(value)) return { kind: "object", value };
