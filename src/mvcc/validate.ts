@@ -1,5 +1,14 @@
 import { type Bytes, latin1, NO_LEASE } from "../base/index.js";
-import type { DeleteRangeRequest, EtcdCode, PutRequest, RangeRequest, RequestOp, TxnRequest } from "../etcd/api/index.js";
+import {
+  type DeleteRangeRequest,
+  type EtcdCode,
+  type PutRequest,
+  type RangeRequest,
+  type RequestOp,
+  TXN_DEPTH_MAX,
+  type TxnRequest,
+} from "../etcd/api/index.js";
+import { hasOverlap } from "./overlaps.js";
 
 const SORT_ORDERS: readonly string[] = ["none", "ascend", "descend"];
 const SORT_TARGETS: readonly string[] = ["key", "version", "create", "mod", "value"];
@@ -43,26 +52,25 @@ export function validateDelete(request: DeleteRangeRequest): EtcdCode | undefine
 
 /** `txnOpsMax` is Infinity at apply: one member's configuration must not decide there. */
 export function validateTxn(request: TxnRequest, options: { readonly txnOpsMax: number }): EtcdCode | undefined {
-  const fault = validateOps(request, options.txnOpsMax);
+  const fault = validateOps(request, options.txnOpsMax, 1);
   if (fault !== undefined) return fault;
-  const clash = duplicates(request.success) ?? duplicates(request.failure);
-  return clash === undefined ? undefined : "duplicateKey";
+  return hasOverlap(request.success) || hasOverlap(request.failure) ? "duplicateKey" : undefined;
 }
 
-function validateOps(request: TxnRequest, opsMax: number): EtcdCode | undefined {
+function validateOps(request: TxnRequest, opsMax: number, depth: number): EtcdCode | undefined {
   const ops = Math.max(request.compare.length, request.success.length, request.failure.length);
-  if (ops > opsMax) return "tooManyOps";
+  if (ops > opsMax || depth > TXN_DEPTH_MAX) return "tooManyOps";
   for (const compare of request.compare) if (compare.key.length === 0) return "emptyKey";
-  return validateBranch(request.success, opsMax - ops) ?? validateBranch(request.failure, opsMax - ops);
+  return validateBranch(request.success, opsMax - ops, depth) ?? validateBranch(request.failure, opsMax - ops, depth);
 }
-function validateBranch(ops: readonly RequestOp[], opsMax: number): EtcdCode | undefined {
+function validateBranch(ops: readonly RequestOp[], opsMax: number, depth: number): EtcdCode | undefined {
   for (const op of ops) {
-    const fault = validateOp(op, opsMax);
+    const fault = validateOp(op, opsMax, depth);
     if (fault !== undefined) return fault;
   }
   return undefined;
 }
-function validateOp(op: RequestOp, opsMax: number): EtcdCode | undefined {
+function validateOp(op: RequestOp, opsMax: number, depth: number): EtcdCode | undefined {
   switch (op.kind) {
     case "range":
       return validateRange(op);
@@ -71,64 +79,11 @@ function validateOp(op: RequestOp, opsMax: number): EtcdCode | undefined {
     case "deleteRange":
       return validateDelete(op);
     case "txn":
-      return validateOps(op, opsMax);
+      return validateOps(op, opsMax, depth + 1);
     default:
       return "keyNotFound";
   }
 }
-
-interface Touched {
-  readonly puts: Set<string>;
-  /** [from, to). */
-  readonly deletes: { readonly from: string; readonly to: string }[];
-}
-
-/**
- * Returns "duplicateKey" when a branch puts a key twice, or puts into an interval that it deletes. Deletes may overlap. The two branches of
- * one nested transaction are not compared, because only one is executed.
- */
-function duplicates(ops: readonly RequestOp[]): "duplicateKey" | undefined {
-  // A branch with one plain operation, as in nearly all transactions, cannot conflict.
-  if (ops.length < 2 && ops[0]?.kind !== "txn") return undefined;
-  return touched(ops) === "duplicateKey" ? "duplicateKey" : undefined;
-}
-
-function touched(ops: readonly RequestOp[]): Touched | "duplicateKey" {
-  const all: Touched = { puts: new Set(), deletes: [] };
-  for (const op of ops) if (op.kind === "deleteRange") all.deletes.push(deletedInterval(op));
-  for (const op of ops) {
-    if (op.kind === "txn" && addNested(all, op) === "duplicateKey") return "duplicateKey";
-  }
-  for (const op of ops) {
-    if (op.kind !== "put") continue;
-    const key = latin1(op.key);
-    if (all.puts.has(key) || isDeleted(all, key)) return "duplicateKey";
-    all.puts.add(key);
-  }
-  return all;
-}
-
-function addNested(all: Touched, op: TxnRequest): "duplicateKey" | undefined {
-  const success = touched(op.success);
-  const failure = touched(op.failure);
-  if (success === "duplicateKey" || failure === "duplicateKey") return "duplicateKey";
-  for (const key of success.puts) if (all.puts.has(key) || isDeleted(all, key)) return "duplicateKey";
-  for (const key of failure.puts) if (all.puts.has(key) || isDeleted(all, key)) return "duplicateKey";
-  for (const key of success.puts) all.puts.add(key);
-  for (const key of failure.puts) all.puts.add(key);
-  all.deletes.push(...success.deletes, ...failure.deletes);
-  return undefined;
-}
-
-/**
- * Here a range_end of "\0" is taken literally, so that such a delete overlaps no put: etcd accepts a delete "from this key on" together
- * with a put.
- */
-function deletedInterval(op: DeleteRangeRequest): { readonly from: string; readonly to: string } {
-  const from = latin1(op.key);
-  return { from, to: op.rangeEnd.length === 0 ? `${from}\0` : latin1(op.rangeEnd) };
-}
-const isDeleted = (all: Touched, key: string): boolean => all.deletes.some((d) => d.from <= key && key < d.to);
 
 /** A request's range in the form that the index uses. */
 export type KeySpan =

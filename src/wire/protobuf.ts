@@ -88,9 +88,15 @@ export function readInt64(r: Reader): bigint {
   return BigInt.asIntN(64, readUint64(r));
 }
 
-/** A safe integer as uint64 or int64 (the same varint for both). */
+const INT64_MAX = 2n ** 63n - 1n;
+/**
+ * A safe integer as uint64 or int64 (the same varint for both). An infinity, which the readers return beyond 2^53, is read back as the same
+ * infinity: protobufjs would write 0, and the member that proposed a request would apply another number than the members that decode it.
+ */
 export function writeCounter(w: Writer, value: number): Writer {
   if (value >= 0 && value < TWO_32) return w.uint32(value);
+  if (value === Number.POSITIVE_INFINITY) return writeId(w, INT64_MAX);
+  if (value === Number.NEGATIVE_INFINITY) return writeId(w, -INT64_MAX - 1n);
   return w.uint64(value);
 }
 

@@ -1,6 +1,7 @@
-import { type Bytes, compareBytes, NO_BYTES, unreachable } from "../../base/index.js";
+import { type Bytes, compareBytes, NO_BYTES, unreachable, utf8 } from "../../base/index.js";
 import type { KeyRange, Permission } from "../api/index.js";
 import { isOpenEnd } from "./key-spans.js";
+import { STORED_NAME_BYTES_MAX } from "./limits.js";
 import { AuthTables, ROOT_PERMISSION, sameRange, sortedNames, type User } from "./tables.js";
 import { type AuthCommand, type AuthFault, type AuthSpace, type Identity, ROOT } from "./types.js";
 
@@ -117,6 +118,7 @@ export class AuthState {
 
   #userAdd({ name, hash, noPassword }: Of<"userAdd">): AuthFault {
     if (name === "") return "userEmpty";
+    if (!isStorable(name)) return "requestTooLarge";
     if (this.#tables.user(name) !== undefined) return "userExists";
     this.#tables.putUser({ name, hash: noPassword ? NO_BYTES : hash, noPassword, roles: [] });
     return this.#changed();
@@ -153,6 +155,7 @@ export class AuthState {
 
   #roleAdd({ role }: Of<"roleAdd">): AuthFault {
     if (role === "") return "roleEmpty";
+    if (!isStorable(role)) return "requestTooLarge";
     if (this.#tables.role(role) !== undefined) return "roleExists";
     this.#tables.putRole({ name: role, permissions: [] });
     return this.#changed();
@@ -189,6 +192,9 @@ export class AuthState {
     return undefined;
   }
 }
+
+/** A name becomes a key of the backend. Logs of earlier releases may hold longer ones, and applying those must not end the member. */
+const isStorable = (name: string): boolean => utf8(name).length <= STORED_NAME_BYTES_MAX;
 
 function isRange({ key, rangeEnd }: KeyRange): boolean {
   if (key.length === 0) return false;

@@ -2,3 +2,4 @@ export * from "./auth.js";
 export * from "./hot.js";
 export * from "./requests.js";
 export * from "./responses.js";
+export * from "./txn-depth.js";

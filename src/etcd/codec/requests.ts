@@ -1,6 +1,6 @@
 import { type Bytes, leaseId, memberId, NO_BYTES } from "../../base/index.js";
 import * as pb from "../../wire/gen/etcd-rpc.js";
-import { Writer } from "../../wire/index.js";
+import { type Reader, Writer } from "../../wire/index.js";
 import {
   type AlarmKind,
   type AlarmRequest,
@@ -20,6 +20,7 @@ import {
   type WatchCreateRequest,
   type WatchFilter,
 } from "../api/index.js";
+import { nestsTooDeeply } from "./txn-depth.js";
 
 /** Protobuf requests into domain requests and back. Decoding happens twice in a request's life: at the gateway and at apply. */
 
@@ -138,6 +139,9 @@ export const toTxn = (m: pb.TxnRequest): TxnRequest => ({
   success: m.success.map(toOp),
   failure: m.failure.map(toOp),
 });
+/** A transaction from the log. One that is too deep to decode, which earlier releases could log, becomes one that every member refuses. */
+export const readLoggedTxn = (r: Reader): TxnRequest => (nestsTooDeeply(r) ? REFUSED_TXN : toTxn(pb.TxnRequest.decode(r)));
+const REFUSED_TXN: TxnRequest = { kind: "txn", compare: [], success: [{ kind: "empty" }], failure: [] };
 export const fromTxn = (r: TxnRequest): pb.TxnRequestInit => ({
   compare: r.compare.map(fromCompare),
   success: r.success.map(fromOp),

@@ -13,7 +13,8 @@ import {
   type UserAddRequest,
   type WithHeader,
 } from "../api/index.js";
-import { type AuthCommand, type AuthState, NOBODY } from "../auth/index.js";
+import { type AuthCommand, type AuthState, exceededLimit, grantedBytes, NOBODY } from "../auth/index.js";
+import type { Applied } from "./applier.js";
 import { type Gate, refuse } from "./gate.js";
 import type { MemberParts } from "./options.js";
 import type { HeaderPort, ProposePort, ReadPort, StatePort } from "./ports.js";
@@ -27,6 +28,8 @@ export interface AuthApiPort extends HeaderPort, ProposePort, ReadPort, Pick<Sta
 /** The Auth service on a member. Passwords are hashed here, where they arrive: neither the log nor another member sees one. */
 export class MemberAuth implements AuthApi {
   readonly #member: AuthApiPort;
+  /** Bytes of grants on their way through the log: concurrent ones must not pass the limit together. */
+  #pendingBytes = 0;
 
   constructor(member: AuthApiPort) {
     this.#member = member;
@@ -143,10 +146,22 @@ export class MemberAuth implements AuthApi {
   async #change(context: CallContext, command: AuthCommand): Promise<OnlyHeader> {
     if (this.#member.isLearner) throw new EtcdError("notForLearner");
     const { gate } = this.#member;
-    const applied = await this.#member.propose(command, withoutBytes(gate.on ? await gate.proposer(command, context) : context));
+    const applied = await this.#proposeWithinLimits(command, withoutBytes(gate.on ? await gate.proposer(command, context) : context));
     if (applied.kind === "refused") throw new EtcdError(applied.code);
     const header = this.#member.header();
     return { header: applied.kind === "ok" ? { ...header, revision: applied.revision as Revision } : header };
+  }
+
+  async #proposeWithinLimits(command: AuthCommand, context: CallContext): Promise<Applied> {
+    const limit = exceededLimit(this.#state, command, this.#pendingBytes);
+    if (limit !== undefined) throw new EtcdError("requestTooLarge", { more: limit });
+    const bytes = grantedBytes(command);
+    this.#pendingBytes += bytes;
+    try {
+      return await this.#member.propose(command, context);
+    } finally {
+      this.#pendingBytes -= bytes;
+    }
   }
 
   /** Root reads everything, other users what is their own. */

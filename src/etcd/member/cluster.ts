@@ -19,6 +19,16 @@ export interface MembershipPort extends ClockPort, ProposePort, ReadPort, Pick<S
   readonly peers: Pick<Peers, "views">;
 }
 
+/** Every checkpoint and every greeting between members carries these URLs. A host name has at most 253 bytes. */
+const PEER_URLS_MAX = 64;
+const PEER_URL_BYTES_MAX = 512;
+
+function checkUrls(urls: readonly string[]): void {
+  if (urls.length > PEER_URLS_MAX || urls.some((url) => utf8(url).length > PEER_URL_BYTES_MAX))
+    throw new EtcdError("memberBadUrls", { more: `a member has at most ${PEER_URLS_MAX} peer URLs of ${PEER_URL_BYTES_MAX} bytes each` });
+  checkPeerUrls(urls);
+}
+
 const EMPTY = { name: "", peerUrls: [], clientUrls: [], isLearner: false } as const;
 
 export async function changeMembers(store: MembershipPort, context: CallContext, change: MemberChange): Promise<Member> {
@@ -48,7 +58,7 @@ function plan(store: MembershipPort, change: MemberChange): Member {
     case "add":
       return planAdd(store, change);
     case "update":
-      checkPeerUrls(change.peerUrls);
+      checkUrls(change.peerUrls);
       return { ...memberOf(store, change.id), peerUrls: change.peerUrls };
     case "remove":
       return planRemove(store, change.id);
@@ -58,7 +68,7 @@ function plan(store: MembershipPort, change: MemberChange): Member {
 }
 
 function planAdd(store: MembershipPort, change: Extract<MemberChange, { kind: "add" }>): Member {
-  checkPeerUrls(change.peerUrls);
+  checkUrls(change.peerUrls);
   const all = store.state.members.list();
   if (all.some((m) => m.peerUrls.some((u) => change.peerUrls.includes(u)))) throw new EtcdError("peerUrlExists");
   if (change.isLearner && all.filter((m) => m.isLearner).length >= store.parts.config.learnersMax) throw new EtcdError("tooManyLearners");

@@ -5,7 +5,17 @@ import * as log from "../../wire/gen/trimast-command.js";
 import { bytesFieldSize, fieldSize, putBytesField, putField, Reader, readCounter } from "../../wire/index.js";
 import type { CallContext } from "../api/index.js";
 import type { AuthCommand } from "../auth/index.js";
-import { encodeRequest, fromAlarmKind, simplePut, toAlarm, toCompact, toDelete, toLeaseGrant, toPut, toTxn } from "../codec/index.js";
+import {
+  encodeRequest,
+  fromAlarmKind,
+  readLoggedTxn,
+  simplePut,
+  toAlarm,
+  toCompact,
+  toDelete,
+  toLeaseGrant,
+  toPut,
+} from "../codec/index.js";
 import { AUTH_COMMAND_KINDS, AUTH_DECODERS, authBodyOf } from "./auth-commands.js";
 import { SPEAKS } from "./versions.js";
 
@@ -117,7 +127,7 @@ export function encodeCommand(command: LogCommand, head: Bytes, sequence: number
 const DECODERS: Readonly<Record<number, (r: Reader) => LogCommand>> = {
   [COMMAND_KINDS.put]: (r) => toPut(rpc.PutRequest.decode(r)),
   [COMMAND_KINDS.deleteRange]: (r) => toDelete(rpc.DeleteRangeRequest.decode(r)),
-  [COMMAND_KINDS.txn]: (r) => toTxn(rpc.TxnRequest.decode(r)),
+  [COMMAND_KINDS.txn]: readLoggedTxn,
   [COMMAND_KINDS.compact]: (r) => toCompact(rpc.CompactionRequest.decode(r)),
   [COMMAND_KINDS.leaseGrant]: (r) => ({ kind: "leaseGrant", ...toLeaseGrant(rpc.LeaseGrantRequest.decode(r)) }),
   [COMMAND_KINDS.leaseRevoke]: (r) => ({ kind: "leaseRevoke", id: leaseId(rpc.LeaseRevokeRequest.decode(r).id) }),

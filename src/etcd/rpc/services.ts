@@ -1,7 +1,7 @@
 import { type Bytes, leaseId, memberId } from "../../base/index.js";
 import * as pb from "../../wire/gen/etcd-rpc.js";
 import type { Reader } from "../../wire/index.js";
-import { type CallContext, changed, type EtcdApi, Later, type Soon } from "../api/index.js";
+import { type CallContext, changed, type EtcdApi, EtcdError, Later, type Soon, TXN_DEPTH_MAX, type TxnRequest } from "../api/index.js";
 import {
   fromAlarmKind,
   fromDeleteResult,
@@ -9,6 +9,7 @@ import {
   fromMember,
   fromRangeResult,
   fromTxnResult,
+  nestsTooDeeply,
   putResponseBytes,
   rangeResponseBytes,
   simplePut,
@@ -82,6 +83,13 @@ export function streamed<Q, A>(codec: Codec<Q, A>, run: (context: CallContext, r
   };
 }
 
+const SHALLOW_TXN = { decode: (r: Reader) => (nestsTooDeeply(r) ? undefined : pb.TxnRequest.decode(r)) };
+function readTxn(bytes: Bytes): TxnRequest {
+  const message = decodeWith(SHALLOW_TXN, bytes);
+  if (message === undefined) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
+  return toTxn(message);
+}
+
 export function kvMethods(api: EtcdApi): RpcMethod[] {
   const S = pb.KVService;
   return [
@@ -113,9 +121,11 @@ export function kvMethods(api: EtcdApi): RpcMethod[] {
       },
       { logged: true },
     ),
-    unary(
-      S.txn,
-      (c, m) => changed(api.txn(c, toTxn(m)), (a) => ({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) })),
+    unaryBytes(
+      S.txn.path,
+      readTxn,
+      (c, request) => changed(api.txn(c, request), (a) => ({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) })),
+      S.txn.response,
       { logged: true },
     ),
     unary(S.compact, async (c, m) => ({ header: fromHeader((await api.compact(c, toCompact(m))).header) }), { logged: true }),

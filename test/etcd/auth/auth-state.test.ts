@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { KEY_BYTES_MAX } from "../../../src/backend/limits.js";
 import { type Bytes, fromLatin1, NO_BYTES, utf8 } from "../../../src/base/index.js";
 import type { CallContext, EtcdError, PermissionType } from "../../../src/etcd/api/index.js";
 import { AUTH_FROM, AUTH_TO, type AuthCommand, AuthState, NOBODY } from "../../../src/etcd/auth/index.js";
@@ -156,4 +157,15 @@ describe("auth state", () => {
     expect(auth.apply({ kind: "authenticate", name: "bare", tokenPrefix: "x" })).toBe("authFailed");
     expect(auth.apply({ kind: "authenticate", name: "root", tokenPrefix: "x" })).toBeUndefined();
   });
+});
+
+test("a name in an earlier release's log is applied if the backend can store it, and refused otherwise", () => {
+  const { auth, space } = fresh();
+  for (const add of [user, (role: string): AuthCommand => ({ kind: "roleAdd", role })]) {
+    const before = auth.revision;
+    expect([auth.apply(add("n".repeat(65_534))), auth.apply(add("€".repeat(21_845)))]).toEqual(["requestTooLarge", "requestTooLarge"]);
+    expect(auth.revision).toBe(before);
+    expect(auth.apply(add("n".repeat(65_533)))).toBeUndefined();
+  }
+  expect(Math.max(...[...space.pairs.keys()].map((stored) => stored.length))).toBe(KEY_BYTES_MAX);
 });
