@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { open, putRequest, rangeRequest } from "../../src/master/kv.js";
+import { open } from "../../src/master/kv.js";
 import { type ApiObject, RESOURCES, startCluster } from "../../src/testing/index.js";
 
 type Deployment = ApiObject & { readonly status?: { readonly readyReplicas?: number } };
@@ -31,9 +31,8 @@ test("a report is written at half past", async () => {
 test("an embedded store keeps what is put", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "trimast-example-"));
   const store = await open({ dataDir });
-  const key = Buffer.from("hello");
-  await store.api.put({}, putRequest({ key, value: Buffer.from("world") }));
-  const { kvs } = await store.api.range({}, rangeRequest({ key }));
+  await store.api.put({}, { key: "hello", value: "world" });
+  const { kvs } = await store.api.range({}, { key: "hello" });
   expect(Buffer.from(kvs[0]?.value ?? []).toString()).toBe("world");
   await store.close();
   rmSync(dataDir, { recursive: true });

@@ -1,0 +1,97 @@
+import type { EtcdApi, EtcdErrorLike, WatchSink, WatchStream } from "../api/index.js";
+import type { Lifetime } from "./lifetime.js";
+import { callback, fieldsOf, id } from "./readers.js";
+import * as requests from "./requests.js";
+import type { KvApi, KvWatchStream } from "./types.js";
+
+/** `watch` and the stream's methods return no promise, so they throw for wrong arguments. */
+export function checkedWatch(api: EtcdApi, lifetime: Lifetime): KvApi["watch"] {
+  return (context, sink) => {
+    const checkedContext = requests.context(context, "watch: context");
+    const { deliver, deliverAlike, closed } = fieldsOf(sink, "watch: sink");
+    callback(deliver, "watch: sink.deliver");
+    callback(closed, "watch: sink.closed");
+    if (deliverAlike !== undefined) callback(deliverAlike, "watch: sink.deliverAlike");
+    return new CheckedStream(sink, lifetime, (guarded) => api.watch(checkedContext, guarded));
+  };
+}
+
+class CheckedStream implements KvWatchStream {
+  readonly #sink: WatchSink;
+  readonly #stream: WatchStream | undefined;
+  readonly #forget: () => void = () => {};
+  #isOpen = true;
+  #isReported = false;
+
+  constructor(sink: WatchSink, lifetime: Lifetime, open: (sink: WatchSink) => WatchStream) {
+    this.#sink = sink;
+    if (lifetime.error !== undefined) {
+      this.#fail(lifetime.error);
+      return;
+    }
+    const alike: WatchSink["deliverAlike"] = (response, ids) => this.#deliver(() => sink.deliverAlike?.(response, ids));
+    this.#stream = open({
+      deliver: (response) => this.#deliver(() => sink.deliver(response)),
+      ...(sink.deliverAlike === undefined ? {} : { deliverAlike: alike }),
+      closed: (error) => this.#report(error),
+    });
+    this.#forget = lifetime.onEnd((error) => this.#fail(error));
+  }
+
+  create(request: unknown): void {
+    const checked = requests.watchCreate(request, "create: request");
+    this.#open?.create(checked);
+  }
+  cancel(watchId: unknown): void {
+    const checked = id(watchId, "cancel: watchId");
+    this.#open?.cancel(checked);
+  }
+  requestProgress(): void {
+    this.#open?.requestProgress();
+  }
+  pause(): void {
+    this.#open?.pause();
+  }
+  resume(): void {
+    this.#open?.resume();
+  }
+  close(): void {
+    this.#isOpen = false;
+    this.#forget();
+    this.#stream?.close();
+  }
+
+  get #open(): WatchStream | undefined {
+    return this.#isOpen ? this.#stream : undefined;
+  }
+
+  #deliver(run: () => void): void {
+    if (!this.#isOpen) return;
+    try {
+      run();
+    } catch (error) {
+      this.#fail(error instanceof Error ? error : new Error(String(error)));
+    }
+  }
+
+  /** After the current task: the member may be in the middle of a delivery, and the caller may not have its stream yet. */
+  #fail(error: Error): void {
+    this.#isOpen = false;
+    queueMicrotask(() => {
+      this.#report(error);
+      this.#stream?.close();
+    });
+  }
+
+  #report(error: EtcdErrorLike | undefined): void {
+    if (this.#isReported) return;
+    this.#isReported = true;
+    this.#isOpen = false;
+    this.#forget();
+    try {
+      this.#sink.closed(error);
+    } catch (thrown) {
+      process.emitWarning(`watch: sink.closed threw ${String(thrown)}`, "TrimastWarning");
+    }
+  }
+}
