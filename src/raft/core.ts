@@ -1,8 +1,10 @@
 import { check, NO_MEMBER, unreachable, verify } from "../base/index.js";
 import { onConnectionLost } from "./election.js";
+import { clearReachedFloor } from "./floor.js";
 import { onSnapshotInstalled } from "./follower.js";
 import { checkConfig } from "./limits.js";
 import { RaftLog } from "./log.js";
+import { onStateLost } from "./lost-state.js";
 import { onMembershipApplied, sortedMembership, tryLeave } from "./membership.js";
 import { Outbox } from "./outbox.js";
 import { describeProgress } from "./progress.js";
@@ -18,8 +20,8 @@ import {
   sendHeartbeats,
   tryHandOver,
 } from "./replication.js";
-import { rest, retryDelay } from "./roles.js";
-import { type Faults, isAlone, isVoter, type Leading, type State } from "./state.js";
+import { becomeFollower, rest, retryDelay } from "./roles.js";
+import { type Faults, isAlone, isVoter, type Leading, mayApply, type State } from "./state.js";
 import { runTimers, ticksUntilDeadline } from "./timers.js";
 import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftStatus, Role } from "./types.js";
 
@@ -47,12 +49,15 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
  * - `receive` of a `snapshot`: when its data is complete. If it is needed, the step returns `installSnapshot`: replace the state,
  *   start the log after the snapshot with that step's hard state and commit = the snapshot's index, then report
  *   `snapshotInstalled`. Until then nothing is applied, appended or acknowledged.
+ * - `stateLost`: the state machine is damaged. A leader hands over; the member asks for a snapshot. If its log continues that snapshot,
+ *   `keepsLog` comes with `installSnapshot`: replace only the state.
  * - `connectionLost`: our connection to a peer closed. `unreachable`: a message to it was dropped.
  * - `snapshotSent`: a transfer from `sendSnapshots` ended, successfully or not; until then that peer gets no entries.
  *
  * Effects
  * - `persist` goes to the log in the order of the steps; its entries replace everything in the log from their first index on.
  *   Without `mustSync` only the commit index changed, which is a hint for the next start: written at most once a heartbeat.
+ *   Its `floor` is stored outside the log. A host that finds entries missing at a start passes a floor itself (floor.ts).
  * - `sendNow` may be sent at once, `sendAfterPersist` when this and every earlier `persist` is durable, even if this step has none.
  * - `apply` is committed, in order, and durable here too: a checkpoint of the applied state can never run ahead of the log.
  * - `reads` may be served once `applied` has reached their index; `readsRefused` may be tried again with a new number.
@@ -80,6 +85,7 @@ export function createCore(config: RaftConfig, start: RaftStart, faults: Faults)
       new Map(s.role.kind === "leader" ? [...s.role.peers].map(([id, peer]) => [id, describeProgress(peer, recentlyHeard(s, peer))]) : []),
     firstIndex: () => (s.log.base + 1) as ReturnType<Raft["firstIndex"]>,
     termAt: (at) => s.log.termAt(at),
+    floor: () => s.floor,
   };
 }
 
@@ -106,6 +112,10 @@ function startState(config: RaftConfig, start: RaftStart, faults: Faults): State
     lostElections: 0,
     verified: log.committed,
     installing: null,
+    isStateLost: start.isStateLost ?? false,
+    floor: start.floor,
+    floorWriteDue: false,
+    floorRequest: { context: 0, notBefore: 0 },
     forwardedReads: new Set(),
     round: 0,
     written: { term, vote, commit: log.committed },
@@ -148,6 +158,8 @@ function on(s: State, event: RaftEvent): void {
       return onMembershipApplied(s, event.index, event.change);
     case "snapshotInstalled":
       return onSnapshotInstalled(s, event.snapshot);
+    case "stateLost":
+      return onStateLost(s);
     case "compact":
       return s.log.compact(event.index);
     case "readIndex":
@@ -183,8 +195,9 @@ function finish(s: State): Effects {
   sendForwarded(s);
   if (s.role.kind === "leader") finishLeading(s, s.role);
   sendAcknowledgement(s);
-  const persist = takePersist(s);
-  const apply = s.installing === null ? s.log.deliver(s.config.limits.applyBytesMax) : [];
+  clearReachedFloor(s);
+  const persist = withFloor(s, takePersist(s));
+  const apply = mayApply(s) ? s.log.deliver(s.config.limits.applyBytesMax) : [];
   check(s.role.kind !== "leader" || s.leader === s.id, "a leader that follows another");
   s.log.checkMarks();
   verify("raft: every entry's term is ours at most", () => s.log.lastTerm <= s.term);
@@ -194,6 +207,8 @@ function finish(s: State): Effects {
 function finishLeading(s: State, leading: Leading): void {
   tryLeave(s, leading);
   if (s.role !== leading) return;
+  // The handover did not succeed in time.
+  if (s.isStateLost && leading.transfer === null) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });
   proposeHeld(s, leading);
   tryHandOver(s, leading);
   sendAppends(s, leading);
@@ -227,6 +242,12 @@ function takePersist(s: State): Effects["persist"] {
   if (!promised && !moved) return { entries, hardState: null, mustSync };
   s.written = { term: s.term, vote: s.vote, commit } satisfies HardState;
   return { entries, hardState: s.written, mustSync };
+}
+
+function withFloor(s: State, persist: Effects["persist"]): Effects["persist"] {
+  if (!s.floorWriteDue) return persist;
+  s.floorWriteDue = false;
+  return { entries: [], hardState: null, ...persist, mustSync: true, floor: s.floor ?? null };
 }
 
 function takeStatus(s: State): RaftStatus | null {

@@ -1,7 +1,8 @@
 import { check, index, type MemberId, NO_BYTES, NO_MEMBER, type Term, term } from "../base/index.js";
+import { floorObjection } from "./floor.js";
 import { ELECTION_BACKOFF_MAX } from "./limits.js";
 import { newPeer, type Peer } from "./progress.js";
-import { tally } from "./quorum.js";
+import { type Ballot, majority, tally } from "./quorum.js";
 import { advanceCommit } from "./replication.js";
 import { becomeFollower, leaderProtected, rest, retryDelay, setLeader } from "./roles.js";
 import { isAlone, isVoter, type State } from "./state.js";
@@ -13,7 +14,7 @@ type VoteRequest = Extract<Message, { kind: "vote" }>;
 type VoteAnswer = Extract<Message, { kind: "voteAnswer" }>;
 
 export function mayCampaign(s: State): boolean {
-  if (!isVoter(s, s.id)) return false;
+  if (!isVoter(s, s.id) || s.isStateLost) return false;
   // The snapshot's log is not durable yet, so a vote request could claim entries that a crash would lose.
   if (s.installing !== null) return false;
   // A committed membership change is not applied here yet: votes would be counted in an outdated membership.
@@ -31,7 +32,7 @@ export function startCampaign(s: State): void {
 
 function askPreVotes(s: State): void {
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
-  s.role = { kind: "preCandidate", votes: new Map([[s.id, true]]) };
+  s.role = { kind: "preCandidate", votes: ownVote(s) };
   s.campaignAt = s.now + retryDelay(s, 0);
   if (countVotes(s)) return;
   for (const to of s.membership.voters) if (to !== s.id) s.out.send(voteRequest(s, to, { preVote: true, transfer: false }));
@@ -41,12 +42,18 @@ function askPreVotes(s: State): void {
 export function campaign(s: State, options: { readonly transfer: boolean }): void {
   becomeFollower(s, { term: term(s.term + 1), leader: NO_MEMBER });
   castVote(s, s.id);
-  s.role = { kind: "candidate", votes: new Map([[s.id, true]]) };
+  s.role = { kind: "candidate", votes: ownVote(s) };
   s.campaignAt = s.now + retryDelay(s, s.lostElections);
   if (countVotes(s)) return;
   for (const to of s.membership.voters) {
     if (to !== s.id) s.out.sendAfterPersist(voteRequest(s, to, { preVote: false, transfer: options.transfer }));
   }
+}
+
+/** A candidate below its floor cannot vouch for its own log: it needs a majority of the others. */
+function ownVote(s: State): Map<MemberId, Ballot> {
+  const objection = s.faults.ownVoteIgnoresFloor === true ? undefined : floorObjection(s, { term: s.log.lastTerm, index: s.log.last });
+  return new Map([[s.id, objection ?? true]]);
 }
 
 function voteRequest(s: State, to: MemberId, options: { readonly preVote: boolean; readonly transfer: boolean }): Message {
@@ -59,38 +66,48 @@ function castVote(s: State, candidate: MemberId): void {
   s.vote = candidate;
 }
 
+function judgeLog(s: State, m: VoteRequest): Ballot {
+  if (s.log.isUpToDate(m) || s.faults.grantAnyLog === true) return floorObjection(s, { term: m.lastTerm, index: m.lastIndex }) ?? true;
+  // Our log is better, but we cannot lead with it. A plain refusal would leave a cluster of two without a leader for good.
+  return s.isStateLost ? "loss" : false;
+}
+
 export function onVoteRequest(s: State, m: VoteRequest): void {
   const free = s.vote === m.from || (s.vote === NO_MEMBER && s.leader === NO_MEMBER) || (m.preVote && m.term > s.term);
-  const granted = free && (s.log.isUpToDate(m) || s.faults.grantAnyLog === true);
-  if (m.preVote) return answerPreVote(s, m, granted);
-  if (granted) {
-    castVote(s, m.from);
-    rest(s);
-  } else if (s.leader === NO_MEMBER && s.role.kind === "follower") {
+  const ballot = free && judgeLog(s, m);
+  if (m.preVote) return answerPreVote(s, m, ballot);
+  // A vote with an objection may count, so it is this term's one vote too.
+  if (ballot !== false) castVote(s, m.from);
+  if (ballot === true) rest(s);
+  else if (s.leader === NO_MEMBER && s.role.kind === "follower") {
     // The candidate raised our term but cannot win our vote: a member with a more complete log must campaign soon.
     s.campaignAt = Math.min(s.campaignAt, s.now + retryDelay(s, 0));
   }
   // The vote must survive a crash, so the answer waits for the sync.
-  s.out.sendAfterPersist(voteAnswer(s, m, s.term, granted));
+  s.out.sendAfterPersist(voteAnswer(s, m, s.term, ballot));
 }
 
 /**
  * A pre-vote is not binding, so the answer waits for no sync. After granting one, this member delays its own campaign to let the other go
  * first.
  */
-function answerPreVote(s: State, m: VoteRequest, granted: boolean): void {
+function answerPreVote(s: State, m: VoteRequest, ballot: Ballot): void {
+  const granted = ballot === true;
   if (granted && s.role.kind !== "leader" && s.leader === NO_MEMBER) s.campaignAt = Math.max(s.campaignAt, s.now + retryDelay(s, 0));
-  s.out.send(voteAnswer(s, m, granted ? m.term : s.term, granted));
+  s.out.send(voteAnswer(s, m, granted ? m.term : s.term, ballot));
 }
 
 /**
  * A refusal carries the voter's commit index. Without it, two members could block each other for ever: one knows that its own removal is
  * committed, so it does not campaign, but it refuses a candidate that has the removal in its log and does not know that it is committed.
  */
-function voteAnswer(s: State, m: VoteRequest, answerTerm: Term, granted: boolean): Message {
+function voteAnswer(s: State, m: VoteRequest, answerTerm: Term, ballot: Ballot): Message {
+  const granted = ballot === true;
   const answer = { kind: "voteAnswer", from: s.id, to: m.from, term: answerTerm, preVote: m.preVote, granted } as const;
+  if (granted) return answer;
   const commit = s.log.committed;
-  return granted ? answer : { ...answer, commit, commitTerm: s.log.termAt(commit) ?? term(0) };
+  const refusal = { ...answer, commit, commitTerm: s.log.termAt(commit) ?? term(0) };
+  return ballot === false ? refusal : { ...refusal, objection: ballot };
 }
 
 function learnCommit(s: State, { commit, commitTerm }: VoteAnswer): void {
@@ -105,7 +122,7 @@ export function onVoteAnswer(s: State, m: VoteAnswer): void {
   if (m.preVote !== (role.kind === "preCandidate")) return;
   if (m.preVote && m.granted && m.term !== s.term + 1) return;
   if (!m.granted) learnCommit(s, m);
-  if (!role.votes.has(m.from)) role.votes.set(m.from, m.granted);
+  if (!role.votes.has(m.from)) role.votes.set(m.from, m.granted || (m.objection ?? false));
   countVotes(s);
 }
 
@@ -113,12 +130,18 @@ export function onVoteAnswer(s: State, m: VoteAnswer): void {
 function countVotes(s: State): boolean {
   const { role } = s;
   if (role.kind !== "preCandidate" && role.kind !== "candidate") return true;
-  const outcome = tally(s.membership.voters, role.votes);
+  const outcome = tally(s.membership.voters, role.votes, lossesMax(s));
   if (outcome === "pending") return false;
   if (outcome === "lost") lose(s);
   else if (role.kind === "preCandidate") campaign(s, { transfer: false });
   else becomeLeader(s);
   return true;
+}
+
+/** A change of membership in our log may be in force elsewhere, and only a majority of our voters is sure to overlap with its majorities. */
+function lossesMax(s: State): number {
+  const { length } = s.membership.voters;
+  return s.log.lastMembershipIn(s.log.applied, s.log.last) === 0 ? majority(length) : length - majority(length) + 1;
 }
 
 function lose(s: State): void {

@@ -1,10 +1,13 @@
 import { check, type Index, index, NO_MEMBER, type Term } from "../base/index.js";
+import { askLeaderForFloor, checkAcknowledged } from "./floor.js";
 import { INDEX_MAX, TERM_MAX } from "./limits.js";
+import { requestSnapshot, wantsSnapshot } from "./lost-state.js";
 import { becomeFollower, follow } from "./roles.js";
 import type { State } from "./state.js";
 import type { Entry, Message, SnapshotMeta } from "./types.js";
 
-/** The follower's side of paper 5.3 and 7. Messages are input: a leader's message that contradicts our committed entries is ignored. */
+/** The follower's side of paper 5.3 and 7. Messages are input: a leader's message that contradicts our committed entries changes nothing,
+ * and is reported. */
 
 type Append = Extract<Message, { kind: "append" }>;
 type Heartbeat = Extract<Message, { kind: "heartbeat" }>;
@@ -14,11 +17,13 @@ export function onAppend(s: State, m: Append): void {
   if (!isWellFormed(m) || !follow(s, m.from)) return;
   // A snapshot is about to replace the log; the leader will send the append again.
   if (s.installing !== null) return;
+  if (wantsSnapshot(s, m.commit)) return requestSnapshot(s, m.prevIndex);
   const { log } = s;
   if (m.prevIndex < log.base) return onAppendBelowBase(s, m);
   const prevTerm = log.termAt(m.prevIndex);
   if (prevTerm === m.prevTerm) return take(s, m, m.entries);
   if (m.prevIndex > log.committed) reject(s, m);
+  else s.out.contradicted = m.prevIndex;
 }
 
 function isWellFormed(m: Append): boolean {
@@ -37,8 +42,8 @@ function onAppendBelowBase(s: State, m: Append): void {
   const { base } = s.log;
   const skipped = base - m.prevIndex;
   if (skipped > m.entries.length) return acknowledge(s, s.log.committed);
-  if (m.entries[skipped - 1]?.term !== s.log.termAt(base)) return;
-  take(s, { ...m, prevIndex: base }, m.entries.slice(skipped));
+  if (m.entries[skipped - 1]?.term === s.log.termAt(base)) take(s, { ...m, prevIndex: base }, m.entries.slice(skipped));
+  else s.out.contradicted = base;
 }
 
 /** Appends the entries that follow `prevIndex`, at which both logs agree. */
@@ -50,6 +55,7 @@ function take(s: State, m: Append, entries: readonly Entry[]): void {
     const different = firstDifferent(s, entries);
     if (different < entries.length) {
       const at = (entries[different] as Entry).index;
+      if (at <= log.committed) s.out.contradicted = at;
       // Every leader has all committed entries, and none replaces an entry that it sent in its own term: ignore this message.
       if (at <= log.committed || (at <= s.verified && at <= log.last)) return;
       if (at <= log.last) log.truncate(at);
@@ -108,6 +114,11 @@ function reject(s: State, m: Append): void {
 export function onHeartbeat(s: State, m: Heartbeat): void {
   if (!follow(s, m.from)) return;
   if (s.installing === null) commitVerified(s, m.commit);
+  // A heartbeat's commit index is never beyond what we acknowledged.
+  checkAcknowledged(s, index(Math.max(m.commit, m.acknowledged ?? 0)));
+  askLeaderForFloor(s);
+  // An idle leader sends no append that we could reject.
+  if (wantsSnapshot(s, m.commit)) requestSnapshot(s, index(s.log.last + 1));
   s.commitWriteDue = true;
   s.out.send({ kind: "heartbeatAnswer", from: s.id, to: m.from, term: s.term, round: m.round });
 }
@@ -124,6 +135,7 @@ export function onSnapshot(s: State, m: SnapshotMessage): void {
   if (s.role.kind === "leader" || s.installing !== null) return;
   const { log } = s;
   const { snapshot } = m;
+  if (s.isStateLost && log.termAt(snapshot.index) === snapshot.term) return restoreState(s, snapshot);
   if (snapshot.index <= log.committed) return acknowledgeSnapshot(s, log.committed);
   if (log.termAt(snapshot.index) === snapshot.term) {
     // The log has all these entries: applying them is cheaper than installing the snapshot.
@@ -133,9 +145,22 @@ export function onSnapshot(s: State, m: SnapshotMessage): void {
   if (s.role.kind !== "follower") becomeFollower(s, { term: s.term, leader: s.leader });
   log.reset(snapshot);
   s.verified = snapshot.index;
+  beginInstall(s, snapshot, { keepsLog: false });
+}
+
+/** The log continues the snapshot. One that is older than what we applied is of no use, and the leader sends another. */
+function restoreState(s: State, snapshot: SnapshotMeta): void {
+  if (snapshot.index < s.log.delivered || snapshot.index > s.log.persisted) return;
+  s.log.skipTo(snapshot.index);
+  if (s.verified < snapshot.index) s.verified = snapshot.index;
+  beginInstall(s, snapshot, { keepsLog: true });
+}
+
+function beginInstall(s: State, snapshot: SnapshotMeta, options: { readonly keepsLog: boolean }): void {
   s.membership = snapshot.membership;
   s.installing = snapshot;
-  s.out.install(snapshot);
+  s.isStateLost = false;
+  s.out.install(snapshot, options);
 }
 
 function acknowledgeSnapshot(s: State, match: Index): void {
@@ -145,7 +170,7 @@ function acknowledgeSnapshot(s: State, match: Index): void {
 export function onSnapshotInstalled(s: State, snapshot: SnapshotMeta): void {
   if (s.installing === null || s.installing.index !== snapshot.index) return;
   s.installing = null;
-  // The host restarted its log after the snapshot, with this commit index.
+  // The host starts from this commit index at least.
   s.written = { ...s.written, commit: snapshot.index };
   acknowledgeSnapshot(s, snapshot.index);
 }

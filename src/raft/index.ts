@@ -1,15 +1,19 @@
 import { createCore } from "./core.js";
 import type { Raft, RaftConfig, RaftStart } from "./types.js";
 
+export { raiseFloor, reaches, UNKNOWN_INDEX } from "./floor.js";
 export { DEFAULT_RAFT_LIMITS } from "./limits.js";
 export type {
   Effects,
   Entry,
   EntryKind,
+  Floor,
   HardState,
+  LogPosition,
   Membership,
   MembershipChange,
   Message,
+  Objection,
   Progress,
   Proposal,
   ProposalRefusal,

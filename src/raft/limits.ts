@@ -22,6 +22,9 @@ export const TERM_MAX = 2 ** 52;
 /** A snapshot beyond this index is invalid: at a million entries a second it takes a century to get there. */
 export const INDEX_MAX = 2 ** 52;
 
+/** Contexts of reads from here on are the core's own; a host's stay below. */
+export const FLOOR_CONTEXT_MIN = 2 ** 52;
+
 /** Forwarded proposals that a leader holds back until it can append them. */
 export const HELD_PROPOSALS_MAX = 4_096;
 export const HELD_BYTES_MAX = 16 * 1024 * 1024;

@@ -245,6 +245,15 @@ export class RaftLog {
     }
   }
 
+  /** A snapshot takes the place of the entries up to `to`; those after it stay, and are applied next. */
+  skipTo(to: Index): void {
+    this.commitTo(to);
+    this.#delivered = to;
+    this.appliedTo(to);
+    this.#deliveredBytes = 0;
+    this.compact(to);
+  }
+
   /** Replaces the whole log by a received snapshot. */
   reset(snapshot: SnapshotMeta): void {
     check(snapshot.index > this.#committed, `snapshot ${snapshot.index} is not ahead of commit ${this.#committed}`);

@@ -2,7 +2,7 @@ import { type Index, index, type MemberId, NO_MEMBER } from "../base/index.js";
 import { newPeer } from "./progress.js";
 import { majority } from "./quorum.js";
 import { confirmRounds } from "./reads.js";
-import { advanceCommit, recentlyHeard, sendTimeoutNow } from "./replication.js";
+import { advanceCommit, bestHeir, sendTimeoutNow } from "./replication.js";
 import { becomeFollower } from "./roles.js";
 import { isVoter, type Leading, type State } from "./state.js";
 import type { Membership, MembershipChange } from "./types.js";
@@ -71,14 +71,7 @@ export function tryLeave(s: State, leading: Leading): void {
 
 /** Steps down. The member with the most complete log is asked to campaign at once, without an election timeout. */
 function resign(s: State, leading: Leading): void {
-  let heir: MemberId = NO_MEMBER;
-  let match = 0;
-  for (const id of s.membership.voters) {
-    const peer = leading.peers.get(id);
-    if (peer === undefined || !recentlyHeard(s, peer) || peer.progress.match <= match) continue;
-    heir = id;
-    match = peer.progress.match;
-  }
-  if (heir !== NO_MEMBER && match >= s.log.committed) sendTimeoutNow(s, heir);
+  const heir = bestHeir(s, leading);
+  if (heir !== undefined && heir.progress.match >= s.log.committed) sendTimeoutNow(s, heir.id);
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
 }

@@ -17,6 +17,9 @@ export class Outbox {
   #snapshots: MemberId[] = [];
   #refused: Refused[] = [];
   #install: SnapshotMeta | null = null;
+  #keepsLog = false;
+  /** A committed index at which the leader has another entry; 0 for none. */
+  contradicted = 0 as Index;
   /** Proposals for the leader, in one message at the end of the step. */
   forward: Proposal[] = [];
   /** Newest acknowledgement of the step; it covers the earlier ones. */
@@ -40,8 +43,9 @@ export class Outbox {
   sendSnapshot(to: MemberId): void {
     this.#snapshots.push(to);
   }
-  install(snapshot: SnapshotMeta): void {
+  install(snapshot: SnapshotMeta, options: { readonly keepsLog: boolean }): void {
     this.#install = snapshot;
+    this.#keepsLog = options.keepsLog;
   }
 
   take(rest: { readonly persist: Persist; readonly apply: Effects["apply"]; readonly status: Effects["status"] }): Effects {
@@ -64,6 +68,14 @@ export class Outbox {
     if (this.#snapshots.length > 0) this.#snapshots = [];
     if (this.#refused.length > 0) this.#refused = [];
     this.#install = null;
-    return effects;
+    return this.#keepsLog || this.contradicted > 0 ? this.#withRareEffects(effects) : effects;
+  }
+
+  #withRareEffects(effects: Effects): Effects {
+    const { contradicted } = this;
+    const keepsLog = this.#keepsLog;
+    this.#keepsLog = false;
+    this.contradicted = 0 as Index;
+    return { ...effects, keepsLog, ...(contradicted > 0 ? { contradicted } : {}) };
   }
 }

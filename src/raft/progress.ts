@@ -54,6 +54,8 @@ export type PeerProgress =
 export interface Peer {
   readonly id: MemberId;
   progress: PeerProgress;
+  /** The highest `match` that had to be lowered; 0 if none was. */
+  retracted: Index;
   /** Tick of the peer's last answer; minus infinity before the first. */
   heardAt: number;
   /** Newest heartbeat round that the peer answered. */
@@ -73,7 +75,7 @@ export interface Peer {
 
 export function newPeer(id: MemberId, last: Index, heardAt: number): Peer {
   const progress = probeFrom(index(0), index(last + 1));
-  return { id, progress, heardAt, round: 0, toldCommit: index(0), toldInRound: 0, nudge: false, askAgain: false };
+  return { id, progress, retracted: index(0), heardAt, round: 0, toldCommit: index(0), toldInRound: 0, nudge: false, askAgain: false };
 }
 
 export function probeFrom(match: Index, next: Index): PeerProgress {

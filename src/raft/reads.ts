@@ -1,4 +1,5 @@
 import type { MemberId } from "../base/index.js";
+import { FLOOR_CONTEXT_MIN } from "./limits.js";
 import { reachedByMajority } from "./quorum.js";
 import { isAlone, type Leading, type PendingRead, type ReadRound, type State } from "./state.js";
 
@@ -84,8 +85,13 @@ function answer(s: State, leading: Leading, round: ReadRound): void {
   leading.reads.count -= round.reads.length;
   for (const read of round.reads) {
     if (read.from === s.id) s.out.read(read.context, round.index);
-    else s.out.send({ kind: "readIndexAnswer", from: s.id, to: read.from, term: s.term, context: read.context, index: round.index });
+    else answerForwarded(s, read, round);
   }
+}
+
+function answerForwarded(s: State, { from, context }: PendingRead, round: ReadRound): void {
+  const message = { kind: "readIndexAnswer", from: s.id, to: from, term: s.term, context, index: round.index } as const;
+  s.out.send(context >= FLOOR_CONTEXT_MIN ? { ...message, lastIndex: s.log.last } : message);
 }
 
 function refuse(s: State, read: PendingRead): void {

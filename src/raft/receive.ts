@@ -1,7 +1,8 @@
 import { type MemberId, NO_MEMBER, unreachable } from "../base/index.js";
 import { holdsBack, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
+import { onFloorAnswer } from "./floor.js";
 import { onAppend, onHeartbeat, onSnapshot } from "./follower.js";
-import { TERM_MAX } from "./limits.js";
+import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.js";
 import type { Peer } from "./progress.js";
 import { onForwarded } from "./proposals.js";
 import { refuseForwarded, takeRead } from "./reads.js";
@@ -59,7 +60,9 @@ function dispatch(s: State, m: Message): void {
     case "timeoutNow":
       return onTimeoutNow(s, m.from);
     case "readIndexAnswer":
-      if (m.from === s.leader && s.forwardedReads.delete(m.context)) s.out.read(m.context, m.index);
+      if (m.from !== s.leader) return;
+      if (s.forwardedReads.delete(m.context)) s.out.read(m.context, m.index);
+      else if (m.context >= FLOOR_CONTEXT_MIN && m.context === s.floorRequest.context) onFloorAnswer(s, m);
       return;
     case "readIndexRefused":
       if (s.forwardedReads.delete(m.context)) s.out.refuseRead(m.context);
@@ -89,7 +92,7 @@ function answerToLeader(s: State, leading: Leading, m: Answer, peer: Peer | unde
     case "appendAccepted":
       return onAppendAccepted(s, leading, peer, m.match);
     case "appendRejected":
-      return onAppendRejected(s, peer, m);
+      return onAppendRejected(s, leading, peer, m);
     case "heartbeatAnswer":
       return onHeartbeatAnswer(s, leading, peer, m.round);
   }

@@ -91,7 +91,8 @@ export function sendHeartbeats(s: State, leading: Leading, options: { readonly t
     // Never beyond what the peer has acknowledged: entries after that may differ from ours.
     const commit = index(Math.min(peer.progress.match, s.log.committed));
     if (leading.leaving > 0 && commit >= leading.leaving && peer.toldInRound === 0) peer.toldInRound = s.round;
-    send(s, leading, { kind: "heartbeat", from: s.id, to: peer.id, term: s.term, commit, round: s.round });
+    const heartbeat = { kind: "heartbeat", from: s.id, to: peer.id, term: s.term, commit, round: s.round } as const;
+    send(s, leading, peer.retracted > peer.progress.match ? { ...heartbeat, acknowledged: peer.retracted } : heartbeat);
   }
 }
 
@@ -122,6 +123,7 @@ export function onAppendAccepted(s: State, leading: Leading, peer: Peer, match: 
 
 export function onAppendRejected(
   s: State,
+  leading: Leading,
   peer: Peer,
   message: { readonly rejected: Index; readonly hintIndex: Index; readonly hintTerm: Term },
 ): void {
@@ -131,6 +133,11 @@ export function onAppendRejected(
   const retryFrom = s.log.lastAtOrBelowTerm(message.hintIndex, message.hintTerm);
   const progress = onRejected(peer.progress, message.rejected, retryFrom);
   if (progress === "stale") return;
+  if (progress.match < peer.progress.match) {
+    // The follower may not know that it lost entries, and must not vote as if it had them: the heartbeat tells it.
+    peer.retracted = index(Math.max(peer.retracted, peer.progress.match));
+    leading.heartbeatDue = true;
+  }
   peer.progress = progress;
   peer.toldCommit = index(Math.min(peer.toldCommit, progress.match));
 }
@@ -196,6 +203,16 @@ export function tryHandOver(s: State, leading: Leading): void {
   transfer.sent = true;
   leading.leaseVoid = true;
   sendTimeoutNow(s, transfer.to);
+}
+
+/** The voter with the most complete log among those that answer. */
+export function bestHeir(s: State, leading: Leading): Peer | undefined {
+  let heir: Peer | undefined;
+  for (const id of s.membership.voters) {
+    const peer = leading.peers.get(id);
+    if (peer !== undefined && recentlyHeard(s, peer) && peer.progress.match > (heir?.progress.match ?? 0)) heir = peer;
+  }
+  return heir;
 }
 
 export function sendTimeoutNow(s: State, to: MemberId): void {

@@ -2,7 +2,8 @@ import type { Index, MemberId, Term } from "../base/index.js";
 import type { RaftLog } from "./log.js";
 import type { Outbox } from "./outbox.js";
 import type { Peer } from "./progress.js";
-import type { HardState, Membership, Proposal, RaftConfig, RaftStatus, SnapshotMeta } from "./types.js";
+import type { Ballot } from "./quorum.js";
+import type { Floor, HardState, Membership, Proposal, RaftConfig, RaftStatus, SnapshotMeta } from "./types.js";
 
 /** Deliberate bugs for the simulator's canaries only: its checkers must catch each of them. */
 export interface Faults {
@@ -13,6 +14,7 @@ export interface Faults {
   readonly ackBeforePersist?: boolean;
   readonly grantAnyLog?: boolean;
   readonly changesUnserialised?: boolean;
+  readonly ownVoteIgnoresFloor?: boolean;
 }
 
 /** A read that the leader must confirm: its own, or one that a follower forwarded. */
@@ -76,8 +78,8 @@ export interface Leading {
 
 export type RoleState =
   | { readonly kind: "follower" }
-  | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, boolean> }
-  | { readonly kind: "candidate"; readonly votes: Map<MemberId, boolean> }
+  | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, Ballot> }
+  | { readonly kind: "candidate"; readonly votes: Map<MemberId, Ballot> }
   | Leading;
 
 export interface State {
@@ -105,6 +107,12 @@ export interface State {
   /** Up to here our log is known to match the current leader's. */
   verified: Index;
   installing: SnapshotMeta | null;
+  isStateLost: boolean;
+  floor: Floor | undefined;
+  /** The floor was raised or cleared in this step. */
+  floorWriteDue: boolean;
+  /** The request that lowers a floor without an index: its context (0 before the first), and the tick of the next try. */
+  floorRequest: { readonly context: number; readonly notBefore: number };
   readonly forwardedReads: Set<number>;
   /** Newest read round. Never reused, not even in a later term, so that a late answer cannot confirm a newer round. */
   round: number;
@@ -117,3 +125,4 @@ export interface State {
 
 export const isVoter = (s: State, id: MemberId): boolean => s.membership.voters.includes(id);
 export const isAlone = (s: State): boolean => s.membership.voters.length === 1 && s.membership.voters[0] === s.id;
+export const mayApply = (s: State): boolean => s.installing === null && !s.isStateLost;

@@ -2,7 +2,7 @@ import { NO_MEMBER } from "../base/index.js";
 import { startCampaign } from "./election.js";
 import { reachedByMajority } from "./quorum.js";
 import { becomeFollower } from "./roles.js";
-import type { Leading, State } from "./state.js";
+import { type Leading, mayApply, type State } from "./state.js";
 
 /**
  * Time is a count of ticks and a few deadlines. A step first advances the clock, then handles its messages, and checks the deadlines last.
@@ -39,7 +39,7 @@ export function ticksUntilDeadline(s: State): number {
 
 function deadline(s: State): number {
   const { limits } = s.config;
-  if (s.installing === null && s.log.hasDeliverable(limits.applyBytesMax)) return s.now;
+  if (mayApply(s) && s.log.hasDeliverable(limits.applyBytesMax)) return s.now;
   if (s.role.kind !== "leader") return s.campaignAt;
   const { heartbeatAt, quorumCheckAt, transfer, peers } = s.role;
   // Without peers no heartbeat is due; only a changed commit index is still to be written.

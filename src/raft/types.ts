@@ -38,6 +38,20 @@ export interface SnapshotMeta {
   readonly membership: Membership;
 }
 
+export interface LogPosition {
+  readonly term: Term;
+  readonly index: Index;
+}
+
+/** The furthest that a member may have acknowledged before it lost the end of its log. `index` is UNKNOWN_INDEX if only the term is known. */
+export interface Floor extends LogPosition {
+  /** False if the missing bytes may be a torn write, which was never acknowledged. */
+  readonly isProven: boolean;
+}
+
+/** A vote that counts only if every voter agrees: the voter may have lost ("doubt") or has lost ("loss") data that the candidate lacks. */
+export type Objection = "doubt" | "loss";
+
 interface Addressed {
   readonly from: MemberId;
   readonly to: MemberId;
@@ -61,6 +75,8 @@ export type Message = Addressed &
         /** With a refusal: the voter's commit index and the term of that entry; 0 or absent for none. */
         readonly commit?: Index;
         readonly commitTerm?: Term;
+        /** With a refusal: it is the voter's only reason. */
+        readonly objection?: Objection;
       }
     | {
         readonly kind: "append";
@@ -80,11 +96,14 @@ export type Message = Addressed &
         readonly commit: Index;
         /** Read-index round that an answer to this heartbeat confirms, 0 for none. */
         readonly round: number;
+        /** The follower once acknowledged this index, and has since rejected an append at or before it. */
+        readonly acknowledged?: Index;
       }
     | { readonly kind: "heartbeatAnswer"; readonly round: number }
     /** `context` is the sender's own number for the read; the answer returns it. */
     | { readonly kind: "readIndex"; readonly context: number }
-    | { readonly kind: "readIndexAnswer"; readonly context: number; readonly index: Index }
+    /** `lastIndex`: the end of the leader's log, for a follower that asks because of its floor. */
+    | { readonly kind: "readIndexAnswer"; readonly context: number; readonly index: Index; readonly lastIndex?: Index }
     | { readonly kind: "readIndexRefused"; readonly context: number }
     | { readonly kind: "propose"; readonly entries: readonly Proposal[] }
     | { readonly kind: "timeoutNow" }
@@ -112,6 +131,8 @@ export type RaftEvent =
   | { readonly kind: "membershipApplied"; readonly index: Index; readonly change: MembershipChange | null }
   /** The snapshot named by Effects.installSnapshot is durable and swapped in. */
   | { readonly kind: "snapshotInstalled"; readonly snapshot: SnapshotMeta }
+  /** The state machine is damaged. Nothing is applied until a snapshot is installed; a leader hands over. */
+  | { readonly kind: "stateLost" }
   /** Entries up to `index` are in a durable checkpoint and may be dropped. */
   | { readonly kind: "compact"; readonly index: Index }
   /** Ask for a linearizable read; the answer comes in Effects.reads or Effects.readsRefused with this number. */
@@ -131,6 +152,8 @@ export interface Effects {
     readonly entries: readonly Entry[];
     readonly hardState: HardState | null;
     readonly mustSync: boolean;
+    /** The floor changed; null: there is none any more. To be passed as `RaftStart.floor` at the next start. */
+    readonly floor?: Floor | null;
   } | null;
   /** A leader's appends and heartbeats: may be sent before its own sync (Raft thesis 10.2.1). */
   readonly sendNow: readonly Message[];
@@ -146,6 +169,10 @@ export interface Effects {
   readonly sendSnapshots: readonly MemberId[];
   /** Replace the state machine by this received snapshot, then report `snapshotInstalled`. Nothing is applied until then. */
   readonly installSnapshot: SnapshotMeta | null;
+  /** With `installSnapshot`: the log continues the snapshot and must be kept. Only after the state was lost. */
+  readonly keepsLog?: boolean;
+  /** The leader has another entry at this committed index: the two logs are not of one history, and this member must stop. */
+  readonly contradicted?: Index;
   /** Entries of `propose` events that were refused, with the reason. */
   readonly refused: readonly { readonly entry: Proposal; readonly why: ProposalRefusal }[];
   /** Leader, term or role changed. */
@@ -224,6 +251,10 @@ export interface RaftStart {
   readonly firstStart: boolean;
   /** A restarted process: it asks for pre-votes soon instead of waiting for a full election timeout. Not with lease reads. */
   readonly returning?: boolean;
+  /** Entries may be missing from the end of the log. */
+  readonly floor?: Floor | undefined;
+  /** There is no state machine: `snapshot` is only the start of the log. As after the event `stateLost`. */
+  readonly isStateLost?: boolean;
 }
 
 export interface Raft {
@@ -241,4 +272,6 @@ export interface Raft {
   firstIndex(): Index;
   /** Term of the entry at `index`, or undefined when the log does not contain it. */
   termAt(index: Index): Term | undefined;
+  /** Set until the durable log holds everything that this member may have acknowledged. */
+  floor(): Floor | undefined;
 }

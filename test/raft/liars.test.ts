@@ -90,7 +90,10 @@ describe("messages are input: what cannot be true is ignored", () => {
     expect(s.raft.progress().get(id(2))).toMatchObject({ kind: "probe", match: 3 });
     const { sendNow } = s.hear("appendRejected", 2, 1, { rejected: index(3), hintIndex: index(0), hintTerm: term(0) });
     expect(s.raft.progress().get(id(2))).toMatchObject({ kind: "probe", match: 0, next: 1 });
-    expect(sendNow).toMatchObject([{ kind: "append", to: 2n, prevIndex: 0 }]);
+    expect(sendNow.filter((m) => m.to === 2n)).toMatchObject([
+      { kind: "append", prevIndex: 0 },
+      { kind: "heartbeat", acknowledged: 3 },
+    ]);
     expect(s.raft.status().commit).toBe(3);
   });
 });

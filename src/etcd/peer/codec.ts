@@ -1,5 +1,5 @@
 import { Bug, index, type MemberId, memberId, term } from "../../base/index.js";
-import type { Entry, EntryKind, Message } from "../../raft/types.js";
+import type { Entry, EntryKind, Message, Objection } from "../../raft/types.js";
 import { RaftMessageKind as K, type Entry as PbEntry, type RaftMessage, type RaftMessageInit } from "../../wire/gen/trimast-peer.js";
 
 /** Raft messages and their bytes. What arrives is input: `fromWire` answers "malformed" and never throws for a strange field. */
@@ -8,6 +8,7 @@ const ENTRY_KINDS: readonly EntryKind[] = ["command", "membership", "empty"];
 const PRE_VOTE = 1;
 const GRANTED = 2;
 const TRANSFER = 4;
+const OBJECTIONS = { doubt: 8, loss: 16 } as const;
 
 export const kindNumber = (kind: EntryKind): number => ENTRY_KINDS.indexOf(kind);
 
@@ -26,7 +27,7 @@ export function fieldsOf(m: Message): RaftMessageInit {
     case "voteAnswer":
       return {
         kind: K.VOTE_ANSWER,
-        flags: (m.preVote ? PRE_VOTE : 0) | (m.granted ? GRANTED : 0),
+        flags: (m.preVote ? PRE_VOTE : 0) | (m.granted ? GRANTED : 0) | (m.objection === undefined ? 0 : OBJECTIONS[m.objection]),
         index: m.commit,
         logTerm: m.commitTerm,
         ...base,
@@ -46,13 +47,13 @@ export function fieldsOf(m: Message): RaftMessageInit {
     case "appendRejected":
       return { kind: K.APPEND_REJECTED, index: m.rejected, hintIndex: m.hintIndex, hintTerm: m.hintTerm, ...base };
     case "heartbeat":
-      return { kind: K.HEARTBEAT, commit: m.commit, number: m.round, ...base };
+      return { kind: K.HEARTBEAT, commit: m.commit, number: m.round, index: m.acknowledged, ...base };
     case "heartbeatAnswer":
       return { kind: K.HEARTBEAT_ANSWER, number: m.round, ...base };
     case "readIndex":
       return { kind: K.READ_INDEX, number: m.context, ...base };
     case "readIndexAnswer":
-      return { kind: K.READ_INDEX_ANSWER, number: m.context, index: m.index, ...base };
+      return { kind: K.READ_INDEX_ANSWER, number: m.context, index: m.index, hintIndex: m.lastIndex, ...base };
     case "readIndexRefused":
       return { kind: K.READ_INDEX_REFUSED, number: m.context, ...base };
     case "propose":
@@ -88,6 +89,7 @@ export function fromWire(w: RaftMessage): Message | Malformed {
         granted: (w.flags & GRANTED) !== 0,
         commit: index(w.index),
         commitTerm: term(w.logTerm),
+        ...objectionOf(w.flags),
         ...base,
       };
     case K.APPEND: {
@@ -116,13 +118,13 @@ export function fromWire(w: RaftMessage): Message | Malformed {
         ...base,
       };
     case K.HEARTBEAT:
-      return { kind: "heartbeat", commit: index(w.commit), round: w.number, ...base };
+      return heartbeatOf(w, base);
     case K.HEARTBEAT_ANSWER:
       return { kind: "heartbeatAnswer", round: w.number, ...base };
     case K.READ_INDEX:
       return { kind: "readIndex", context: w.number, ...base };
     case K.READ_INDEX_ANSWER:
-      return { kind: "readIndexAnswer", context: w.number, index: index(w.index), ...base };
+      return readAnswerOf(w, base);
     case K.READ_INDEX_REFUSED:
       return { kind: "readIndexRefused", context: w.number, ...base };
     case K.PROPOSE:
@@ -137,6 +139,23 @@ export function fromWire(w: RaftMessage): Message | Malformed {
     default:
       return "malformed";
   }
+}
+
+type Addressed = Pick<Message, "from" | "to" | "term">;
+
+function heartbeatOf(w: RaftMessage, base: Addressed): Message {
+  const heartbeat = { kind: "heartbeat", commit: index(w.commit), round: w.number, ...base } as const;
+  return w.index === 0 ? heartbeat : { ...heartbeat, acknowledged: index(w.index) };
+}
+
+function readAnswerOf(w: RaftMessage, base: Addressed): Message {
+  const answer = { kind: "readIndexAnswer", context: w.number, index: index(w.index), ...base } as const;
+  return w.hintIndex === 0 ? answer : { ...answer, lastIndex: index(w.hintIndex) };
+}
+
+function objectionOf(flags: number): { readonly objection?: Objection } {
+  if ((flags & OBJECTIONS.loss) !== 0) return { objection: "loss" };
+  return (flags & OBJECTIONS.doubt) !== 0 ? { objection: "doubt" } : {};
 }
 
 function contiguous(raw: readonly PbEntry[], from: number): readonly Entry[] | Malformed {
