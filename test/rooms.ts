@@ -22,7 +22,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   raft: { may: ["base"], pure: true },
   disposal: { may: ["base", "host"] },
   // node: a native checksum.
-  wal: { may: ["base", "host"], node: true },
+  wal: { may: ["base", "host", "disposal"], node: true },
   backend: { may: ["base", "host"], node: true },
   bbolt: { may: ["base"], pure: true },
   // Types and a table; not "pure" only because its calls are typed as promises.
@@ -42,6 +42,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: [
       "base",
       "host",
+      "disposal",
       "raft",
       "wal",
       "backend",

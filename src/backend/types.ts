@@ -20,6 +20,7 @@ export interface CheckpointMeta {
   readonly appliedTerm: Term;
   /** Opaque to the backend: membership, cluster version and the like, encoded by the member. */
   readonly state: Bytes;
+  readonly barsOlderReleases?: boolean;
 }
 
 export interface Backend extends Space {

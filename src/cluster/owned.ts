@@ -14,7 +14,8 @@ export interface OwnedFolder {
 
 const LEVELDB: OwnedFolder = { files: /^(CURRENT|LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|sst|dbtmp))$/ };
 const BACKEND: OwnedFolder = { files: /^(CURRENT|RUNNING)(\.tmp)?$/, folders: [[/^gen-[1-9]\d*$/, LEVELDB]] };
-const LOG: OwnedFolder = { files: /^([0-9a-f]{16}\.wal|blank-.*\.tmp|(rebuilding|disk-full)(\.tmp)?)$/ };
+const SEGMENTS = /^([0-9a-f]{16}\.wal(\.damaged-\d+(\.kept-\d+)?)?|blank-.*\.tmp|(founders|rebuilding|disk-full)(\.tmp)?)$/;
+const LOG: OwnedFolder = { files: SEGMENTS, folders: [[/^rewrite\.tmp$/, { files: SEGMENTS }]] };
 const NOTHING = /^$/;
 const NO_FILES: OwnedFolder = { files: NOTHING };
 const PAIR: OwnedFolder = { files: /^(cert|key)\.pem(\.\d+\.tmp)?$/ };
@@ -36,10 +37,10 @@ const IMAGES: OwnedFolder = {
 
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
-  files: /^(LOCK|control\.sock|(identity\.json|removed)(\.tmp)?)$/,
+  files: /^(LOCK|control\.sock|(identity\.json|removed|promise\.[12])(\.tmp)?)$/,
   folders: [
     [/^wal$/, LOG],
-    [/^backend$/, BACKEND],
+    [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
     [/^fixtures$/, FIXTURES],
     [/^images$/, IMAGES],
   ],

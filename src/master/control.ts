@@ -12,7 +12,7 @@ import {
   VERSION,
 } from "../cluster/index.js";
 import type { StoreFrame } from "../dashboard/feed/index.js";
-import type { StoreMember } from "../etcd/member/index.js";
+import { PUBLISHED_SPEAKS, type StoreMember } from "../etcd/member/index.js";
 
 export interface ControlOptions {
   readonly socket: string;
@@ -81,7 +81,7 @@ function storeOf(member: StoreMember): StoreFrame {
     keys: mvcc.keyCount(),
     bytes: mvcc.sizeBytes(),
     liveBytes: mvcc.sizeInUseBytes(),
-    quotaBytes: member.parts.config.quotaBytes,
+    quotaBytes: member.quotaBytes,
     walBytes: member.walBytes(),
     leases: mvcc.leases().length,
     watches: { streams, watchers, late: slow, pendingEvents },
@@ -96,7 +96,7 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
   const began = performance.now();
   const self = member.state.members.get(member.id);
   check(self !== undefined, "a member that runs knows itself");
-  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: 1 };
+  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: PUBLISHED_SPEAKS };
   await member.propose({ kind: "publish", publish }, {});
   const { leader, term } = member.status;
   return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { openLevelBackend } from "../backend/index.js";
 import { type Bytes, filled, hexId, type MemberId } from "../base/index.js";
 import { type ClusterSpec, DASHBOARD_URL, keepCertificates, type MasterSpec } from "../cluster/index.js";
-import { type MemberConfig, StoreMember } from "../etcd/member/index.js";
+import { setAside } from "../disposal/index.js";
+import { type MemberConfig, PUBLISHED_SPEAKS, StoreMember } from "../etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../etcd/rpc/index.js";
 import type { DiskLock, DiskLockHeld, Host, Log, Net } from "../host/index.js";
@@ -144,7 +145,7 @@ async function run(
     walDirectory: WAL_DIRECTORY,
     beforeBirth: () => refuseForgottenFounder(options.cluster, spec, { identity, security: security.peer }),
     openBackend: async () => metrics.timedBackend(await openLevelBackend({ log, disk: at.disk, ...backendAt })),
-    discardBackend: () => at.disk.remove(backendAt.directory),
+    discardBackend: async () => void (await setAside(at.disk, backendAt.directory)),
     openWal: async (from) => {
       const opened = await openWal(from);
       return opened === "absent" ? opened : { ...opened, wal: metrics.timedWal(opened.wal) };
@@ -251,7 +252,7 @@ function memberConfig(options: MasterOptions, spec: MasterSpec, identity: Identi
 
 /** Tells the cluster name, client addresses and what we speak: once per start, as soon as there is a leader. */
 async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
-  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: 1 };
+  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_SPEAKS };
   while (!member.stopped) {
     try {
       await member.propose({ kind: "publish", publish }, {});

@@ -50,7 +50,11 @@ const SERVER: readonly Row[] = [
   counter("etcd_server_proposals_failed_total", "Requests that ended without an outcome.", ({ member }) => member.counters.proposalsFailed),
   counter("etcd_server_slow_read_indexes_total", "Read rounds that had to be asked again.", ({ member }) => member.reads.slow),
   counter("etcd_server_read_indexes_failed_total", "Linearizable reads that found no leader in time.", ({ member }) => member.reads.failed),
-  gauge("etcd_server_quota_backend_bytes", "Size at which writes are refused.", ({ member }) => member.parts.config.quotaBytes),
+  gauge("etcd_server_quota_backend_bytes", "Size at which writes are refused.", ({ member }) => member.quotaBytes),
+  gauge("trimast_store_repairing", "1 while this member gets its state or its log back.", ({ member }) =>
+    flag(member.repairing !== undefined),
+  ),
+  counter("trimast_store_states_lost_total", "Times that the stored state was found damaged.", ({ member }) => member.counters.statesLost),
   gauge("etcd_server_id", "This member's id, as a label.", ({ member }) => one({ server_id: hexId(member.id) })),
   gauge("etcd_server_version", "The etcd release that this server speaks like, as a label.", () => one({ server_version: ETCD_VERSION })),
   gauge("etcd_cluster_version", "What all members speak, as a label.", () => one({ cluster_version: minor(CLUSTER_VERSION) })),

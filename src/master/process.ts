@@ -10,7 +10,7 @@ import {
   SERVE,
   type StartOthersRequest,
 } from "../cluster/index.js";
-import { WrongDirectory } from "../etcd/member/index.js";
+import { CannotRecover, WrongDirectory } from "../etcd/member/index.js";
 import { writeFailureOf } from "../host/folders/index.js";
 import type { Log } from "../host/index.js";
 import { collectByLoad, createNodeLog, optimizeLater } from "../host/node/index.js";
@@ -106,7 +106,7 @@ export function startFailureOf(error: unknown): MasterFailure {
   if (error instanceof DirectoryLocked) return { code: "locked", message };
   if (error instanceof WrongDirectory) return { code: "wrongDirectory", message };
   if (error instanceof WalTooNew || error instanceof BackendTooNew) return { code: "tooNew", message };
-  if (error instanceof WalCorrupt) return { code: "corrupt", message };
+  if (error instanceof WalCorrupt || error instanceof CannotRecover) return { code: "corrupt", message };
   if (/EADDRINUSE|No address added out of total/.test(message)) return { code: "portInUse", message };
   return { code: writeFailureOf(error) ?? "other", message };
 }

@@ -2,7 +2,7 @@ import { crc32c, fromLatin1 } from "../base/index.js";
 import { EtcdError, type HashKvResult } from "../etcd/api/index.js";
 import { NONE } from "./index/revision-log.js";
 import type { Store } from "./store.js";
-import type { HashRun } from "./types.js";
+import type { HashRun, Mvcc } from "./types.js";
 
 /** etcd's bucket name, which begins its hash. */
 const SEED = crc32c(fromLatin1("key"));
@@ -32,6 +32,20 @@ export class KnownHashes {
       },
     };
   }
+}
+
+/** Records above the compact revision are the same on all members, however far each has swept. */
+export function hashRevisions(store: Store, { after, upTo, bytesMax }: Parameters<Mvcc["hashRevisions"]>[0]): number {
+  let crc = SEED;
+  let bytes = 0;
+  store.log.walk(after + 1, 0, (pos) => {
+    if (store.log.main(pos) > upTo) return false;
+    const record = store.recordAt(pos);
+    crc = crc32c(record, crc);
+    bytes += record.length;
+    return bytes < bytesMax;
+  });
+  return crc;
 }
 
 function beginHash(store: Store, revision: number): HashRun {

@@ -93,7 +93,6 @@ export class LeaseTable {
 
   /** Loads a stored lease. It is reported as granted, so that the member starts its timer like a new lease's. */
   load(key: string, value: Uint8Array): void {
-    if (key.length !== 9 || value.length !== 16) throw new Error(`lease record of ${key.length} and ${value.length} bytes`);
     const id = leaseId(idOf(key, 1));
     this.#add(id, decodeNumber(value, 0), decodeNumber(value, 8));
     this.#changes.push({ kind: "granted", id });

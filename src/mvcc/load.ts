@@ -35,9 +35,14 @@ export class StateLoader {
       this.#lastKey = key;
       const bucket = key.charAt(0);
       if (bucket === RECORD_BUCKET) this.#record(key, value);
-      else if (bucket === LEASE_BUCKET) this.#store.leases.load(key, value);
+      else if (bucket === LEASE_BUCKET) this.#lease(key, value);
       else this.#meta(key, value);
     }
+  }
+
+  #lease(key: string, value: Bytes): void {
+    if (key.length !== 9 || value.length !== 16) contradiction(`lease record of ${key.length} and ${value.length} bytes`);
+    this.#store.leases.load(key, value);
   }
 
   #meta(key: string, value: Bytes): void {

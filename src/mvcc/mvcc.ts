@@ -1,7 +1,7 @@
 import { type Bytes, check, fromLatin1, type LeaseId, type Revision, unreachable } from "../base/index.js";
 import { type EtcdCode, EtcdError, type RangeRequest, type RangeResult, type TxnRequest, type TxnResult } from "../etcd/api/index.js";
 import { Compactor } from "./compaction.js";
-import { KnownHashes } from "./hash.js";
+import { hashRevisions, KnownHashes } from "./hash.js";
 import type { LeaseChange } from "./leases.js";
 import { LEASE_TTL_SECONDS_MAX } from "./limits.js";
 import { StateLoader } from "./load.js";
@@ -9,7 +9,7 @@ import { range } from "./range.js";
 import { idBytes, META_ALARM } from "./space-keys.js";
 import { type Alarm, Store } from "./store.js";
 import { executeDelete, executePlan, executePut, isReadOnly, LEASE_COST, planFault, planTxn, putCost, putFault, txnCost } from "./txn.js";
-import type { ApplyOutcome, HashRun, LeaseView, Mvcc, MvccCommand, MvccLoader, MvccOptions, Totals } from "./types.js";
+import type { ApplyOutcome, ClusterLimits, HashRun, LeaseView, Mvcc, MvccCommand, MvccLoader, MvccOptions, Totals } from "./types.js";
 import { validateDelete, validatePut, validateTxn } from "./validate.js";
 import { Hub } from "./watch/hub.js";
 
@@ -32,6 +32,7 @@ class StateMachine implements Mvcc {
   readonly #store: Store;
   readonly #compactor: Compactor;
   readonly #hashes = new KnownHashes();
+  #limits: ClusterLimits;
   #noSpace = false;
   #corrupt = false;
   /** Set once the quota was reported as exceeded; reset by free space or a cleared alarm. */
@@ -39,6 +40,7 @@ class StateMachine implements Mvcc {
 
   constructor(store: Store) {
     this.#store = store;
+    this.#limits = { quotaBytes: store.options.quotaBytes, leaseTtlMinSeconds: store.options.minLeaseTtlSeconds };
     this.#compactor = new Compactor(store);
     this.watches = new Hub(store);
     this.#readAlarms();
@@ -49,6 +51,10 @@ class StateMachine implements Mvcc {
     const outcome = this.#execute(command);
     this.watches.notify();
     return outcome;
+  }
+
+  setLimits(limits: ClusterLimits): void {
+    this.#limits = limits;
   }
 
   #execute(command: MvccCommand): ApplyOutcome {
@@ -116,14 +122,14 @@ class StateMachine implements Mvcc {
   // ------------------------------------------------------------ leases
 
   #leaseGrant(command: Of<"leaseGrant">): ApplyOutcome {
-    const { leases, options } = this.#store;
+    const { leases } = this.#store;
     if (this.#noSpace) return refused("noSpace");
     if (command.id === 0n) return refused("leaseNotFound");
     if (command.ttl > LEASE_TTL_SECONDS_MAX) return refused("leaseTtlTooLarge");
     if (leases.get(command.id) !== undefined) return refused("leaseExists");
     if (!this.#hasRoom(LEASE_COST)) return refused("noSpace");
     this.#store.totals.leasesGranted++;
-    leases.grant(command.id, Math.max(command.ttl, options.minLeaseTtlSeconds));
+    leases.grant(command.id, Math.max(command.ttl, this.#limits.leaseTtlMinSeconds));
     return this.#done();
   }
 
@@ -186,7 +192,7 @@ class StateMachine implements Mvcc {
   }
 
   #hasRoom(cost: number): boolean {
-    const { quotaBytes, onQuotaExceeded } = this.#store.options;
+    const { quotaBytes } = this.#limits;
     if (quotaBytes <= 0) return true;
     if (this.#store.sizeBytes() + cost < quotaBytes) {
       this.#quotaRaised = false;
@@ -194,7 +200,7 @@ class StateMachine implements Mvcc {
     }
     if (!this.#quotaRaised) {
       this.#quotaRaised = true;
-      onQuotaExceeded?.();
+      this.#store.options.onQuotaExceeded?.();
     }
     return false;
   }
@@ -237,6 +243,9 @@ class StateMachine implements Mvcc {
   }
   beginHash(revision: number): HashRun {
     return this.#hashes.begin(this.#store, revision);
+  }
+  hashRevisions(window: Parameters<Mvcc["hashRevisions"]>[0]): number {
+    return hashRevisions(this.#store, window);
   }
 }
 

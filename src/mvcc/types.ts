@@ -45,6 +45,13 @@ export type ApplyOutcome =
     }
   | { readonly kind: "refused"; readonly code: EtcdCode };
 
+/** The settings that decide the outcome of a command. They are replicated state: members with different ones would diverge. */
+export interface ClusterLimits {
+  /** 0: no quota. */
+  readonly quotaBytes: number;
+  readonly leaseTtlMinSeconds: number;
+}
+
 export interface LeaseView {
   readonly id: LeaseId;
   /** Seconds, as granted. */
@@ -59,6 +66,8 @@ export interface LeaseView {
  */
 export interface Mvcc {
   apply(command: MvccCommand): ApplyOutcome;
+  /** Replaces the limits of the options, for the commands that follow. */
+  setLimits(limits: ClusterLimits): void;
 
   /** Serves from the present state. Throws EtcdError compacted / futureRevision / emptyKey / invalidSortOption. */
   range(request: RangeRequest): RangeResult;
@@ -87,6 +96,9 @@ export interface Mvcc {
 
   /** Hash over `revision` (0: present) in steps, etcd's HashKV byte for byte. Throws EtcdError compacted / futureRevision. */
   beginHash(revision: number): HashRun;
+
+  /** Checksum of the records after one revision, which is not compacted, up to another; it stops when it has read `bytesMax`. */
+  hashRevisions(window: { readonly after: number; readonly upTo: number; readonly bytesMax: number }): number;
 
   /** Since the start, of this member alone. */
   totals(): Totals;
@@ -155,7 +167,7 @@ export interface MvccOptions {
     put(key: SpaceKey, value: Bytes): void;
     delete(key: SpaceKey): void;
   };
-  /** Bytes; <= 0 means no quota. Must be equal on all members, or their states diverge: the member checks it at the start. */
+  /** Bytes; <= 0 means no quota. Holds until `setLimits`, like `minLeaseTtlSeconds`. */
   readonly quotaBytes: number;
   /** Largest watch response before it is cut into fragments, where the watcher asked for that. */
   readonly fragmentBytesMax: number;

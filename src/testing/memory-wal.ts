@@ -7,6 +7,7 @@ export const memoryWal: Wal = {
   append: () => NO_TIME,
   cut: () => NO_TIME,
   reset: () => NO_TIME,
+  position: () => ({ segment: 1, batch: 1 }),
   sizeBytes: () => 0,
   close: () => NO_TIME,
 };

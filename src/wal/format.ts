@@ -17,6 +17,7 @@ export const RECORD_KINDS = ["command", "membership", "empty"] as const;
 
 const FLAG_FRESH = 1;
 const FLAG_CHAIN_START = 2;
+const FLAG_AFTER_DAMAGE = 4;
 const FLAG_HINT = 1;
 const FLAG_CLOSED = 2;
 
@@ -30,6 +31,8 @@ export interface SegmentHeader {
   readonly fresh: boolean;
   /** Older segments do not belong to the log: it was created or reset here. */
   readonly chainStart: boolean;
+  /** With `chainStart`: the older segments are damaged, and are set aside instead of removed. */
+  readonly afterDamage?: boolean;
   /** Sequence number of the first batch, and the checksum of the batch before it. */
   readonly firstBatch: number;
   readonly previousCrc: number;
@@ -60,7 +63,15 @@ export function segmentSequence(name: string): number | undefined {
 
 /** A segment that is not ready yet. Other files in the directory are not ours and stay. */
 export const blankName = (number: number): string => `blank-${number}.tmp`;
+/** Holds a log that is being written to replace a damaged one. */
+export const REWRITE_DIRECTORY = "rewrite.tmp";
 export const isBlank = (name: string): boolean => /^blank-\d+\.tmp$/.test(name);
+
+/** Unique for each use of each file of each member, because segment numbers are never reused. */
+export function saltOf(identity: WalIdentity, sequence: number): bigint {
+  const text = Buffer.from(`${identity.clusterId}/${identity.memberId}/${sequence}`, "latin1");
+  return (BigInt(crc32c(text)) << 32n) | BigInt(sequence >>> 0);
+}
 
 /** Start value of a segment's checksums. It differs for each use of a recycled file, so records from an earlier use never pass. */
 export function saltSeed(salt: bigint): number {
@@ -120,7 +131,8 @@ export function encodeSegmentHeader(header: SegmentHeader): Bytes {
   putCounter(view, 24, header.sequence);
   view.setBigUint64(32, header.salt, true);
   putCounter(view, 40, header.sizeBytes);
-  view.setUint32(48, (header.fresh ? FLAG_FRESH : 0) | (header.chainStart ? FLAG_CHAIN_START : 0), true);
+  const flags = (header.fresh ? FLAG_FRESH : 0) | (header.chainStart ? FLAG_CHAIN_START : 0);
+  view.setUint32(48, flags | (header.afterDamage ? FLAG_AFTER_DAMAGE : 0), true);
   view.setUint32(52, header.previousCrc, true);
   putCounter(view, 56, header.firstBatch);
   putStart(view, 64, header.last);
@@ -155,6 +167,7 @@ export function decodeSegmentHeader(sector: Bytes): SegmentHeaderOutcome {
     sizeBytes: counterAt(view, 40),
     fresh: (flags & FLAG_FRESH) !== 0,
     chainStart: (flags & FLAG_CHAIN_START) !== 0,
+    afterDamage: (flags & FLAG_AFTER_DAMAGE) !== 0,
     previousCrc: view.getUint32(52, true),
     firstBatch: counterAt(view, 56),
     last: startAt(view, 64),

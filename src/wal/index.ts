@@ -1,8 +1,10 @@
 export { readIdentity } from "./identity.js";
-export { createWal, openWal } from "./open.js";
+export { createWal, openWal, rewriteWal } from "./open.js";
+export { salvageWal } from "./salvage.js";
 export type {
   CreateWal,
   OpenWal,
+  SalvagedWal,
   Wal,
   WalBatch,
   WalContents,
@@ -10,6 +12,8 @@ export type {
   WalHardState,
   WalIdentity,
   WalOptions,
+  WalPosition,
+  WalRun,
   WalStart,
 } from "./types.js";
 export { WalCorrupt, WalTooNew } from "./types.js";

@@ -1,5 +1,13 @@
 import type { Disk, DiskFile } from "../host/index.js";
-import { decodeSegmentHeader, FORMAT_VERSION, isBlank, segmentName, segmentSequence } from "./format.js";
+import {
+  decodeSegmentHeader,
+  FORMAT_VERSION,
+  isBlank,
+  REWRITE_DIRECTORY,
+  type SegmentHeader,
+  segmentName,
+  segmentSequence,
+} from "./format.js";
 import { SECTOR_BYTES } from "./limits.js";
 import { Replay } from "./replay.js";
 import { type Awaited, type ReadBatch, type SegmentFile, SegmentReader } from "./segment-reader.js";
@@ -21,7 +29,8 @@ export interface Recovered {
   readonly hardState: WalHardState;
   readonly entries: readonly WalEntry[];
   readonly sealed: readonly Sealed[];
-  readonly active: SegmentFile;
+  readonly oldest: SegmentHeader;
+  readonly active: Omit<SegmentFile, "file">;
   readonly activeMaxIndex: number;
   /** Offset of the next batch, and the sequence number and checksum that it must carry. */
   readonly tail: number;
@@ -30,7 +39,7 @@ export interface Recovered {
   readonly hinted: boolean;
   /** The newest batch of the active segment, which is written again. */
   readonly lastBatch: { readonly offset: number; readonly bytes: number } | undefined;
-  /** Files that no longer belong to the log. */
+  /** Names of files that no longer belong to the log. */
   readonly leftovers: readonly string[];
 }
 
@@ -43,30 +52,32 @@ interface SegmentEnd {
   readonly maxIndex: number;
 }
 
-/** Reads the whole log. Only the active segment's file stays open, for writing; the caller closes it. */
+/** Reads the whole log, and changes nothing. */
 export async function recover(disk: Disk, directory: string): Promise<Recovered | "absent"> {
   const names = await disk.list(directory);
-  const sequences = names.flatMap((name) => segmentSequence(name) ?? []).sort((a, b) => a - b);
-  if (sequences.length === 0) return "absent";
-  const opened: SegmentFile[] = [];
+  const newestFirst = names.flatMap((name) => segmentSequence(name) ?? []).sort((a, b) => b - a);
+  if (newestFirst.length === 0) return "absent";
+  const chain: SegmentFile[] = [];
   try {
-    for (const sequence of sequences) opened.push(await openSegment(disk, directory, sequence, sequences.at(-1)));
-    const chain = currentChain(opened);
-    const recovered = await readChain(chain);
-    const used = new Set(chain.map((segment) => segment.path));
-    const mine = names.filter((name) => segmentSequence(name) !== undefined || isBlank(name));
-    const leftovers = mine.map((name) => `${directory}/${name}`).filter((path) => !used.has(path));
-    for (const segment of opened) if (segment !== recovered.active) await segment.file.close();
-    return { ...recovered, leftovers };
-  } catch (error) {
-    for (const segment of opened) await segment.file.close();
-    throw error;
+    for (const sequence of newestFirst) {
+      // Anything below a chain's start or a gap is a removed segment that reappeared after a crash, or a damaged one that was replaced.
+      const oldest = chain[0]?.header;
+      if (oldest !== undefined && (oldest.chainStart || oldest.sequence !== sequence + 1)) break;
+      chain.unshift(await openSegment(disk, directory, sequence));
+    }
+    const used = new Set(chain.map((segment) => segmentName(segment.header.sequence)));
+    const leftovers = names.filter(
+      (name) => (segmentSequence(name) !== undefined || isBlank(name) || name === REWRITE_DIRECTORY) && !used.has(name),
+    );
+    return { ...(await readChain(chain)), leftovers };
+  } finally {
+    for (const segment of chain) await segment.file.close();
   }
 }
 
-async function openSegment(disk: Disk, directory: string, sequence: number, newest?: number): Promise<SegmentFile> {
+async function openSegment(disk: Disk, directory: string, sequence: number): Promise<SegmentFile> {
   const path = `${directory}/${segmentName(sequence)}`;
-  const file = await disk.open(path, sequence === newest ? "write" : "read");
+  const file = await disk.open(path, "read");
   try {
     return { path, file, header: await readHeader(file, path, sequence) };
   } catch (error) {
@@ -98,18 +109,6 @@ async function readHeader(file: DiskFile, path: string, sequence: number): Promi
   }
 }
 
-/** The segments from the newest start of a chain on. Anything below a gap is a removed segment that reappeared after a crash. */
-function currentChain(segments: readonly SegmentFile[]): readonly SegmentFile[] {
-  let from = segments.length - 1;
-  while (from > 0) {
-    const [before, here] = [segments[from - 1], segments[from]];
-    if (here === undefined || before === undefined || here.header.chainStart) break;
-    if (before.header.sequence + 1 !== here.header.sequence) break;
-    from--;
-  }
-  return segments.slice(from);
-}
-
 async function readChain(chain: readonly SegmentFile[]): Promise<Omit<Recovered, "leftovers">> {
   const [oldest, active] = [chain[0], chain.at(-1)];
   if (oldest === undefined || active === undefined) throw new RangeError("an empty chain");
@@ -131,6 +130,7 @@ async function readChain(chain: readonly SegmentFile[]): Promise<Omit<Recovered,
     hardState: replay.hardState,
     entries,
     sealed,
+    oldest: oldest.header,
     active,
     activeMaxIndex: end.maxIndex,
     tail: end.tail,

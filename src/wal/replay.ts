@@ -12,7 +12,7 @@ export class Replay {
   #entries: WalEntry[] = [];
 
   /** `header` is the oldest segment's. */
-  constructor(header: SegmentHeader) {
+  constructor(header: Pick<SegmentHeader, "start" | "hardState" | "last">) {
     this.start = header.start;
     this.hardState = header.hardState;
     this.#lastBefore = header.last.index;
@@ -41,6 +41,11 @@ export class Replay {
     const skip = this.start.index + 1 - first.index;
     if (skip < 0) return undefined;
     return skip === 0 ? this.#entries : this.#entries.slice(skip);
+  }
+
+  /** Every entry that was read, also those up to `start`. */
+  all(): readonly WalEntry[] {
+    return this.#entries;
   }
 
   /** Highest index so far; 0 for none. */

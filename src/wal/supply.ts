@@ -1,4 +1,5 @@
 import type { Bytes } from "../base/index.js";
+import { type LogSegment, removeScratch, retireSegment, type SegmentProof } from "../disposal/index.js";
 import { type Disk, DiskError, type DiskFile, type Log } from "../host/index.js";
 import { blankName } from "./format.js";
 import { FILL_CHUNK_BYTES } from "./limits.js";
@@ -71,15 +72,15 @@ export class SegmentSupply {
    * Takes segments that the log no longer needs. Those of `keepBytes` are kept for reuse, the others are removed. Durable when it resolves:
    * otherwise a crash could bring back the old directory entry for a file that has new contents.
    */
-  async retire(files: readonly Recycled[], keepBytes: number): Promise<void> {
+  async retire(files: readonly (Recycled & LogSegment)[], proof: SegmentProof, keepBytes: number): Promise<void> {
     const kept: Recycled[] = [];
     for (const file of files) {
       if (file.sizeBytes === keepBytes && this.#recycled.length + kept.length < this.#recycledMax) {
         const path = this.#temporaryName();
-        await this.#disk.rename(file.path, path);
+        await retireSegment(this.#disk, file, proof, path);
         kept.push({ path, sizeBytes: file.sizeBytes });
       } else {
-        await this.#disk.remove(file.path);
+        await retireSegment(this.#disk, file, proof);
       }
     }
     await this.#disk.syncDirectory(this.#directory);
@@ -91,7 +92,7 @@ export class SegmentSupply {
     const blank = await this.#prepared?.blank;
     this.#prepared = undefined;
     if (blank !== undefined && !(blank instanceof DiskError)) await this.#discard(blank);
-    for (const file of this.#recycled.splice(0)) await this.#disk.remove(file.path);
+    for (const file of this.#recycled.splice(0)) await removeScratch(this.#disk, file.path);
   }
 
   async #make(sizeBytes: number): Promise<Blank> {
@@ -121,7 +122,7 @@ export class SegmentSupply {
 
   async #discard(blank: { readonly path: string; readonly file: DiskFile }): Promise<void> {
     await blank.file.close();
-    await this.#disk.remove(blank.path);
+    await removeScratch(this.#disk, blank.path);
   }
 
   #temporaryName(): string {

@@ -24,6 +24,12 @@ export interface WalIdentity {
   readonly memberId: bigint;
 }
 
+/** How far the log's files reach: the newest segment, and the number of the next batch. Both only grow. */
+export interface WalPosition {
+  readonly segment: number;
+  readonly batch: number;
+}
+
 export interface WalContents {
   readonly identity: WalIdentity;
   readonly start: WalStart;
@@ -32,9 +38,30 @@ export interface WalContents {
   readonly entries: readonly WalEntry[];
   /** Bytes of the torn last batch that was cut off, for the log line. 0 when the tail was clean. */
   readonly tornBytes: number;
+  /** The torn batch may also be an acknowledged one that was damaged later. */
+  readonly isTailInDoubt?: boolean;
 }
 
-/** Damage before the last batch: it is unknown what was acknowledged, so the process refuses to start. */
+/** Entries of batches that follow each other without a gap: what the log ended with when the last of them was written. */
+export interface WalRun {
+  /** The entry before the first one, if a segment's header names it. */
+  readonly before: WalStart | undefined;
+  readonly entries: readonly WalEntry[];
+  readonly hardState: WalHardState;
+}
+
+/** What can be read of a damaged log. */
+export interface SalvagedWal {
+  /** The newest start that was found. */
+  readonly start: WalStart | undefined;
+  /** Oldest first. */
+  readonly runs: readonly WalRun[];
+  /** Nothing was written to these files after the last run. */
+  readonly isEndKnown: boolean;
+  readonly position: WalPosition;
+}
+
+/** Damage that no crash explains. `salvageWal` reads what is left. */
 export class WalCorrupt extends Error {
   override readonly name = "WalCorrupt";
   readonly file: string;
@@ -65,6 +92,7 @@ export interface Wal {
   cut(start: WalStart): Promise<void>;
   /** An installed snapshot replaces the whole log, which is then empty and starts after `start`. */
   reset(start: WalStart, hardState: WalHardState): Promise<void>;
+  position(): WalPosition;
   /** Bytes on disk, for metrics. */
   sizeBytes(): number;
   close(): Promise<void>;
@@ -74,6 +102,10 @@ export interface WalOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly log: Log;
+  /** Opening writes nothing: a torn tail is repaired by the first `append`, `cut` or `reset`. */
+  readonly deferRepair?: boolean;
+  /** Called when a further segment is durable, and awaited before anything is written to it. */
+  readonly onSegment?: ((position: WalPosition) => Promise<void>) | undefined;
   readonly limits?: Partial<{
     readonly firstSegmentBytes: number;
     readonly segmentBytes: number;

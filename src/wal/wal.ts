@@ -1,4 +1,5 @@
 import { Bug, type Bytes, check, type Index, index as toIndex } from "../base/index.js";
+import type { SegmentProof } from "../disposal/index.js";
 import type { Disk, DiskFile, Log } from "../host/index.js";
 import { BatchEncoder, batchBytes } from "./batch-encoder.js";
 import { encodeSegmentHeader, FORMAT_VERSION, type FormatVersion, saltSeed, segmentName } from "./format.js";
@@ -6,7 +7,7 @@ import { PREPARE_AT_FRACTION, SECTOR_BYTES, SEGMENT_HEADER_BYTES, type WalLimits
 import type { Sealed } from "./recover.js";
 import type { Awaited, SegmentFile } from "./segment-reader.js";
 import { SegmentSupply } from "./supply.js";
-import type { Wal, WalBatch, WalEntry, WalHardState, WalIdentity, WalStart } from "./types.js";
+import type { Wal, WalBatch, WalEntry, WalHardState, WalIdentity, WalOptions, WalPosition, WalStart } from "./types.js";
 
 /** The segment that is being written. */
 interface Active {
@@ -30,6 +31,7 @@ export interface WalParts {
   readonly limits: WalLimits;
   readonly identity: WalIdentity;
   readonly salt: (sequence: number) => bigint;
+  readonly onSegment: WalOptions["onSegment"];
 }
 
 /** Durable, except for the commit index of `hardState`. */
@@ -39,6 +41,8 @@ export interface WalState {
   readonly last: WalStart;
   readonly awaited: Awaited;
   readonly sealed: readonly Sealed[];
+  /** Number of the newest segment; 0 before the first. */
+  readonly segment: number;
 }
 
 export class SegmentedWal implements Wal {
@@ -51,6 +55,9 @@ export class SegmentedWal implements Wal {
   #hardState: WalHardState;
   #last: WalStart;
   #awaited: Awaited;
+  #segment: number;
+  /** Set until a log that was read back is first written. */
+  #resume: (() => Promise<void>) | undefined;
   /** The hard state in memory is ahead of the one on disk (its commit index only). */
   #stale = false;
   #turn: Promise<void> = Promise.resolve();
@@ -67,6 +74,7 @@ export class SegmentedWal implements Wal {
     this.#hardState = state.hardState;
     this.#last = state.last;
     this.#awaited = state.awaited;
+    this.#segment = state.segment;
   }
 
   append(batch: WalBatch): Promise<void> {
@@ -81,6 +89,10 @@ export class SegmentedWal implements Wal {
     return this.#inTurn(() => this.#reset(start, hardState));
   }
 
+  position(): WalPosition {
+    return { segment: this.#segment, batch: this.#awaited.sequence };
+  }
+
   sizeBytes(): number {
     const sealed = this.#sealed.reduce((sum, segment) => sum + segment.sizeBytes, 0);
     return sealed + (this.#active?.sizeBytes ?? 0) + this.#supply.idleBytes();
@@ -88,7 +100,7 @@ export class SegmentedWal implements Wal {
 
   async close(): Promise<void> {
     if (this.#closed) return;
-    const seal = this.#failure === undefined ? this.#inTurn(() => this.#write([], "closed")) : undefined;
+    const seal = this.#failure === undefined && this.#resume === undefined ? this.#inTurn(() => this.#write([], "closed")) : undefined;
     this.#closed = true;
     try {
       await seal;
@@ -98,11 +110,18 @@ export class SegmentedWal implements Wal {
     }
   }
 
-  /** Continues writing in a segment that was read back. */
-  resume(segment: SegmentFile, at: { readonly tail: number; readonly maxIndex: number; readonly hinted: boolean }): void {
-    const { header, path, file } = segment;
+  /** Continues in a segment that was read back. `repair` runs before the first write, and returns the file. */
+  resumeLater(
+    { header, path }: Omit<SegmentFile, "file">,
+    at: { readonly tail: number; readonly maxIndex: number; readonly hinted: boolean },
+    repair: () => Promise<DiskFile>,
+  ): void {
     const { version, sequence, sizeBytes } = header;
-    this.#active = { version, sequence, path, file, sizeBytes, seed: saltSeed(header.salt), ...at };
+    this.#resume = async () => {
+      this.#resume = undefined;
+      this.#active = { version, sequence, path, file: await repair(), sizeBytes, seed: saltSeed(header.salt), ...at };
+      await this.#hint();
+    };
   }
 
   /** Records on disk, without a sync, that the last batch was acknowledged. */
@@ -111,8 +130,8 @@ export class SegmentedWal implements Wal {
   }
 
   /** Creates the first segment of a new log, or the one that replaces all others. Durable when it resolves. */
-  beginChain(): Promise<void> {
-    return this.#inTurn(() => this.#nextSegment({ chainStart: true, atLeast: 0 }));
+  beginChain({ afterDamage }: { readonly afterDamage: boolean }): Promise<void> {
+    return this.#inTurn(() => this.#nextSegment({ chainStart: true, afterDamage, atLeast: 0 }));
   }
 
   /** Runs one operation at a time, in call order. After a failure every later call rejects, because the disk's contents are unknown. */
@@ -126,6 +145,7 @@ export class SegmentedWal implements Wal {
     if (this.#waiting++ > 0) await before;
     try {
       if (this.#failure !== undefined) throw this.#failure;
+      if (this.#resume !== undefined) await this.#resume();
       await run();
     } catch (error) {
       this.#failure ??= error;
@@ -221,7 +241,7 @@ export class SegmentedWal implements Wal {
     if (useless.length === 0) return;
     // Write the new start first: otherwise the entries between it and the removed segments would look lost.
     await this.#write([], "batch");
-    await this.#retire(useless);
+    await this.#retire(useless, { kind: "checkpointed", startIndex: start.index });
   }
 
   async #reset(start: WalStart, hardState: WalHardState): Promise<void> {
@@ -230,19 +250,19 @@ export class SegmentedWal implements Wal {
     this.#last = start;
     await this.#nextSegment({ chainStart: true, atLeast: 0 });
     this.#stale = false;
-    await this.#retire([...this.#sealed]);
+    await this.#retire([...this.#sealed], { kind: "superseded", firstSequence: this.#segment });
   }
 
-  async #retire(useless: readonly Sealed[]): Promise<void> {
-    await this.#supply.retire(useless, this.#parts.limits.segmentBytes);
+  async #retire(useless: readonly Sealed[], proof: SegmentProof): Promise<void> {
+    await this.#supply.retire(useless, proof, this.#parts.limits.segmentBytes);
     this.#sealed = this.#sealed.filter((segment) => !useless.includes(segment));
   }
 
   /** The header is durable before the file gets its name, and the name is durable before any batch is written. */
-  async #nextSegment(options: { readonly chainStart: boolean; readonly atLeast: number }): Promise<void> {
+  async #nextSegment(options: { readonly chainStart: boolean; readonly afterDamage?: boolean; readonly atLeast: number }): Promise<void> {
     const { disk, directory, identity } = this.#parts;
     const old = this.#active;
-    const sequence = (old?.sequence ?? 0) + 1;
+    const sequence = this.#segment + 1;
     const salt = this.#parts.salt(sequence);
     const blank = await this.#supply.take(Math.max(this.#nextSizeBytes(), SEGMENT_HEADER_BYTES + options.atLeast + SECTOR_BYTES));
     const header = encodeSegmentHeader({
@@ -253,6 +273,7 @@ export class SegmentedWal implements Wal {
       sizeBytes: blank.sizeBytes,
       fresh: blank.fresh,
       chainStart: options.chainStart,
+      afterDamage: options.afterDamage ?? false,
       firstBatch: this.#awaited.sequence,
       previousCrc: this.#awaited.previousCrc,
       last: this.#last,
@@ -267,6 +288,8 @@ export class SegmentedWal implements Wal {
     const { file, sizeBytes } = blank;
     const tail = SEGMENT_HEADER_BYTES;
     this.#active = { version: FORMAT_VERSION, sequence, path, file, sizeBytes, seed: saltSeed(salt), tail, maxIndex: 0, hinted: false };
+    this.#segment = sequence;
+    if (old !== undefined) await this.#parts.onSegment?.(this.position());
   }
 
   async #seal(old: Active): Promise<void> {

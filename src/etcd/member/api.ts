@@ -1,6 +1,7 @@
 import type { Backend } from "../../backend/types.js";
 import { type LeaseId, leaseId, type MemberId, memberId, type Revision } from "../../base/index.js";
 import { validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../mvcc/index.js";
+import type { Mvcc } from "../../mvcc/types.js";
 import type { Raft, RaftStatus } from "../../raft/types.js";
 import { CallKind } from "../../wire/gen/trimast-peer.js";
 import {
@@ -13,6 +14,7 @@ import {
   type DeleteRangeResult,
   type DowngradeAction,
   type EtcdApi,
+  type EtcdCode,
   EtcdError,
   type HashKvResult,
   Later,
@@ -45,6 +47,7 @@ import { type AuthApiPort, MemberAuth } from "./auth-api.js";
 import { accessOf } from "./auth-faults.js";
 import { backupChunks } from "./backup.js";
 import { changeMembers, type MembershipPort } from "./cluster.js";
+import { ownLimits } from "./cluster-version.js";
 import type { LogCommand } from "./commands.js";
 import { type Gate, refuse } from "./gate.js";
 import { LEASE_TTL_MAX_SECONDS, REQUEST_TIMEOUT_MS } from "./limits.js";
@@ -53,6 +56,7 @@ import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "./peer-c
 import type { HeaderPort, StatePort } from "./ports.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
+import { isDamage } from "./state-store.js";
 import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "./versions.js";
 
 /** What the API needs of a member, beside what its parts need. */
@@ -60,16 +64,20 @@ export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, Aut
   readonly parts: MemberParts;
   readonly gate: Gate;
   readonly peers: Pick<Peers, "call" | "views">;
-  readonly raft: Pick<Raft, "status">;
+  readonly raft: Pick<Raft, "status" | "floor">;
   readonly backend: Pick<Backend, "defragment" | "snapshot">;
   readonly isLearner: boolean;
   readonly leaderless: boolean;
+  readonly hasState: boolean;
+  readonly outOfService: EtcdCode | undefined;
+  readonly quotaBytes: number;
   header(revision?: Revision): ResponseHeader;
   openWatch(sink: WatchSink, context: CallContext): WatchStream;
   compacted(): Promise<void>;
   checkpointNow(): Promise<void>;
   transferLeadership(to: MemberId): void;
   promoteHere(id: MemberId): Promise<void>;
+  finishUpgrade(): Promise<boolean>;
   observe(run: (status: RaftStatus) => void): { stop(): void };
 }
 
@@ -89,11 +97,18 @@ export class MemberApi implements EtcdApi {
   // ---------------------------------------------------------------- key values
 
   range(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
-    const fault = validateRange(request);
+    const fault = validateRange(request) ?? this.#readFault(request.serializable);
     if (fault !== undefined) return Later.failed(new EtcdError(fault));
     if (this.#gate.on || (!request.serializable && this.#mayRefuse(context))) return this.#checkedRange(context, request);
-    if (request.serializable) return Later.of(this.#range(request));
+    if (request.serializable) return this.#rangeNow(request);
     return this.#member.readable(context).as(() => this.#unguarded(request));
+  }
+  #rangeNow(request: RangeRequest): Promise<WithHeader<RangeResult>> {
+    try {
+      return Later.of(this.#range(request));
+    } catch (error) {
+      return Later.failed(error);
+    }
   }
   async #checkedRange(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     await this.#readGate(context, request.serializable);
@@ -106,7 +121,7 @@ export class MemberApi implements EtcdApi {
     return this.#range(request);
   }
   #range(request: RangeRequest): WithHeader<RangeResult> {
-    const { kind, kvs, more, count } = this.#member.mvcc.range(request);
+    const { kind, kvs, more, count } = this.#read((mvcc) => mvcc.range(request));
     return { kind, kvs, more, count, header: this.#member.header() };
   }
 
@@ -136,7 +151,7 @@ export class MemberApi implements EtcdApi {
   async #readTxn(context: CallContext, request: TxnRequest): Promise<WithHeader<TxnResult>> {
     await this.#readGate(context, serializableOnly(request));
     if (this.#gate.on) await this.#checkRead(context, (access) => txnFault(access, request));
-    return { ...this.#member.mvcc.readTxn(request), header: this.#member.header() };
+    return { ...this.#read((mvcc) => mvcc.readTxn(request)), header: this.#member.header() };
   }
 
   async compact(context: CallContext, request: CompactRequest): Promise<OnlyHeader> {
@@ -150,6 +165,7 @@ export class MemberApi implements EtcdApi {
 
   watch(context: CallContext, sink: WatchSink): WatchStream {
     this.#refuseOnLearner();
+    refuse(this.#member.outOfService);
     if (context.requireLeader) this.#requireLeader();
     return this.#member.openWatch(sink, context);
   }
@@ -161,7 +177,8 @@ export class MemberApi implements EtcdApi {
     await this.#gate.somebody(context);
     for (;;) {
       const id = request.id === 0n ? this.#randomLease() : request.id;
-      const ttl = Math.max(request.ttl, Math.ceil((1.5 * this.#member.parts.config.electionMs) / 1_000));
+      const least = this.#member.state.members.limits?.leaseTtlMinSeconds ?? 0;
+      const ttl = Math.max(request.ttl, least, ownLimits(this.#member.parts.config).leaseTtlMinSeconds);
       try {
         const { header } = await this.#write({ kind: "leaseGrant", id, ttl }, context);
         return { header, id, ttl };
@@ -286,13 +303,14 @@ export class MemberApi implements EtcdApi {
     const m = this.#member;
     await this.#gate.somebody(context);
     const errors = m.mvcc.alarms().map((a) => `memberID:${a.memberId} alarm:${a.alarm.toUpperCase()} `);
+    if (m.outOfService === "unhealthy" || m.raft.floor() !== undefined) errors.push("the member is repairing itself from its peers");
     if (m.status.leader === 0n) errors.push(new EtcdError("noLeader").message);
     return {
       header: m.header(),
       version: ETCD_VERSION,
       dbSize: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
       dbSizeInUse: Math.max(m.mvcc.sizeInUseBytes(), MIN_DB_BYTES),
-      dbSizeQuota: m.parts.config.quotaBytes,
+      dbSizeQuota: m.quotaBytes,
       leader: m.status.leader,
       raftIndex: m.raft.status().commit,
       raftTerm: m.status.term,
@@ -323,6 +341,7 @@ export class MemberApi implements EtcdApi {
 
   async *snapshot(context: CallContext): AsyncGenerator<SnapshotChunk> {
     await this.#gate.admin(context);
+    refuse(this.#member.hasState ? undefined : "unhealthy");
     await this.#member.checkpointNow();
     const pinned = await this.#member.backend.snapshot();
     try {
@@ -359,9 +378,33 @@ export class MemberApi implements EtcdApi {
     throw new EtcdError("invalidDowngradeTarget", isNext ? { more: OLDER } : {});
   }
 
+  /** Not one of etcd's calls: raises the cluster's version to this release's. False if it was there already. */
+  async finishUpgrade(context: CallContext): Promise<boolean> {
+    await this.#administrator(context);
+    return this.#member.finishUpgrade();
+  }
+
   // ---------------------------------------------------------------- shared
 
+  /** A linearizable read waits for an installation or for missing entries. A serializable one would see what is there now. */
+  #readFault(serializable: boolean): EtcdCode | undefined {
+    const { outOfService } = this.#member;
+    if (outOfService !== undefined || !serializable) return outOfService;
+    return this.#member.hasState && this.#member.raft.floor()?.isProven !== true ? undefined : "unhealthy";
+  }
+
+  /** Damage is this member's trouble: the client is told to try another one. */
+  #read<T>(read: (mvcc: Mvcc) => T): T {
+    if (!this.#member.hasState) throw new EtcdError("unhealthy");
+    try {
+      return read(this.#member.mvcc);
+    } catch (error) {
+      throw isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error;
+    }
+  }
+
   async #readGate(context: CallContext, serializable: boolean): Promise<void> {
+    refuse(this.#readFault(serializable));
     if (serializable) return;
     this.#refuseOnLearner();
     if (context.requireLeader) this.#requireLeader();
@@ -375,10 +418,12 @@ export class MemberApi implements EtcdApi {
   }
   /** Where the member does not answer every request. */
   #mayRefuse(context: CallContext): boolean {
-    return context.requireLeader === true || this.#member.isLearner;
+    return context.requireLeader === true || this.#member.isLearner || this.#member.outOfService !== undefined;
   }
   async #checkedWrite(command: LogCommand, context: CallContext): Promise<Applied> {
     this.#refuseOnLearner();
+    // The alarm can be cleared through a member that it concerns.
+    if (command.kind !== "alarm" || !this.#member.hasState) refuse(this.#member.outOfService);
     if (context.requireLeader) this.#requireLeader();
     const proposer = this.#gate.on ? this.#gate.proposer(command, context) : context;
     return this.#member.propose(command, proposer instanceof Promise ? await proposer : proposer);

@@ -44,6 +44,16 @@ export interface TokenHandlers {
 }
 export const NO_TOKENS: TokenHandlers = { assign: () => {}, forgetUser: () => {}, forgetAll: () => {} };
 
+/** Applies entries outside a running member: no request waits for them. */
+export function applySilently(state: State, entries: readonly Entry[]): void {
+  const ignore = (): void => {};
+  const handlers = { resolve: ignore, membershipApplied: ignore, membersChanged: ignore, termBegan: ignore, compacted: ignore };
+  new Applier(0, state, { ...handlers, waiting: () => undefined, tokens: NO_TOKENS }).apply(entries);
+}
+
+/** Requests of bytes and counters alone, which decode to what was encoded. All others are decoded again, as on every other member. */
+const SAME_WHEN_DECODED: ReadonlySet<LogCommand["kind"]> = new Set(["put", "deleteRange", "txn"]);
+
 /** The apply chain: synchronous and the same on every member. Nothing here may depend on a clock, a file or the leader. */
 export class Applier {
   readonly #origin: number;
@@ -72,15 +82,20 @@ export class Applier {
     if (entry.kind === "empty") return;
     // A request of this run that waits is known in its decoded form: nothing of the entry need be read but its number.
     const sequence = this.#state.auth.enabled ? 0 : sequenceBehind(this.#head, entry.data);
-    const own = sequence === 0 ? undefined : this.#handlers.waiting(sequence);
+    const own = sequence === 0 ? undefined : this.#waiting(sequence);
     if (own !== undefined) return this.#handlers.resolve(sequence, this.#applyCommand(own, entry));
     const envelope = decodeEnvelope(entry.data);
     const mine = envelope.origin === this.#origin;
-    const command = (mine ? this.#handlers.waiting(envelope.sequence) : undefined) ?? decodeBody(envelope);
+    const command = (mine ? this.#waiting(envelope.sequence) : undefined) ?? decodeBody(envelope);
     // Checked again: between gate and log the permission may have been revoked, or its user deleted.
     const fault = this.#state.auth.enabled ? applyFault(this.#state, command, envelope) : undefined;
     const applied: Applied = fault === undefined ? this.#applyCommand(command, entry) : { kind: "refused", code: fault };
     if (mine) this.#handlers.resolve(envelope.sequence, applied);
+  }
+
+  #waiting(sequence: number): LogCommand | undefined {
+    const command = this.#handlers.waiting(sequence);
+    return command !== undefined && SAME_WHEN_DECODED.has(command.kind) ? command : undefined;
   }
 
   #applyCommand(command: LogCommand, entry: Entry): Applied {
@@ -88,8 +103,7 @@ export class Applier {
       case "publish":
         return this.#publish(command.publish);
       case "clusterVersion":
-        this.#state.members.clusterVersion = Math.max(this.#state.members.clusterVersion, command.version);
-        return this.#done();
+        return this.#setVersion(command);
       case "membership":
         return this.#changeMembership(command.change, entry);
       case "compact": {
@@ -131,6 +145,16 @@ export class Applier {
       default:
         return this.#done();
     }
+  }
+
+  #setVersion({ version, limits }: Extract<LogCommand, { kind: "clusterVersion" }>): Applied {
+    const { members, mvcc } = this.#state;
+    members.clusterVersion = Math.max(members.clusterVersion, version);
+    if (limits !== undefined) {
+      members.limits = limits;
+      mvcc.setLimits(limits);
+    }
+    return this.#done();
   }
 
   #publish(publish: PublishCommand): Applied {

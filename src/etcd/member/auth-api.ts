@@ -4,6 +4,7 @@ import {
   type AuthStatusResult,
   type CallContext,
   type Credentials,
+  type EtcdCode,
   EtcdError,
   type OnlyHeader,
   type Permission,
@@ -23,6 +24,7 @@ export interface AuthApiPort extends HeaderPort, ProposePort, ReadPort, Pick<Sta
   readonly parts: Pick<MemberParts, "host" | "auth">;
   readonly gate: Pick<Gate, "on" | "admin" | "identify" | "proposer">;
   readonly isLearner: boolean;
+  readonly outOfService: EtcdCode | undefined;
 }
 
 /** The Auth service on a member. Passwords are hashed here, where they arrive: neither the log nor another member sees one. */
@@ -145,6 +147,7 @@ export class MemberAuth implements AuthApi {
 
   async #change(context: CallContext, command: AuthCommand): Promise<OnlyHeader> {
     if (this.#member.isLearner) throw new EtcdError("notForLearner");
+    refuse(this.#member.outOfService);
     const { gate } = this.#member;
     const applied = await this.#proposeWithinLimits(command, withoutBytes(gate.on ? await gate.proposer(command, context) : context));
     if (applied.kind === "refused") throw new EtcdError(applied.code);
@@ -174,6 +177,7 @@ export class MemberAuth implements AuthApi {
 
   async #readable(context: CallContext): Promise<void> {
     if (this.#member.isLearner) throw new EtcdError("notForLearner");
+    refuse(this.#member.outOfService);
     await this.#member.readable(context);
   }
 }

@@ -1,4 +1,4 @@
-import type { Backend } from "../../backend/types.js";
+import type { CheckpointMeta } from "../../backend/types.js";
 import { type Index, index } from "../../base/index.js";
 import type { Entry, Raft } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
@@ -6,11 +6,21 @@ import type { State } from "./applier.js";
 import type { MemberCounters } from "./counters.js";
 import { KeptEntries } from "./kept.js";
 import { LateFollowers } from "./late-followers.js";
-import { CHECKPOINT_BYTES, CHECKPOINT_MS, KEEP_BYTES } from "./limits.js";
+import { CHECKPOINT_BYTES, KEEP_BYTES } from "./limits.js";
 import type { Loop } from "./loop.js";
+import type { StateStore } from "./state-store.js";
+import { REPLICATED_LIMITS_VERSION } from "./versions.js";
+
+export function checkpointMeta({
+  appliedIndex,
+  appliedTerm,
+  members,
+}: Pick<State, "appliedIndex" | "appliedTerm" | "members">): CheckpointMeta {
+  return { appliedIndex, appliedTerm, state: members.encode(), barsOlderReleases: members.version >= REPLICATED_LIMITS_VERSION };
+}
 
 export interface CheckpointsOptions {
-  readonly backend: Backend;
+  readonly store: Pick<StateStore, "checkpoint" | "pendingBytes" | "condition">;
   readonly wal: Pick<Wal, "cut">;
   readonly raft: Pick<Raft, "termAt" | "firstIndex" | "progress">;
   readonly state: State;
@@ -18,7 +28,9 @@ export interface CheckpointsOptions {
   readonly counters: MemberCounters;
   /** Entries that stay in memory behind a checkpoint. */
   readonly keepEntries: number;
-  readonly fatal: (error: unknown) => void;
+  /** Applied entries are written after this time at the latest. */
+  readonly periodMs: number;
+  readonly failed: (error: unknown) => void;
 }
 
 /** Writes the applied state to the backend now and then, one checkpoint at a time, and cuts the log behind it. */
@@ -39,7 +51,7 @@ export class Checkpoints {
   }
   /** When the next one is due. One in flight wakes the loop when it ends: a deadline in the past would spin until then. */
   get dueMs(): number {
-    return this.isRunning ? Number.POSITIVE_INFINITY : this.#dirtySinceMs + CHECKPOINT_MS;
+    return this.isRunning ? Number.POSITIVE_INFINITY : this.#dirtySinceMs + this.#options.periodMs;
   }
 
   applied(entries: readonly Entry[], nowMs: number): void {
@@ -57,20 +69,24 @@ export class Checkpoints {
 
   startIfDue(nowMs: number): void {
     if (this.isRunning) return;
-    if (nowMs - this.#dirtySinceMs < CHECKPOINT_MS && this.#options.backend.pendingBytes() < CHECKPOINT_BYTES) return;
+    if (nowMs - this.#dirtySinceMs < this.#options.periodMs && this.#options.store.pendingBytes() < CHECKPOINT_BYTES) return;
     this.start();
   }
 
   start(): void {
-    const { backend, loop, state, fatal } = this.#options;
+    const { store, loop, state, failed } = this.#options;
     if (loop.isPaused) return;
     this.#dirtySinceMs = Number.POSITIVE_INFINITY;
-    const { appliedIndex, appliedTerm, members } = state;
-    if (appliedIndex === 0) return;
-    this.#running = backend
-      .checkpoint({ appliedIndex, appliedTerm, state: members.encode() })
-      .then(() => this.#finish(appliedIndex))
-      .catch(fatal);
+    // A state that met damage may hold half of an entry.
+    if (store.condition !== "sound") return;
+    const meta = checkpointMeta(state);
+    this.#running = store
+      .checkpoint(meta)
+      .then(() => this.#finish(meta.appliedIndex))
+      .catch((error: unknown) => {
+        this.#running = undefined;
+        failed(error);
+      });
   }
 
   async #finish(at: Index): Promise<void> {
@@ -100,7 +116,8 @@ export class Checkpoints {
   /** Makes everything applied so far durable in the backend. */
   async now(): Promise<void> {
     await this.idle();
-    this.start();
+    // Of several callers that waited together, the first starts the checkpoint for all.
+    if (!this.isRunning) this.start();
     await this.#running;
   }
 }

@@ -1,5 +1,5 @@
 import { type Bytes, leaseId, NO_BYTES, utf8 } from "../../base/index.js";
-import type { MvccCommand } from "../../mvcc/types.js";
+import type { ClusterLimits, MvccCommand } from "../../mvcc/types.js";
 import * as rpc from "../../wire/gen/etcd-rpc.js";
 import * as log from "../../wire/gen/trimast-command.js";
 import { bytesFieldSize, fieldSize, putBytesField, putField, Reader, readCounter } from "../../wire/index.js";
@@ -39,7 +39,7 @@ export type LogCommand =
   | MvccCommand
   | AuthCommand
   | { readonly kind: "publish"; readonly publish: log.PublishCommand }
-  | { readonly kind: "clusterVersion"; readonly version: number }
+  | { readonly kind: "clusterVersion"; readonly version: number; readonly limits?: ClusterLimits | undefined }
   | { readonly kind: "membership"; readonly change: log.MembershipCommand };
 
 export interface LoggedCommand {
@@ -76,7 +76,7 @@ function bodyOf(command: LogCommand, encoded: Bytes | undefined): Bytes {
     case "publish":
       return log.PublishCommand.bytes(command.publish);
     case "clusterVersion":
-      return log.ClusterVersionCommand.bytes({ version: command.version });
+      return log.ClusterVersionCommand.bytes(command);
     case "membership":
       return log.MembershipCommand.bytes(command.change);
     default:
@@ -87,15 +87,18 @@ function bodyOf(command: LogCommand, encoded: Bytes | undefined): Bytes {
 const FIELD = { version: 0x08, origin: 0x10, sequence: 0x18, user: 0x22, authRevision: 0x28, kind: 0x30, body: 0x3a } as const;
 
 /** What every command of one origin begins with: encoded once, and enough for a member to recognize its own entries. */
-export function headOf(origin: number): Bytes {
-  const head = new Uint8Array(fieldSize(SPEAKS) + fieldSize(origin));
-  putField(head, putField(head, 0, FIELD.version, SPEAKS), FIELD.origin, origin);
+export function headOf(origin: number, version = SPEAKS): Bytes {
+  const head = new Uint8Array(fieldSize(version) + fieldSize(origin));
+  putField(head, putField(head, 0, FIELD.version, version), FIELD.origin, origin);
   return head;
 }
 
-/** The sequence number of a command with this head; 0 for all others. */
+/** Tag and value of a version below 128. */
+const VERSION_BYTES = 2;
+
+/** The sequence number of a command with this head's origin, of any version; 0 for all others. */
 export function sequenceBehind(head: Bytes, data: Bytes): number {
-  for (let i = 0; i < head.length; i++) if (data[i] !== head[i]) return 0;
+  for (let i = VERSION_BYTES; i < head.length; i++) if (data[i] !== head[i]) return 0;
   if (data[head.length] !== FIELD.sequence) return 0;
   let sequence = 0;
   let unit = 1;
@@ -140,7 +143,7 @@ const DECODERS: Readonly<Record<number, (r: Reader) => LogCommand>> = {
     return { kind: "alarm", action: action === "deactivate" ? "deactivate" : "activate", memberId, alarm };
   },
   [COMMAND_KINDS.publish]: (r) => ({ kind: "publish", publish: log.PublishCommand.decode(r) }),
-  [COMMAND_KINDS.clusterVersion]: (r) => ({ kind: "clusterVersion", version: log.ClusterVersionCommand.decode(r).version }),
+  [COMMAND_KINDS.clusterVersion]: (r) => ({ kind: "clusterVersion", ...log.ClusterVersionCommand.decode(r) }),
   [COMMAND_KINDS.membership]: (r) => ({ kind: "membership", change: log.MembershipCommand.decode(r) }),
   ...AUTH_DECODERS,
 };

@@ -1,12 +1,16 @@
 import type { Clock } from "../../host/index.js";
 import type { State } from "./applier.js";
 import type { Checkpoints } from "./checkpoints.js";
-import { COMPACT_PAUSE_MS, COMPACT_RECORDS } from "./limits.js";
+import { COMPACT_PAUSE_MS } from "./limits.js";
 import type { Loop } from "./loop.js";
+import type { StateStore } from "./state-store.js";
 
 export interface CompactionOptions {
   readonly clock: Clock;
   readonly state: Pick<State, "mvcc">;
+  readonly store: Pick<StateStore, "condition">;
+  /** Records looked at in one step. */
+  readonly recordsMax: number;
   readonly checkpoints: Pick<Checkpoints, "changed">;
   readonly loop: Pick<Loop, "wake" | "isStopped">;
 }
@@ -32,10 +36,11 @@ export class Compaction {
   }
 
   readonly #step = (): void => {
-    const { clock, state, checkpoints, loop } = this.#options;
+    const { clock, state, store, recordsMax, checkpoints, loop } = this.#options;
     if (loop.isStopped) return;
     checkpoints.changed(clock.monotonicMs());
-    if (state.mvcc.compactStep(COMPACT_RECORDS) === "more") {
+    // An index that was given up must not delete from its successor, whose own sweep is started when it is loaded.
+    if (store.condition === "sound" && state.mvcc.compactStep(recordsMax) === "more") {
       clock.after(COMPACT_PAUSE_MS, this.#step);
       return;
     }

@@ -1,5 +1,5 @@
 import { hexId, type MemberId, memberId } from "../../base/index.js";
-import { CallKind } from "../../wire/gen/trimast-peer.js";
+import { type Answer, type CallInit, CallKind } from "../../wire/gen/trimast-peer.js";
 import { EtcdError, type HashKvResult } from "../api/index.js";
 import type { Peers } from "../peer/index.js";
 import { HASH_ASK_MS, PEERS_ABSENT_MS, REQUEST_TIMEOUT_MS } from "./limits.js";
@@ -17,6 +17,11 @@ export class DataDiffers extends Error {
   override readonly name = "DataDiffers";
 }
 
+export const otherHistory = (at: number): DataDiffers =>
+  new DataDiffers(
+    `the leader has another entry at index ${at}, which is committed here: the cluster was restored or forced to go on without this member. Remove this member, move its directory away and add it again`,
+  );
+
 interface Hashed extends Pick<HashKvResult, "hash" | "compactRevision"> {
   readonly id: MemberId;
 }
@@ -33,21 +38,46 @@ async function compare(member: ComparePort): Promise<Compared> {
     .list()
     .map((m) => m.id)
     .filter((id) => id !== member.id);
-  const heard = await Promise.all(ids.map((id) => ask(member, id, hashRevision)));
+  const call = { kind: CallKind.HASH_KV, revision: hashRevision };
+  const patience = { awayMs: PEERS_ABSENT_MS, behindMs: REQUEST_TIMEOUT_MS };
+  const heard = await Promise.all(
+    ids.map((id) => askUntilCaughtUp(member, id, call, patience).then((answer) => answer && { ...answer, id })),
+  );
   const others = heard.flatMap((answer) => (answer?.compactRevision === compactRevision ? [answer] : []));
   return { own: { id: member.id, hash, compactRevision }, others };
 }
 
-/** Undefined for a member that is away, or that has forgotten the revision. One that is behind is asked until it has it. */
-async function ask(member: ComparePort, id: MemberId, revision: number): Promise<Hashed | undefined> {
+export type Verdict = "same" | "different" | "unknown";
+
+/** Compares all of this member's data with that of each other member. */
+export async function compareAll(member: ComparePort): Promise<ReadonlyMap<MemberId, Verdict>> {
+  const { own, others } = await compare(member);
+  const verdictOf = (id: MemberId): Verdict => {
+    const other = others.find((each) => each.id === id);
+    if (other === undefined) return "unknown";
+    return other.hash === own.hash ? "same" : "different";
+  };
+  return new Map(member.state.members.list().flatMap(({ id }) => (id === member.id ? [] : [[id, verdictOf(id)]])));
+}
+
+/**
+ * undefined for a member that is away, has compacted the revision, or is repairing itself. One that is behind is asked again until it has
+ * caught up.
+ */
+export async function askUntilCaughtUp(
+  member: ComparePort,
+  id: MemberId,
+  call: CallInit,
+  patience: { readonly awayMs: number; readonly behindMs: number },
+): Promise<Answer | undefined> {
   const began = member.nowMs();
   while (!member.stopped) {
-    const answer = await member.peers.call(id, { kind: CallKind.HASH_KV, revision });
+    const answer = await member.peers.call(id, call);
     const waited = member.nowMs() - began;
     if (answer === "unreachable") {
-      if (waited > PEERS_ABSENT_MS) return undefined;
-    } else if (answer.error === "") return { id, hash: answer.hash, compactRevision: answer.compactRevision };
-    else if (answer.error !== new EtcdError("futureRevision").message || waited > REQUEST_TIMEOUT_MS) return undefined;
+      if (waited >= patience.awayMs) return undefined;
+    } else if (answer.error === "") return answer;
+    else if (answer.error !== new EtcdError("futureRevision").message || waited > patience.behindMs) return undefined;
     await new Promise<void>((resolve) => member.parts.host.clock.after(HASH_ASK_MS, resolve));
   }
   return undefined;
@@ -68,7 +98,7 @@ export async function refuseOtherData(member: ComparePort): Promise<void> {
 }
 
 /** The whole cluster, where no majority agrees. As etcd. */
-const EVERYBODY = memberId(0n);
+export const EVERYBODY = memberId(0n);
 
 /** The leader asks all members, and raises the alarm for those that differ from the majority: nothing is written any more until it is cleared. */
 export async function findOtherData(member: CorruptionPort): Promise<void> {

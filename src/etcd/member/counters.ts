@@ -6,6 +6,8 @@ export interface MemberCounters {
   proposalsFailed: number;
   snapshotsSent: number;
   snapshotsInstalled: number;
+  /** Times that the stored state was found damaged while the member ran. */
+  statesLost: number;
   checkpoints: number;
   turns: number;
 }
@@ -17,6 +19,7 @@ export const newCounters = (): MemberCounters => ({
   proposalsFailed: 0,
   snapshotsSent: 0,
   snapshotsInstalled: 0,
+  statesLost: 0,
   checkpoints: 0,
   turns: 0,
 });

@@ -1,9 +1,11 @@
-import { type MemberId, utf8 } from "../../base/index.js";
+import type { MemberId } from "../../base/index.js";
+import { removeScratch } from "../../disposal/index.js";
 import { CallKind } from "../../wire/gen/trimast-peer.js";
 import type { Peers } from "../peer/index.js";
 import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import type { LeadershipPort, ProposePort, StatePort } from "./ports.js";
+import type { PromiseFile } from "./promise.js";
 
 export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id">, ProposePort {
   readonly parts: Pick<MemberParts, "host" | "walDirectory">;
@@ -16,10 +18,9 @@ const isRaised = ({ mvcc, id }: Pick<DiskRoomPort, "mvcc" | "id">): boolean =>
 
 /** Replicated, so that every member refuses the same writes from the same entry on. */
 export function raiseNoSpace(member: Pick<DiskRoomPort, "id" | "mvcc" | "propose">): void {
-  if (!isRaised(member)) changeAlarm(member, "activate");
+  // If the proposal is lost, the quota or the next check of the disk raises the alarm again.
+  if (!isRaised(member)) member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
 }
-const changeAlarm = (member: Pick<DiskRoomPort, "id" | "propose">, action: "activate" | "deactivate"): void =>
-  void member.propose({ kind: "alarm", action, memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
 
 /**
  * Watches the disk of a member. While too few members have room, the cluster refuses what needs more of it, and deletes go on. Where only a minority has none,
@@ -29,7 +30,9 @@ export class DiskRoom {
   readonly #member: DiskRoomPort;
   #isChecking = false;
   #told = "";
-  constructor(member: DiskRoomPort) {
+  readonly #promise: Pick<PromiseFile, "record" | "update">;
+  constructor(member: DiskRoomPort, promise: Pick<PromiseFile, "record" | "update">) {
+    this.#promise = promise;
     this.#member = member;
   }
 
@@ -40,8 +43,10 @@ export class DiskRoom {
       const free = await this.#member.parts.host.disk.freeBytes();
       if (free < FREE_DISK_BYTES_MIN) await this.#full();
       else if (free >= FREE_DISK_BYTES_ENOUGH) await this.#free();
-    } catch {
+    } catch (error) {
       // Some file systems do not tell. What is needed and cannot be written ends the member.
+      if (this.#told !== String(error)) this.#member.parts.host.log.warn("cannot check the free space of the disk", { why: String(error) });
+      this.#told = String(error);
     } finally {
       this.#isChecking = false;
     }
@@ -49,7 +54,7 @@ export class DiskRoom {
 
   async #full(): Promise<void> {
     const member = this.#member;
-    const { disk, log } = member.parts.host;
+    const { log } = member.parts.host;
     if (isRaised(member)) return;
     const canGoOn = await this.#othersHaveRoom();
     if (member.stopped) return;
@@ -57,21 +62,22 @@ export class DiskRoom {
     if (this.#told !== outlook) log.warn(`the disk is almost full: ${outlook}`);
     this.#told = outlook;
     if (canGoOn) return;
-    // An alarm that people or the quota raised is theirs to end, also after a restart.
-    await disk.replaceFile(this.#mark, utf8("")).catch(() => {});
+    // An alarm that people or the quota raised is theirs to end, also after a restart. Writing the record needs no free space.
+    await this.#promise.update({ raisedNoSpace: true });
     raiseNoSpace(member);
   }
   async #free(): Promise<void> {
     const member = this.#member;
     const { disk, log } = member.parts.host;
     this.#told = "";
-    if (!isRaised(member) || (await disk.readFile(this.#mark).catch(() => undefined)) === undefined || member.stopped) return;
-    await disk.remove(this.#mark).catch(() => {});
+    if (!isRaised(member)) return;
+    // Releases before 0.4.0 kept the mark in a file.
+    const oldMark = `${member.parts.walDirectory}/disk-full`;
+    if (!this.#promise.record.raisedNoSpace && (await disk.readFile(oldMark)) === undefined) return;
+    await member.propose({ kind: "alarm", action: "deactivate", memberId: member.id, alarm: "nospace" }, {});
     log.info("the disk has room again: writes go on");
-    changeAlarm(member, "deactivate");
-  }
-  get #mark(): string {
-    return `${this.#member.parts.walDirectory}/disk-full`;
+    await this.#promise.update({ raisedNoSpace: false });
+    await removeScratch(disk, oldMark);
   }
 
   /** Whether the others are a majority without this one. A member of an earlier release does not tell. */

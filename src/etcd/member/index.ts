@@ -1,10 +1,13 @@
 export { MemberApi } from "./api.js";
 export type { Sha256 } from "./backup.js";
+export { UpgradeRefused } from "./cluster-version.js";
 export type { MemberCounters } from "./counters.js";
 export * as MEMBER_LIMITS from "./limits.js";
 export { StoreMember } from "./member.js";
 export { ClusterMembers } from "./membership.js";
-export { WrongDirectory } from "./open.js";
+export { type Findings, type OpenPlan, planOpen, type Refusal } from "./open.js";
 export type { AuthParts, AutoCompaction, MemberConfig, MemberParts, Tokens } from "./options.js";
+export { adviceFor, CannotRecover, WrongDirectory } from "./refusals.js";
 export { type Replay, replayEtcdEntries } from "./replay.js";
-export { CLUSTER_VERSION, ETCD_VERSION, SPEAKS, STORAGE_VERSION } from "./versions.js";
+export { readMemberIdentity, type Survey, type SurveyParts, surveyMember } from "./survey.js";
+export { CLUSTER_VERSION, ETCD_VERSION, PUBLISHED_SPEAKS, SPEAKS, STORAGE_VERSION } from "./versions.js";

@@ -9,43 +9,62 @@ export class Lessor {
   /** Monotonic times at which leases end, while leading. */
   readonly #expiry = new Map<LeaseId, number>();
   readonly #revoking = new Map<LeaseId, number>();
+  /** Leases whose remaining time this leader has proposed, and not withdrawn since. */
+  readonly #checkpointed = new Set<LeaseId>();
+  readonly #checkpointMs: number;
   #leading = false;
   #lastCheckpointMs = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, checkpointMs = LEASE_CHECKPOINT_MS) {
+    this.#checkpointMs = checkpointMs;
     this.#clock = clock;
   }
 
   /** A new leader knows no renewals of the old one: every lease gets its whole time again, and an election more. */
   promote(mvcc: Mvcc): void {
+    this.demote();
     this.#leading = true;
-    this.#expiry.clear();
-    this.#revoking.clear();
     const now = this.#clock.monotonicMs();
     this.#lastCheckpointMs = now;
-    for (const lease of mvcc.leases()) {
-      const seconds = lease.remainingTtl > 0 ? lease.remainingTtl : lease.ttl;
-      this.#expiry.set(lease.id, now + seconds * 1_000 + ELECTION_MS);
-    }
+    for (const lease of mvcc.leases()) this.#inherit(lease);
+  }
+
+  #inherit({ id, ttl, remainingTtl }: LeaseView): void {
+    const until = this.#clock.monotonicMs() + (remainingTtl > 0 ? remainingTtl : ttl) * 1_000 + ELECTION_MS;
+    this.#expiry.set(id, Math.max(until, this.#expiry.get(id) ?? 0));
   }
 
   demote(): void {
     this.#leading = false;
     this.#expiry.clear();
     this.#revoking.clear();
+    this.#checkpointed.clear();
   }
 
-  /** Follows what was applied. */
-  follow(mvcc: Mvcc): void {
+  /**
+   * Follows what was applied. `isInherited`: the entries may be an earlier leader's. They are applied after the election, and may grant or
+   * renew a lease for longer than the state said then.
+   */
+  follow(mvcc: Mvcc, isInherited = false): void {
     for (const change of mvcc.takeLeaseChanges()) {
       if (!this.#leading) continue;
       if (change.kind === "revoked") {
         this.#expiry.delete(change.id);
         this.#revoking.delete(change.id);
-      } else if (change.kind === "granted") {
-        this.#expiry.set(change.id, this.#clock.monotonicMs() + (mvcc.lease(change.id)?.ttl ?? 0) * 1_000);
+        this.#checkpointed.delete(change.id);
+        continue;
       }
+      const lease = mvcc.lease(change.id);
+      if (lease === undefined) continue;
+      if (isInherited) this.#inherit(lease);
+      else if (change.kind === "granted") this.#expiry.set(lease.id, this.#clock.monotonicMs() + lease.ttl * 1_000);
+      else if (lease.remainingTtl === 0) this.#checkpointed.delete(lease.id);
     }
+  }
+
+  /** The log has a remaining time for this lease, or is about to: the next leader would end the lease by it, whatever is promised here. */
+  isCheckpointed({ id, remainingTtl }: LeaseView): boolean {
+    return remainingTtl > 0 || this.#checkpointed.has(id);
   }
 
   /** Seconds granted anew, or 0 when the lease is over. The caller has confirmed that it leads. */
@@ -79,12 +98,11 @@ export class Lessor {
   /** What remains of long leases, every five minutes: a new leader must not give them their whole time again and again. */
   checkpoint(mvcc: Mvcc): readonly { readonly id: LeaseId; readonly remainingTtl: number }[] {
     const now = this.#clock.monotonicMs();
-    if (!this.#leading || now - this.#lastCheckpointMs < LEASE_CHECKPOINT_MS) return [];
+    if (!this.#leading || now - this.#lastCheckpointMs < this.#checkpointMs) return [];
     this.#lastCheckpointMs = now;
-    return mvcc
-      .leases()
-      .filter((l) => l.ttl * 1_000 > LEASE_CHECKPOINT_MS)
-      .map((l) => ({ id: l.id, remainingTtl: Math.max(1, this.remaining(mvcc, l.id)) }));
+    const leases = mvcc.leases().filter((l) => l.ttl * 1_000 > this.#checkpointMs);
+    for (const { id } of leases) this.#checkpointed.add(id);
+    return leases.map(({ id }) => ({ id, remainingTtl: Math.max(1, Math.ceil(((this.#expiry.get(id) ?? now) - now) / 1_000)) }));
   }
 
   get count(): number {

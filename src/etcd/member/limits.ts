@@ -1,4 +1,5 @@
 import { check } from "../../base/index.js";
+import { SNAPSHOT_CHUNK_BYTES } from "../peer/index.js";
 
 /** Raft's tick on the host's side. */
 export const TICK_MS = 5;
@@ -72,6 +73,17 @@ export const CLUSTER_VERSION_CHECK_MS = 4_000;
 export const HASH_ASK_MS = 100;
 export const PEERS_ABSENT_MS = 1_000;
 
+/** Members compare their counters and newest records this often, and hash at most this much for it. */
+export const SPOT_CHECK_MS = 5_000;
+export const SPOT_CHECK_REVISIONS = 256;
+export const SPOT_CHECK_BYTES = 512 * 1024;
+/** A member that has not applied as far by then is compared in a later round. */
+export const SPOT_CHECK_BEHIND_MS = 1_000;
+/** Rounds in a row with a difference and no majority, before the alarm is raised for all: the member that is away may come back and decide. */
+export const SPOT_CHECK_UNDECIDED_MAX = 3;
+/** How often a member looks whether its repair is complete. */
+export const REPAIR_CHECK_MS = 500;
+
 /** Other members are asked so often how long the way is. Alerts look at five minutes. */
 export const ROUND_TRIP_EVERY_MS = 10_000;
 
@@ -110,6 +122,22 @@ export const LEARNER_READY_RATIO = 0.9;
 
 /** One message of a snapshot stream. As etcd. */
 export const SNAPSHOT_BLOB_BYTES = 32 * 1024;
+
+/** What the simulator scales, so that rare things happen within its short runs. */
+export interface Tuning {
+  readonly checkpointMs: number;
+  readonly leaseCheckpointMs: number;
+  readonly spotCheckMs: number;
+  readonly compactRecords: number;
+  readonly snapshotChunkBytes: number;
+}
+export const TUNING: Tuning = {
+  checkpointMs: CHECKPOINT_MS,
+  leaseCheckpointMs: LEASE_CHECKPOINT_MS,
+  spotCheckMs: SPOT_CHECK_MS,
+  compactRecords: COMPACT_RECORDS,
+  snapshotChunkBytes: SNAPSHOT_CHUNK_BYTES,
+};
 
 check(HEARTBEAT_MS * 5 <= ELECTION_MS, "one lost heartbeat must not start an election");
 check(LEASE_WORD_MS * 2 <= ELECTION_MS, "the way to the client takes time too, and a lease must not end early for it");

@@ -1,6 +1,7 @@
 import { check } from "../../base/index.js";
-import type { Effects, Entry, HardState, Message } from "../../raft/types.js";
+import type { Effects, Entry, Floor, HardState, Message } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
+import type { PromiseFile } from "./promise.js";
 
 type Persist = NonNullable<Effects["persist"]>;
 
@@ -15,9 +16,12 @@ export interface LogWriterHandlers {
 /** Group commit: one write and sync at a time; what comes meanwhile is the next batch. Batches form by themselves under load. */
 export class LogWriter {
   readonly #wal: Wal;
+  readonly #promise: PromiseFile;
   readonly #handlers: LogWriterHandlers;
   #entries: Entry[] = [];
   #hardState: HardState | null = null;
+  /** undefined: unchanged. */
+  #floor: Floor | null | undefined;
   #mustSync = false;
   #messages: Message[] = [];
   #waiting = false;
@@ -25,7 +29,8 @@ export class LogWriter {
   #idle: (() => void)[] = [];
   syncs = 0;
 
-  constructor(wal: Wal, handlers: LogWriterHandlers) {
+  constructor(wal: Wal, promise: PromiseFile, handlers: LogWriterHandlers) {
+    this.#promise = promise;
     this.#wal = wal;
     this.#handlers = handlers;
   }
@@ -58,6 +63,7 @@ export class LogWriter {
     }
     for (const e of persist.entries) this.#entries.push(e);
     if (persist.hardState !== null) this.#hardState = persist.hardState;
+    if (persist.floor !== undefined) this.#floor = persist.floor;
     this.#mustSync ||= persist.mustSync;
   }
 
@@ -73,12 +79,25 @@ export class LogWriter {
     this.#waiting = false;
     this.#writing = true;
     check(entries.length === 0 || sync, "entries must be synced");
-    if (entries.length === 0 && hardState === null) return this.#done(entries, messages);
+    const recorded = this.#record(hardState);
+    if (entries.length === 0 && hardState === null && recorded === undefined) return this.#done(entries, messages);
     if (sync) this.syncs++;
-    this.#wal.append({ entries, hardState, sync }).then(
+    const appended = this.#wal.append({ entries, hardState, sync });
+    const durable: Promise<unknown> = recorded === undefined ? appended : Promise.all([appended, recorded]);
+    durable.then(
       () => this.#done(entries, messages),
       (error: unknown) => this.#handlers.fatal(error),
     );
+  }
+
+  /** A new term, vote or floor also goes into the promise record, beside the log's write. A put changes none of them. */
+  #record(hardState: HardState | null): Promise<void> | undefined {
+    const { record } = this.#promise;
+    const { term, vote } = hardState ?? record;
+    const floor = this.#floor;
+    this.#floor = undefined;
+    if (floor !== undefined) return this.#promise.update({ term, vote, floor: floor ?? undefined });
+    return term === record.term && vote === record.vote ? undefined : this.#promise.update({ term, vote });
   }
 
   #done(entries: readonly Entry[], messages: readonly Message[]): void {

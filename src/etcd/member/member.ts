@@ -1,35 +1,43 @@
 import type { Backend } from "../../backend/types.js";
 import { hexId, type Index, type MemberId, type Random, type Revision } from "../../base/index.js";
 import type { Mvcc } from "../../mvcc/types.js";
-import type { Message, Raft, RaftStatus } from "../../raft/types.js";
+import type { HardState, Message, Raft, RaftStatus } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
-import { type CallContext, EtcdError, Later, type ResponseHeader, type WatchSink } from "../api/index.js";
+import type { AnswerInit, Call } from "../../wire/gen/trimast-peer.js";
+import { type CallContext, type EtcdCode, EtcdError, Later, type ResponseHeader, type WatchSink } from "../api/index.js";
 import { ROOT } from "../auth/index.js";
 import { type PeerFault, Peers } from "../peer/index.js";
 import { type Applied, Applier, type State } from "./applier.js";
 import { Checkpoints } from "./checkpoints.js";
 import { Chores } from "./chores.js";
 import { promote } from "./cluster.js";
+import { finishUpgrade, LimitsKeeper, ownLimits, upgradeBlockers } from "./cluster-version.js";
 import type { LogCommand } from "./commands.js";
 import { Compaction } from "./compaction.js";
-import { refuseOtherData } from "./corruption.js";
+import { otherHistory, refuseOtherData } from "./corruption.js";
 import { type MemberCounters, newCounters } from "./counters.js";
 import { raiseNoSpace } from "./disk-room.js";
 import { Gate } from "./gate.js";
 import { Installation } from "./installation.js";
 import { Leadership } from "./leadership.js";
 import { Lessor } from "./lessor.js";
-import { LEASE_FRESH_MS, REQUEST_TIMEOUT_MS, SWEEP_MS, WATCH_LEADERLESS_ELECTIONS } from "./limits.js";
+import { LEASE_FRESH_MS, REQUEST_TIMEOUT_MS, SWEEP_MS, TUNING, WATCH_LEADERLESS_ELECTIONS } from "./limits.js";
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
-import { type Opened, openParts } from "./open.js";
 import type { MemberParts } from "./options.js";
 import { answerCall } from "./peer-calls.js";
+import type { PromiseFile } from "./promise.js";
 import { Proposals } from "./proposals.js";
 import { Reads } from "./reads.js";
+import { CannotRecover } from "./refusals.js";
 import { Removal } from "./removal.js";
+import { Repair } from "./repair.js";
 import { SnapshotReceiver, SnapshotSender } from "./snapshots.js";
-import { Turn } from "./turn.js";
+import { answerSpotCheck, SpotCheck } from "./spot-check.js";
+import { PeerStarts } from "./starts.js";
+import { type Opened, openParts } from "./startup.js";
+import type { StateStore } from "./state-store.js";
+import { Turn, type TurnParts } from "./turn.js";
 import { addUpkeep } from "./upkeep.js";
 import { SPEAKS } from "./versions.js";
 import type { Waiters } from "./waiters.js";
@@ -38,6 +46,8 @@ import { WatchStreams } from "./watch-streams.js";
 
 /** Decisions of the member itself are not subject to users' permissions. */
 const AS_ROOT: CallContext = { user: ROOT };
+
+type SharedParts = Pick<TurnParts, "raft" | "state" | "store" | "loop" | "counters" | "leadership" | "writer" | "checkpoints">;
 
 const originOf = (random: Random): number => random.below(0x1_0000_0000) * 0x10_0000 + random.below(0x10_0000);
 
@@ -48,12 +58,15 @@ export class StoreMember {
   readonly raft: Raft;
   readonly backend: Backend;
   readonly peers: Peers;
-  readonly reads = new Reads();
+  readonly reads: Reads;
   readonly waiters: Waiters<Applied>;
   readonly lessor: Lessor;
   readonly gate: Gate;
   readonly counters: MemberCounters = newCounters();
+  readonly #store: StateStore;
   readonly #wal: Wal;
+  readonly #promise: PromiseFile;
+  readonly #starts: PeerStarts;
   readonly #loop: Loop;
   readonly #leadership: Leadership;
   readonly #proposals: Proposals;
@@ -62,7 +75,9 @@ export class StoreMember {
   readonly #checkpoints: Checkpoints;
   readonly #compaction: Compaction;
   readonly #turn: Turn;
-  readonly #installation: Installation;
+  readonly #repair: Repair;
+  readonly #limits: LimitsKeeper;
+  readonly #spotCheck: SpotCheck;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
   readonly #chores: Chores;
@@ -72,59 +87,69 @@ export class StoreMember {
   #listener: { close(): Promise<void> } | undefined;
 
   private constructor(parts: MemberParts, opened: Opened) {
-    const { host, config } = parts;
+    const { host, config, tuning = TUNING } = parts;
     const { clock, log } = host;
-    const { state, raft, backend, wal, hooks } = opened;
-    const { counters, reads } = this;
+    const { state, raft, store, wal, promise, hooks } = opened;
+    const { counters } = this;
     const fatal = (error: unknown): void => this.#fatal(error);
+    const failed = (error: unknown): void => this.#repair.failed(error);
+    const origin = originOf(host.random);
     hooks.onQuotaExceeded = () => raiseNoSpace(this);
+    store.onFailure = failed;
     this.parts = parts;
     this.state = state;
     this.raft = raft;
-    this.backend = backend;
+    this.backend = store;
+    this.#store = store;
     this.#wal = wal;
-    this.lessor = new Lessor(clock);
+    this.#promise = promise;
+    this.#starts = new PeerStarts(promise, fatal);
+    this.reads = new Reads(host.random.uint32());
+    this.lessor = new Lessor(clock, tuning.leaseCheckpointMs);
     this.gate = new Gate(this);
     this.#chores = new Chores(clock, parts.late);
     this.#removal = new Removal(host, parts.removed);
     const loop = this.#createLoop(fatal);
     this.#loop = loop;
     this.#leadership = new Leadership(raft.status(), { nowMs: clock.monotonicMs(), log, counters });
-    const origin = originOf(host.random);
-    this.#proposals = new Proposals({ origin, requestBytesMax: config.requestBytesMax, clock, loop });
+    this.#proposals = new Proposals({ origin, version: () => state.members.version, requestBytesMax: config.requestBytesMax, clock, loop });
     this.waiters = this.#proposals.waiters;
-    this.#writer = new LogWriter(wal, {
+    this.#writer = new LogWriter(wal, promise, {
       persisted: (last) => loop.enqueue({ kind: "persisted", term: last.term, index: last.index }),
       send: (messages) => this.peers.send(messages),
       fatal,
     });
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
-    this.#checkpoints = new Checkpoints({ backend, wal, raft, state, loop, counters, keepEntries: config.keepEntries, fatal });
-    this.#compaction = new Compaction({ clock, state, checkpoints: this.#checkpoints, loop });
-    this.#sender = new SnapshotSender({ backend: () => backend, peers: this.peers, clock, log });
-    const shared = { raft, state, loop, counters, leadership: this.#leadership, writer: this.#writer, checkpoints: this.#checkpoints };
-    this.#turn = new Turn(
-      {
-        ...shared,
-        peers: this.peers,
-        applier: this.#createApplier(origin),
-        proposals: this.#proposals,
-        reads,
-        lessor: this.lessor,
-        watches: this.#watches,
-        sendSnapshot: (peer) => void this.#sendSnapshot(peer),
-      },
-      opened.hardState,
-    );
-    this.#installation = new Installation(
-      { ...shared, parts, backend, wal, hooks, turn: this.#turn, waiters: this.waiters, stateReplaced: () => this.#stateReplaced(), fatal },
-      opened.rebuildingUpTo,
-    );
-    this.#receiver = new SnapshotReceiver(
-      () => backend,
-      (snapshot) => this.#installation.offer(snapshot),
-    );
+    const base = { parts, raft, state, store, wal, promise, loop, counters, failed, fatal };
+    const checkpoints = new Checkpoints({ ...base, keepEntries: config.keepEntries, periodMs: tuning.checkpointMs });
+    this.#checkpoints = checkpoints;
+    this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords });
+    this.#sender = new SnapshotSender({ backend: store, peers: this.peers, clock, log, chunkBytes: tuning.snapshotChunkBytes, fatal });
+    const shared = { ...base, leadership: this.#leadership, writer: this.#writer, checkpoints };
+    const turn = this.#createTurn(shared, origin, opened.hardState);
+    this.#turn = turn;
+    const installation = new Installation({ ...shared, hooks, turn, waiters: this.waiters, stateReplaced: () => this.#stateReplaced() });
+    this.#receiver = new SnapshotReceiver({ backend: store, log, offer: (snapshot) => installation.offer(snapshot), fatal });
+    this.#repair = new Repair({ ...base, stateLost: (error) => this.#stateLost(error) });
+    this.#limits = new LimitsKeeper(this);
+    this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
+  }
+
+  #createTurn(shared: SharedParts, origin: number, hardState: HardState): Turn {
+    const { peers, reads, lessor } = this;
+    const parts: TurnParts = {
+      ...shared,
+      peers,
+      reads,
+      lessor,
+      applier: this.#createApplier(origin),
+      proposals: this.#proposals,
+      watches: this.#watches,
+      sendSnapshot: (peer) => void this.#sendSnapshot(peer),
+      contradicted: (at) => this.#fatal(otherHistory(at)),
+    };
+    return new Turn(parts, hardState);
   }
 
   #createLoop(fatal: (error: unknown) => void): Loop {
@@ -145,6 +170,10 @@ export class StoreMember {
       self: config.id,
       clusterId: config.clusterId,
       speaks: SPEAKS,
+      clusterVersion: () => this.state.members.clusterVersion,
+      limits: ownLimits(config),
+      start: this.#starts.own,
+      admitStart: (id, start) => this.#starts.admit(id, start),
       peerUrls: config.advertisePeerUrls,
       hearsStrangers: () => !this.#leadership.isLeaderKnown,
       wasRemoved: (id) => this.state.members.wasRemoved(id),
@@ -156,10 +185,13 @@ export class StoreMember {
         },
         connected: () => {
           this.#loop.wake();
+          this.#spotCheck.linkCameUp();
+          this.#limits.check();
           this.#linkChanged(true);
         },
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
+        oldCopy: () => this.#retire(),
         call: (_from, call) => answerCall(this, call),
         snapshotChunk: (_from, chunk) => this.#receiver.chunk(chunk),
         snapshotAnswer: (from, answer) => this.#sender.onAnswer(from, answer),
@@ -191,7 +223,12 @@ export class StoreMember {
   static async open(parts: MemberParts): Promise<StoreMember> {
     const opened = await openParts(parts);
     const member = new StoreMember(parts, opened);
-    await member.#start();
+    try {
+      await member.#start();
+    } catch (error) {
+      await Promise.allSettled([member.stop({ transfer: false })]);
+      throw error;
+    }
     return member;
   }
 
@@ -225,6 +262,28 @@ export class StoreMember {
    */
   get leaderless(): boolean {
     return this.#leadership.leaderlessMs(this.nowMs()) >= this.parts.config.electionMs;
+  }
+  /** False while the state is lost or being replaced. */
+  get hasState(): boolean {
+    return this.#store.condition === "sound";
+  }
+  /** Why this member serves no client; undefined if it does. */
+  get outOfService(): EtcdCode | undefined {
+    if (this.#spotCheck.differs) return "corrupt";
+    return this.#store.condition === "lost" ? "unhealthy" : undefined;
+  }
+  /** What this member has to get back from the others before it counts as a copy of the data again. */
+  get repairing(): "state" | "log" | undefined {
+    if (this.#store.condition === "lost") return "state";
+    return this.raft.floor() === undefined ? undefined : "log";
+  }
+  /** The quota that apply goes by; 0 for none. */
+  get quotaBytes(): number {
+    return (this.state.members.limits ?? ownLimits(this.parts.config)).quotaBytes;
+  }
+  /** The cluster's version, the newest that this release has, and the members that stand between the two. */
+  get versions(): { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] } {
+    return { cluster: this.state.members.version, newest: SPEAKS, blockers: upgradeBlockers(this) };
   }
   get transferring(): boolean {
     return this.#leadership.isTransferring;
@@ -343,6 +402,14 @@ export class StoreMember {
     if (!this.isLeader) return Promise.reject(new EtcdError("notLeader"));
     return promote(this, id);
   }
+  spotCheckHere(call: Call): AnswerInit {
+    if (!this.hasState) throw new EtcdError("unhealthy");
+    return answerSpotCheck(this.state, call);
+  }
+  /** Raises the cluster's version to this release's. False if it was there already. Rejects with UpgradeRefused. */
+  finishUpgrade(): Promise<boolean> {
+    return finishUpgrade(this);
+  }
   setFault(peer: MemberId, fault: PeerFault | undefined): void {
     this.peers.setFault(peer, fault);
   }
@@ -366,7 +433,8 @@ export class StoreMember {
       revision: this.mvcc.revision(),
     });
     this.#chores.every(SWEEP_MS, () => this.#sweep());
-    addUpkeep(this.#chores, this);
+    addUpkeep(this.#chores, this, { limits: this.#limits, spotCheck: this.#spotCheck, repair: this.#repair, promise: this.#promise });
+    this.observe(() => this.#limits.check());
     this.#chores.start();
     if (this.mvcc.compactStep(0) === "more") this.#compaction.start();
     // The members are stored before anything else: a later start may come with another configuration.
@@ -385,15 +453,28 @@ export class StoreMember {
     this.#watches.endAll();
     this.peers.close();
     await this.#listener?.close();
+    await this.#receiver.abandon();
     await this.#writer.idle();
     await this.checkpointNow();
     await this.#wal.close();
+    await this.#recordCleanStop();
     await this.backend.close();
+  }
+
+  /** With the log's end on record, the next start recognizes any loss of it. */
+  async #recordCleanStop(): Promise<void> {
+    const { lastIndex } = this.raft.status();
+    const lastTerm = this.raft.termAt(lastIndex);
+    // An installation that failed has left raft with another log than the disk's.
+    if (lastTerm !== undefined && this.#store.condition !== "replacing") {
+      await this.#promise.update({ cleanEnd: { index: lastIndex, term: lastTerm }, position: this.#wal.position() });
+    }
+    await this.#promise.close();
   }
 
   async #handOver(): Promise<void> {
     if (!this.isLeader) return;
-    const heir = [...this.raft.progress()].find(([, p]) => p.recentlyActive && p.kind === "replicate")?.[0];
+    const heir = this.#heir();
     if (heir === undefined) return;
     const done = new Promise<void>((resolve) => {
       const watch = this.observe((s) => {
@@ -407,22 +488,35 @@ export class StoreMember {
     await done;
   }
 
+  #heir(): MemberId | undefined {
+    const { voters } = this.raft.membership();
+    return [...this.raft.progress()].find(([id, p]) => voters.includes(id) && p.recentlyActive && p.kind === "replicate")?.[0];
+  }
+
+  /** Stored first: with each further start the count comes closer to the one that the peer remembers. */
+  #retire(): void {
+    if (this.stopped) return;
+    const error = new CannotRecover("oldCopy", "another member has seen a later start of this directory", this.parts.config);
+    this.#halt();
+    this.#promise.update({ isRetired: true }).then(() => this.parts.fatal(error), this.parts.fatal);
+  }
+
   #fatal(error: unknown): void {
     if (this.stopped) return;
+    this.#halt();
+    this.parts.fatal(error);
+  }
+
+  #halt(): void {
     this.#loop.stop();
     this.#chores.stop();
     this.peers.close();
-    this.parts.fatal(error);
   }
 
   // ---------------------------------------------------------------- what its parts report
 
   #receive(messages: readonly Message[]): void {
-    for (const message of messages) {
-      // Votes before the rebuild is over could elect a leader without entries that this member acknowledged.
-      if (this.#installation.isRebuilding && (message.kind === "vote" || message.kind === "timeoutNow")) continue;
-      this.#loop.add({ kind: "receive", message });
-    }
+    for (const message of messages) this.#loop.add({ kind: "receive", message });
     this.#loop.wake();
   }
 
@@ -430,6 +524,7 @@ export class StoreMember {
     const members = this.state.members.list();
     const list = members.length > 0 ? members : this.parts.config.seeds;
     this.peers.setMembers(list.map((m) => ({ id: m.id, urls: m.peerUrls })));
+    if (members.length > 0) this.#starts.membersChanged(this.state.members, this.id);
     if (this.state.members.wasRemoved(this.id)) this.#removal.learn();
   }
 
@@ -438,11 +533,29 @@ export class StoreMember {
     this.gate.tokens.forgetAll();
     this.#watches.moveTo(this.mvcc);
     this.#membersChanged();
+    this.reads.applied(this.state.appliedIndex);
+    this.#compaction.start();
+  }
+
+  /** Clients go on at another member. */
+  #stateLost(error: EtcdError): void {
+    this.#watches.endAll(error);
+    this.reads.rejectAll(error.code);
+    void this.#receiver.abandon();
+  }
+
+  /** This member's data differs from the others'. */
+  #stepAside(): void {
+    this.#watches.endAll(new EtcdError("corrupt"));
+    const heir = this.#heir();
+    if (heir !== undefined) this.transferLeadership(heir);
   }
 
   async #sendSnapshot(peer: MemberId): Promise<void> {
-    if (this.backend.checkpointed === undefined) await this.checkpointNow();
-    const outcome = await this.#sender.send(peer);
+    // A member that lost its state can use no snapshot that is older than what it had applied.
+    if (this.backend.checkpointed?.appliedIndex !== this.state.appliedIndex) await this.checkpointNow();
+    const isFit = this.backend.checkpointed !== undefined && this.outOfService === undefined && !this.stopped;
+    const outcome = isFit ? await this.#sender.send(peer) : "failed";
     this.counters.snapshotsSent++;
     this.#loop.enqueue({ kind: "snapshotSent", peer, outcome });
   }

@@ -1,4 +1,5 @@
 import { type Bytes, type ClusterId, clusterId, type MemberId, memberId } from "../../base/index.js";
+import type { ClusterLimits } from "../../mvcc/types.js";
 import type { Membership, MembershipChange } from "../../raft/types.js";
 import {
   MembershipCommandKind as Kind,
@@ -16,6 +17,8 @@ export class ClusterMembers {
   readonly #removed = new Set<MemberId>();
   readonly #speaks = new Map<MemberId, number>();
   clusterVersion = 0;
+  /** What apply goes by; undefined until the first leader of a new cluster has set them. */
+  limits: ClusterLimits | undefined;
 
   constructor(id: ClusterId, members: readonly Member[]) {
     this.clusterId = id;
@@ -28,6 +31,7 @@ export class ClusterMembers {
     for (const id of m.removedId) state.#removed.add(memberId(id));
     for (const s of m.speaks) state.#speaks.set(memberId(s.id), s.version);
     state.clusterVersion = m.clusterVersion;
+    state.limits = m.limits;
     return state;
   }
 
@@ -37,8 +41,14 @@ export class ClusterMembers {
       members: this.list(),
       removedId: this.removed(),
       clusterVersion: this.clusterVersion,
+      limits: this.limits,
       speaks: [...this.#speaks].sort(([a], [b]) => compareIds(a, b)).map(([id, version]) => ({ id, version })),
     });
+  }
+
+  /** Earlier releases begin with 0, which means the same as 1. */
+  get version(): number {
+    return Math.max(1, this.clusterVersion);
   }
 
   /** Sorted by id, as etcd lists them. */

@@ -1,257 +1,234 @@
-import { type Backend, BackendDamaged } from "../../backend/index.js";
-import { hexId, type Index, index, memberId, NO_MEMBER, term, utf8, utf8Text } from "../../base/index.js";
-import { StoreContradiction } from "../../mvcc/index.js";
-import type { Mvcc, MvccOptions } from "../../mvcc/types.js";
-import { DEFAULT_RAFT_LIMITS } from "../../raft/index.js";
-import type { Entry, HardState, Raft, RaftConfig, RaftStart } from "../../raft/types.js";
-import type { Wal, WalContents } from "../../wal/types.js";
-import { AUTH_FROM, AUTH_TO, AuthState } from "../auth/index.js";
-import { Applier, NO_TOKENS, type State } from "./applier.js";
-import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, STAGGER_MS, TICK_MS } from "./limits.js";
-import { ClusterMembers } from "./membership.js";
-import type { MemberParts } from "./options.js";
+import { type Index, index, memberId, NO_MEMBER, term } from "../../base/index.js";
+import { raiseFloor, reaches, UNKNOWN_INDEX } from "../../raft/index.js";
+import type { Entry, Floor, HardState, LogPosition } from "../../raft/types.js";
+import type { SalvagedWal, WalPosition, WalRun } from "../../wal/types.js";
+import type { PromiseRecord } from "./promise.js";
 
-/** A data directory that this member must not open. The message names its owner and says what to do. */
-export class WrongDirectory extends Error {
-  override readonly name = "WrongDirectory";
-}
-
-export interface Opened {
-  readonly backend: Backend;
-  readonly wal: Wal;
-  readonly raft: Raft;
-  readonly state: State;
-  readonly hardState: HardState;
-  /** 0, or the last index that this member once acknowledged and lost the state of. */
-  readonly rebuildingUpTo: Index;
-  /** Late-bound: the member proposes the alarm. */
-  readonly hooks: StateHooks;
-}
-export interface StateHooks {
-  onQuotaExceeded: () => void;
-}
-
-/** A cluster is born with its members as if by a snapshot at index 1: a member that joins later has not even that, so the leader has no
- *  entry to start it with and sends a snapshot, which carries the members. */
-export const BIRTH = { index: index(1), term: term(1) };
-const NOTHING = { index: index(0), term: term(0) };
-
-export function mvccOptions(parts: MemberParts, space: Backend, hooks: StateHooks): MvccOptions {
-  const { quotaBytes, requestBytesMax, txnOpsMax, electionMs } = parts.config;
-  return {
-    space,
-    quotaBytes,
-    fragmentBytesMax: requestBytesMax + 512 * 1024,
-    txnOpsMax,
-    minLeaseTtlSeconds: Math.ceil((1.5 * electionMs) / 1_000),
-    onQuotaExceeded: () => hooks.onQuotaExceeded(),
-  };
-}
-
-export async function loadMvcc(parts: MemberParts, backend: Backend, hooks: StateHooks): Promise<Mvcc> {
-  const loader = parts.beginLoad(mvccOptions(parts, backend, hooks));
-  for await (const pairs of backend.scan(parts.mvccRange)) loader.load(pairs);
-  return loader.finish();
-}
-
-/** Users and roles, as the backend has them. */
-export async function loadAuth(backend: Backend): Promise<AuthState> {
-  const auth = new AuthState(backend);
-  for await (const pairs of backend.scan({ from: AUTH_FROM, to: AUTH_TO })) auth.load(pairs);
-  return auth;
-}
-
-export async function openParts(parts: MemberParts): Promise<Opened> {
-  const hooks: StateHooks = { onQuotaExceeded: () => {} };
-  const options = { disk: parts.host.disk, directory: parts.walDirectory, log: parts.host.log };
-  const opened = await parts.openWal(options);
-  if (opened === "absent") return bornNow(parts, hooks);
-  const { wal, contents } = opened;
-  checkIdentity(parts, contents);
-  if (contents.tornBytes > 0) parts.host.log.warn("cut a torn tail off the log", { bytes: contents.tornBytes });
-  const loaded = await loadOrDiscard(parts, contents, hooks);
-  return loaded === "lost" ? rebuildFromPeers(parts, wal, contents, hooks) : reopen(parts, wal, contents, loaded, hooks);
-}
-
-function checkIdentity(parts: MemberParts, contents: WalContents): void {
-  const { id, clusterId } = parts.config;
-  if (contents.identity.clusterId !== clusterId) {
-    throw new WrongDirectory(
-      `the data directory belongs to cluster ${hexId(contents.identity.clusterId)}, not ${hexId(clusterId)}: use another data directory, or the configuration it was made with`,
-    );
-  }
-  if (contents.identity.memberId !== id) {
-    throw new WrongDirectory(
-      `the data directory belongs to member ${hexId(contents.identity.memberId)}, not ${hexId(id)}: use another data directory, or the configuration it was made with`,
-    );
-  }
-}
-
-interface Loaded {
-  readonly backend: Backend;
-  readonly mvcc: Mvcc;
-}
-
-async function loadOrDiscard(parts: MemberParts, contents: WalContents, hooks: StateHooks): Promise<Loaded | "lost"> {
-  const loaded = await tryLoad(parts, contents, hooks);
-  if (loaded !== "damaged") return loaded;
-  await parts.discardBackend();
-  // The whole history is in the log: no other member is needed.
-  if (contents.start.index > BIRTH.index || contents.start.index === 0) return "lost";
-  const backend = await parts.openBackend();
-  return { backend, mvcc: await loadMvcc(parts, backend, hooks) };
-}
-
-async function tryLoad(parts: MemberParts, contents: WalContents, hooks: StateHooks): Promise<Loaded | "damaged"> {
-  let backend: Backend | undefined;
-  try {
-    backend = await parts.openBackend();
-    const mvcc = await loadMvcc(parts, backend, hooks);
-    // A state older than the log's beginning (or none at all) has a gap behind it that nothing here can fill.
-    const has = backend.checkpointed?.appliedIndex ?? BIRTH.index;
-    if (has >= contents.start.index) return { backend, mvcc };
-    throw new BackendDamaged(`the stored state ends at index ${has}, the log begins behind ${contents.start.index}`);
-  } catch (error) {
-    // Left open, the same directory could not be opened again by this process.
-    await backend?.close();
-    // Whole tables can be missing without one value reading wrong: then it is the keyspace that does not fit together.
-    if (!(error instanceof BackendDamaged || error instanceof StoreContradiction)) throw error;
-    parts.host.log.error("stored state is damaged, rebuilding it", { why: error.message });
-    return "damaged";
-  }
-}
-
-async function bornNow(parts: MemberParts, hooks: StateHooks): Promise<Opened> {
-  const { clusterId, id, initialMembers } = parts.config;
-  const founding = initialMembers.length > 0;
-  const start = founding ? BIRTH : NOTHING;
-  const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
-  const createLog = async (): Promise<Wal> => {
-    await parts.beforeBirth?.();
-    const identity = { clusterId, memberId: id };
-    return parts.createWal({ disk: parts.host.disk, directory: parts.walDirectory, log: parts.host.log, identity, start, hardState });
-  };
-  const [wal, backend] = await Promise.all([createLog(), parts.openBackend()]);
-  const mvcc = await loadMvcc(parts, backend, hooks);
-  const members = new ClusterMembers(clusterId, initialMembers);
-  const state: State = { mvcc, auth: await loadAuth(backend), members, appliedIndex: start.index, appliedTerm: start.term };
-  const raft = createRaftOf(parts, {
-    hardState,
-    snapshot: { ...start, membership: members.raftMembership() },
-    entries: [],
-    firstStart: founding,
-  });
-  return { backend, wal, raft, state, hardState, rebuildingUpTo: index(0), hooks };
-}
-
-async function reopen(parts: MemberParts, wal: Wal, contents: WalContents, loaded: Loaded, hooks: StateHooks): Promise<Opened> {
-  const { backend, mvcc } = loaded;
-  const meta = backend.checkpointed;
-  const members = meta ? ClusterMembers.decode(meta.state) : new ClusterMembers(parts.config.clusterId, parts.config.initialMembers);
-  const applied = meta ? { index: meta.appliedIndex, term: meta.appliedTerm } : contents.start;
-  const state: State = { mvcc, auth: await loadAuth(backend), members, appliedIndex: applied.index, appliedTerm: applied.term };
-  const vote = memberId(contents.hardState.vote);
-  const hardState: HardState = {
-    term: term(Math.max(contents.hardState.term, applied.term)),
-    vote,
-    commit: index(Math.max(contents.hardState.commit, applied.index)),
-  };
-  let entries = contents.entries.filter((e) => e.index > applied.index);
-  if (parts.config.forceNewCluster) {
-    forceAlone(
-      parts,
-      state,
-      entries.filter((e) => e.index <= hardState.commit),
-    );
-    entries = [];
-    await backend.checkpoint({ appliedIndex: state.appliedIndex, appliedTerm: state.appliedTerm, state: members.encode() });
-  }
-  const at = { index: state.appliedIndex, term: state.appliedTerm };
-  const last = contents.entries.at(-1)?.index ?? contents.start.index;
-  if (parts.config.forceNewCluster || last < at.index) await wal.reset(at, { ...hardState, commit: at.index });
-  const snapshot = { ...at, membership: state.members.raftMembership() };
-  const kept = parts.config.forceNewCluster ? [] : keptBefore(at, contents.entries, parts.config.keepEntries);
-  const raft = createRaftOf(parts, { hardState, snapshot, entries, applied: kept, firstStart: false });
-  return { backend, wal, raft, state, hardState, rebuildingUpTo: await readRebuilding(parts), hooks };
-}
+/* What a start does with what it finds on disk. Pure: survey.ts reads, startup.ts acts, `trimast verify` only reports. */
 
 /**
- * The newest entries up to the checkpoint, for followers that are late. Members that are stopped together end a few entries apart: without these, the
- * first of them would be sent the whole store.
+ * A cluster is born with its members as if by a snapshot at index 1. A member that joins later has not even that, so the leader sends it a
+ * snapshot, which carries the members.
  */
-function keptBefore(checkpoint: Pick<Entry, "index" | "term">, entries: readonly Entry[], countMax: number): readonly Entry[] {
-  const end = entries.findIndex((entry) => entry.index === checkpoint.index);
-  // A crash while a snapshot was installed may have left another leader's entries. If the last one is the same, so are all before it (Raft 5.3).
-  if (entries[end]?.term !== checkpoint.term) return [];
-  let from = end;
-  for (let bytes = 0; from > 0 && end - from < countMax; from--) {
-    bytes += (entries[from] as Entry).data.length;
-    if (bytes > KEEP_BYTES) break;
+export const BIRTH: LogPosition = { index: index(1), term: term(1) };
+export const NOTHING: LogPosition = { index: index(0), term: term(0) };
+
+export type FoundLog =
+  | { readonly kind: "absent" }
+  /** One run, from the log's start to its end. */
+  | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
+  | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
+
+export type FoundState =
+  /** There is no checkpoint. */
+  | { readonly kind: "empty" }
+  | { readonly kind: "damaged"; readonly why: string }
+  | { readonly kind: "sound"; readonly checkpoint: LogPosition; readonly hasPeers: boolean };
+
+export interface Findings {
+  readonly record: PromiseRecord | "absent" | "damaged";
+  readonly log: FoundLog;
+  readonly state: FoundState;
+  /** Where the members at the cluster's birth are known from. "configured": their ids add up to the cluster's id. */
+  readonly founders: "stored" | "configured" | "unknown";
+  /** The marker of a rebuild that a release before 0.4.0 began: the index that it waits for. */
+  readonly oldRebuild: Index | undefined;
+  readonly hasConfiguredPeers: boolean;
+  /** The operator has declared the other members lost. */
+  readonly isForced: boolean;
+}
+
+export type Refusal =
+  /** Term and vote are unknown, so this member could vote twice in one term. */
+  | "votesUnknown"
+  /** A peer has seen a later start of this directory. */
+  | "oldCopy"
+  /** Entries that may have been acknowledged are missing, and no other member has them. */
+  | "onlyLogLost"
+  /** The state is damaged, and neither the log nor another member can replace it. */
+  | "onlyStateLost";
+
+export interface Resume {
+  readonly kind: "resume";
+  /** "load" the checkpoint, "replay" the log from the cluster's birth, or wait for a "snapshot". */
+  readonly state: "load" | "replay" | "snapshot";
+  /** "keep" the files, "reset" them because the state is ahead, or "rewrite" them from what is readable. */
+  readonly log: "keep" | "reset" | "rewrite";
+  /** The position of the state, or the log's start if there is no state. */
+  readonly base: LogPosition;
+  /** The entries after `base`. */
+  readonly entries: readonly Entry[];
+  readonly hardState: HardState;
+  readonly floor: Floor | undefined;
+  readonly hasPeers: boolean;
+  /** Why the stored state is set aside; undefined if it is not. */
+  readonly stateDamage: string | undefined;
+  /** What is wrong with the log; undefined if nothing is. */
+  readonly logDamage: string | undefined;
+}
+
+export type OpenPlan =
+  | { readonly kind: "bootstrap" }
+  | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
+  | Resume;
+
+export function planOpen(found: Findings): OpenPlan {
+  const { record, log, isForced } = found;
+  if (record === "absent" && log.kind === "absent" && found.state.kind === "empty") return { kind: "bootstrap" };
+  const state = withoutGap(found.state, log);
+  const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? NOTHING);
+  const hasPeers = peersExist(found, state);
+  const end = judgeEnd(found, base);
+  const usable = usableRun(found, base, end);
+  const hardState = hardStateOf(found, base, usable);
+  const last = usable?.entries.at(-1) ?? base;
+  const floor = floorOf(found, { end, last, hardState, hasPeers });
+  const stateDamage = state.kind === "damaged" ? state.why : undefined;
+  const logDamage = log.kind === "damaged" ? log.why : end.why;
+  const source = stateSource(found, state, { base, hasPeers });
+  const refuse = (refusal: Refusal, why: string): OpenPlan => ({ kind: "refuse", refusal, why });
+
+  if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
+  if (!isForced) {
+    if (typeof record !== "string" && record.isRetired) return refuse("oldCopy", "another member has seen a later start of this directory");
+    if (hasPeers && record === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
+    if (hasPeers && !areVotesKnown(found, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
+    if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
   }
-  return entries.slice(from, end + 1);
+  const logAction = log.kind !== "sound" ? "rewrite" : usable === undefined ? "reset" : "keep";
+  const entries = usable?.entries ?? [];
+  return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
 }
 
-/** --force-new-cluster: what is committed here counts, all other members are removed. */
-function forceAlone(parts: MemberParts, state: State, committed: readonly Entry[]): void {
-  const ignore = (): void => {};
-  new Applier(0, state, {
-    waiting: () => undefined,
-    resolve: ignore,
-    membershipApplied: ignore,
-    membersChanged: ignore,
-    termBegan: ignore,
-    compacted: ignore,
-    tokens: NO_TOKENS,
-  }).apply(committed);
-  state.members.keepOnly(parts.config.id);
+const isSame = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
+const recordOf = ({ record }: Findings): PromiseRecord | undefined => (typeof record === "string" ? undefined : record);
+
+/** After damage to its own journal LevelDB falls back to an older checkpoint without a word. The entries in between may be gone. */
+function withoutGap(state: FoundState, log: FoundLog): FoundState {
+  const start = log.kind === "absent" ? undefined : log.start;
+  if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
+  return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
 }
 
-/** The log below the state is gone and the state with it: start empty, keep term and vote, and wait for a snapshot. */
-async function rebuildFromPeers(parts: MemberParts, wal: Wal, contents: WalContents, hooks: StateHooks): Promise<Opened> {
-  const others = parts.config.seeds.filter((m) => m.id !== parts.config.id);
-  if (others.length === 0) {
-    throw new BackendDamaged("the stored state is damaged and there is no other member to rebuild it from: restore a snapshot");
+/** Flags may be out of date, so they count last. */
+function peersExist(found: Findings, state: FoundState): boolean {
+  return state.kind === "sound" ? state.hasPeers : (recordOf(found)?.hasPeers ?? found.hasConfiguredPeers);
+}
+
+function stateSource(
+  { founders, log, isForced }: Findings,
+  state: FoundState,
+  { base, hasPeers }: { readonly base: LogPosition; readonly hasPeers: boolean },
+): Resume["state"] | undefined {
+  if (state.kind === "sound") return "load";
+  const canFetch = hasPeers && !isForced;
+  // The first entries of an older cluster were applied under the settings of their day, which a snapshot reflects and a replay may not.
+  const prefersSnapshot = canFetch && founders !== "stored" && state.kind === "damaged";
+  if (isSame(base, BIRTH) && founders !== "unknown" && !prefersSnapshot) return "replay";
+  // A member that joins begins with an empty log, whatever its flags say of the others.
+  const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
+  return canFetch || isJoining ? "snapshot" : undefined;
+}
+
+interface LogEnd {
+  /** The last entry that the log ever had, if that is known. */
+  readonly at: LogPosition | undefined;
+  /** The files end where they should. */
+  readonly isRead: boolean;
+  /** A further batch may have been acknowledged. */
+  readonly isInDoubt: boolean;
+  /** The evidence that the files are shorter than they were. */
+  readonly why: string | undefined;
+}
+
+function judgeEnd(found: Findings, base: LogPosition): LogEnd {
+  const { log } = found;
+  const record = recordOf(found);
+  // An earlier release does not maintain the record: if the log or the state has moved on, the clean end is not the last one.
+  const hasMovedOn =
+    (log.kind !== "absent" && log.position.batch > (record?.position.batch ?? 0)) || base.index > (record?.cleanEnd?.index ?? 0);
+  const cleanEnd = hasMovedOn ? undefined : record?.cleanEnd;
+  if (log.kind === "absent") return { at: cleanEnd, isRead: false, isInDoubt: false, why: "the log is missing" };
+  const lastRun = log.runs.at(-1);
+  const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
+  // The snapshot has replaced the log, whatever was in it.
+  const isInstalling = found.state.kind === "sound" && isSame(record?.installing, base) && !log.runs.some((run) => after(run, base));
+  const why = shortfall(log.position, record?.position) ?? (isInstalling ? undefined : behindState(last, base));
+  if (last === undefined || why !== undefined) return { at: cleanEnd, isRead: false, isInDoubt: false, why };
+  const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
+  const isReplaced = isInstalling && log.kind === "sound";
+  const at = isReplaced ? base : { term: last.term, index: last.index };
+  return { at, isRead: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
+}
+
+function shortfall(has: WalPosition, had: WalPosition | undefined): string | undefined {
+  if (had === undefined) return undefined;
+  if (has.segment < had.segment) return `the log ends with segment ${has.segment}, and had reached segment ${had.segment}`;
+  return has.batch < had.batch ? `the log ends before batch ${has.batch}, and had reached batch ${had.batch - 1}` : undefined;
+}
+
+/** Only durable entries are applied, so a state that is ahead of the log proves a loss. */
+function behindState(last: LogPosition | undefined, base: LogPosition): string | undefined {
+  if (last === undefined || last.index >= base.index) return undefined;
+  return `the log ends at index ${last.index}, and the stored state is at ${base.index}`;
+}
+
+/** The run's entries after `base`, if it has that very entry: the index alone may be another leader's. */
+function after(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
+  if (isSame(run.before, base)) return run.entries;
+  const at = base.index - (run.entries[0]?.index ?? 0);
+  return isSame(run.entries[at], base) ? run.entries.slice(at + 1) : undefined;
+}
+
+/** The newest run that continues `base`. Every run is a log that this member once had. */
+function usableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
+  if (log.kind === "absent") return undefined;
+  for (const run of log.runs.toReversed()) {
+    const [first] = run.entries;
+    // Entries of the last run were never replaced, so they follow the committed entry before them.
+    const isFinal = end.isRead && run === log.runs.at(-1) && run.before === undefined && !isSame(end.at, base);
+    const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : after(run, base);
+    if (entries !== undefined) return { entries, hardState: run.hardState };
   }
-  const last = contents.entries.at(-1)?.index ?? contents.start.index;
-  await writeRebuilding(parts, last);
-  const hardState = { term: contents.hardState.term, vote: memberId(contents.hardState.vote), commit: index(0) };
-  await wal.reset(NOTHING, hardState);
-  const backend = await parts.openBackend();
-  const mvcc = await loadMvcc(parts, backend, hooks);
-  const members = new ClusterMembers(parts.config.clusterId, []);
-  const raft = createRaftOf(parts, {
-    hardState,
-    snapshot: { ...NOTHING, membership: members.raftMembership() },
-    entries: [],
-    firstStart: false,
-  });
-  const state: State = { mvcc, auth: await loadAuth(backend), members, appliedIndex: NOTHING.index, appliedTerm: NOTHING.term };
-  return { backend, wal, raft, state, hardState, rebuildingUpTo: last, hooks };
+  return undefined;
 }
 
-const rebuildingFile = (parts: MemberParts): string => `${parts.walDirectory}/rebuilding`;
-const writeRebuilding = (parts: MemberParts, upTo: Index): Promise<void> =>
-  parts.host.disk.replaceFile(rebuildingFile(parts), utf8(`${upTo}\n`));
-export const rebuilt = (parts: MemberParts): Promise<void> => parts.host.disk.remove(rebuildingFile(parts));
-async function readRebuilding(parts: MemberParts): Promise<Index> {
-  const bytes = await parts.host.disk.readFile(rebuildingFile(parts));
-  const value = bytes === undefined ? 0 : Number(utf8Text(bytes));
-  return index(Number.isSafeInteger(value) && value > 0 ? value : 0);
+/** Term and vote are written to the record and to the log at the same time, so either may be the newer one. */
+function hardStateOf(found: Findings, base: LogPosition, usable: Pick<WalRun, "entries" | "hardState"> | undefined): HardState {
+  const record = recordOf(found);
+  const logged = found.log.kind === "absent" ? [] : found.log.runs.map((run) => run.hardState);
+  const all = [...logged, ...(record === undefined ? [] : [record])];
+  const newest = Math.max(base.term, ...all.map((each) => each.term));
+  const vote = all.find((each) => each.term === newest && each.vote !== NO_MEMBER)?.vote ?? NO_MEMBER;
+  const commit = Math.min(usable?.hardState.commit ?? 0, usable?.entries.at(-1)?.index ?? 0);
+  return { term: term(newest), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
 }
 
-function createRaftOf(parts: MemberParts, start: RaftStart): Raft {
-  const { id, electionMs, heartbeatMs, leaseReads, requestBytesMax } = parts.config;
-  const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
-  const config: RaftConfig = {
-    id,
-    random: parts.host.random.fork("raft"),
-    electionTicks: ticks(electionMs),
-    heartbeatTicks: ticks(heartbeatMs),
-    leaderlessRetryTicks: ticks(LEADERLESS_RETRY_MS),
-    staggerTicks: ticks(STAGGER_MS),
-    jitterTicks: ticks(JITTER_MS),
-    leaseReads,
-    limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: requestBytesMax },
-  };
-  return parts.createRaft(config, { ...start, returning: !start.firstStart });
+function areVotesKnown(found: Findings, base: LogPosition, end: LogEnd): boolean {
+  const record = recordOf(found);
+  // Without a record a sound log is all there is to go by, as in the release that wrote it.
+  if (record === undefined) return found.log.kind === "sound" || end.isRead;
+  return end.isRead || record.term >= base.term;
+}
+
+interface FloorFacts {
+  readonly end: LogEnd;
+  /** The last entry that this start goes on with. */
+  readonly last: LogPosition;
+  readonly hardState: HardState;
+  readonly hasPeers: boolean;
+}
+
+function floorOf(found: Findings, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
+  const unknown = { term: hardState.term, index: UNKNOWN_INDEX };
+  const isRebuilding = hasPeers && (found.oldRebuild ?? 0) > hardState.commit;
+  const losses = [
+    recordOf(found)?.floor,
+    { ...(end.at ?? unknown), isProven: true },
+    end.isInDoubt ? { ...unknown, isProven: false } : undefined,
+    isRebuilding ? { ...unknown, isProven: true } : undefined,
+  ];
+  let floor: Floor | undefined;
+  for (const loss of losses) if (loss !== undefined && !reaches(last, loss)) floor = raiseFloor(floor, loss);
+  return floor;
 }

@@ -7,6 +7,7 @@ import type { CreateWal, OpenWal } from "../../wal/types.js";
 import type { Member, PasswordHash } from "../api/index.js";
 import type { Identity } from "../auth/index.js";
 import type { Sha256 } from "./backup.js";
+import type { Tuning } from "./limits.js";
 
 export type AutoCompaction =
   | { readonly kind: "off" }
@@ -63,7 +64,7 @@ export interface MemberParts {
   readonly config: MemberConfig;
   readonly walDirectory: string;
   readonly openBackend: () => Promise<Backend>;
-  /** Removes a backend that cannot be believed. */
+  /** Renames a damaged backend (`setAside`), so that `openBackend` makes an empty one. It must not delete it. */
   readonly discardBackend: () => Promise<void>;
   readonly openWal: OpenWal;
   readonly createWal: CreateWal;
@@ -83,4 +84,5 @@ export interface MemberParts {
   readonly roundTrip?: (to: MemberId, ms: number) => void;
   /** Told several times a second by how many milliseconds the loop is late. */
   readonly late?: (ms: number) => void;
+  readonly tuning?: Tuning;
 }

@@ -10,10 +10,13 @@ import { type RenewalPort, renewHere } from "./renewals.js";
 /* Questions that only the leader, or only one member, can answer; asked over the peer link. */
 
 export interface HashPort extends Pick<StatePort, "mvcc"> {
+  /** False while the state is lost or being replaced. */
+  readonly hasState: boolean;
   readonly parts: Pick<MemberParts, "host">;
 }
 export interface AnswerPort extends RenewalPort, HashPort {
   promoteHere(id: MemberId): Promise<void>;
+  spotCheckHere(call: Call): AnswerInit;
 }
 
 export async function answerCall(member: AnswerPort, call: Call): Promise<AnswerInit> {
@@ -34,6 +37,8 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
       const h = await hashHere(member, call.revision);
       return { hash: h.hash, compactRevision: h.compactRevision, revision: h.hashRevision };
     }
+    case CallKind.SPOT_CHECK:
+      return member.spotCheckHere(call);
     case CallKind.PROMOTE:
       await member.promoteHere(memberId(call.id));
       return {};
@@ -52,6 +57,7 @@ export async function remainingHere(member: RenewalPort, id: bigint): Promise<nu
 
 /** In steps between which the loop runs. */
 export async function hashHere(member: HashPort, revision: number): Promise<HashKvResult> {
+  if (!member.hasState) throw new EtcdError("unhealthy");
   const run = member.mvcc.beginHash(revision);
   for (;;) {
     const result = run.step(HASH_RECORDS);

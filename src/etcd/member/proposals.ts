@@ -11,6 +11,8 @@ import { Waiter, Waiters } from "./waiters.js";
 export interface ProposalsOptions {
   /** Names this run of this member in its log entries. */
   readonly origin: number;
+  /** The cluster's version. Entries are stamped with it, so that members of an earlier release can read them. */
+  readonly version: () => number;
   readonly requestBytesMax: number;
   readonly clock: Clock;
   readonly loop: Pick<Loop, "wake" | "runNow">;
@@ -21,14 +23,14 @@ export class Proposals {
   readonly waiters = new Waiters<Applied>(PROPOSALS_WAITING_MAX);
   readonly #options: ProposalsOptions;
   /** What the commands of this run begin with. */
-  readonly #head: Bytes;
+  #head: { readonly version: number; readonly bytes: Bytes };
   #queue: Waiter<Applied>[] = [];
   /** Decisions of this member as the leader. */
   #leaderQueue: Waiter<Applied>[] = [];
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
-    this.#head = headOf(options.origin);
+    this.#head = { version: 1, bytes: headOf(options.origin, 1) };
   }
 
   // ---------------------------------------------------------------- from callers
@@ -57,7 +59,10 @@ export class Proposals {
 
   #waiter(command: LogCommand, context: CallContext, deadlineMs: number, onlyIn: Term | undefined): Waiter<Applied> {
     const sequence = this.waiters.nextSequence();
-    return new Waiter(sequence, command, encodeCommand(command, this.#head, sequence, context), deadlineMs, onlyIn);
+    // The entry that raises the version has the new one: a member of an earlier release stops at it.
+    const version = command.kind === "clusterVersion" ? command.version : this.#options.version();
+    if (version !== this.#head.version) this.#head = { version, bytes: headOf(this.#options.origin, version) };
+    return new Waiter(sequence, command, encodeCommand(command, this.#head.bytes, sequence, context), deadlineMs, onlyIn);
   }
 
   // ---------------------------------------------------------------- from the turn

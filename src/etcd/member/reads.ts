@@ -17,7 +17,7 @@ export class Reads {
   /** Reads in `#waiting`. */
   #count = 0;
   #inFlight: WaitingRead[] = [];
-  #context = 0;
+  #context: number;
   #retryAtMs = Number.POSITIVE_INFINITY;
   /** Confirmed at an index that is not applied yet. */
   #confirmed: { readonly index: Index; readonly reads: WaitingRead[]; readonly startedMs: number }[] = [];
@@ -28,6 +28,11 @@ export class Reads {
   #behind: { readonly index: Index; readonly read: WaitingRead }[] = [];
   slow = 0;
   failed = 0;
+
+  /** `firstContext` differs for each process: the answer to a round of the last one may still arrive. */
+  constructor(firstContext = 0) {
+    this.#context = firstContext;
+  }
 
   /** Resolves when everything that was acknowledged anywhere before this call can be read here. */
   wait(deadlineMs: number): Reader {

@@ -6,7 +6,7 @@ import { LEASE_WORD_MS } from "./limits.js";
 import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "./ports.js";
 
 export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<LeadershipPort, "isLeader">, Pick<StatePort, "mvcc"> {
-  readonly lessor: Pick<Lessor, "renew" | "remaining">;
+  readonly lessor: Pick<Lessor, "renew" | "remaining" | "isCheckpointed">;
   readonly gate: Pick<Gate, "on">;
   /** A majority confirmed moments ago that this member leads. */
   readonly surelyLeads: boolean;
@@ -21,7 +21,8 @@ export async function renewHere(member: RenewalPort, id: LeaseId): Promise<numbe
   if (!member.surelyLeads) await member.readable({});
   if (!member.isLeader) throw new EtcdError("notLeader");
   // The next leader knows no renewals: the remaining time that the log has would end the lease early there.
-  if ((member.mvcc.lease(id)?.remainingTtl ?? 0) > 0) {
+  const lease = member.mvcc.lease(id);
+  if (lease !== undefined && member.lessor.isCheckpointed(lease)) {
     await member.proposeAsLeader({ kind: "leaseCheckpoint", leases: [{ id, remainingTtl: 0 }] });
   }
   const ttl = renewNow(member, id, requestedMs);
@@ -35,7 +36,7 @@ function renewNow(member: RenewalPort, id: LeaseId, requestedMs: number): number
   if (!member.isLeader || member.nowMs() - requestedMs > LEASE_WORD_MS) return undefined;
   const lease = member.mvcc.lease(id);
   if (lease === undefined) return 0;
-  return lease.remainingTtl > 0 ? undefined : member.lessor.renew(lease);
+  return member.lessor.isCheckpointed(lease) ? undefined : member.lessor.renew(lease);
 }
 
 /** The same without promises if a round of reads is enough; `otherwise` if not. */

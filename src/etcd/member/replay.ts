@@ -7,8 +7,8 @@ import { type EtcdEntry, type EtcdRequest, parseRequest, REQUEST_FIELD } from ".
 import { Applier, NO_TOKENS, type State } from "./applier.js";
 import { COMMAND_KINDS } from "./commands.js";
 import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "./limits.js";
+import { loadAuth } from "./load.js";
 import type { ClusterMembers } from "./membership.js";
-import { loadAuth } from "./open.js";
 import type { AuthParts } from "./options.js";
 import { SPEAKS } from "./versions.js";
 

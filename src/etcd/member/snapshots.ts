@@ -1,17 +1,17 @@
 import type { Backend, BackendSnapshot, Replacement } from "../../backend/types.js";
-import { type Bytes, crc32c, fromLatin1, hexId, index, latin1, type MemberId, term } from "../../base/index.js";
+import { Bug, type Bytes, crc32c, fromLatin1, hexId, index, latin1, type MemberId, term } from "../../base/index.js";
 import type { Clock, Log } from "../../host/index.js";
 import type { SnapshotMeta } from "../../raft/types.js";
 import { MemberState } from "../../wire/gen/trimast-command.js";
 import type { SnapshotAnswer, SnapshotAnswerInit, SnapshotChunk, SnapshotChunkInit } from "../../wire/gen/trimast-peer.js";
-import { type Peers, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_STALL_MS, SNAPSHOT_WINDOW_CHUNKS } from "../peer/index.js";
+import { type Peers, SNAPSHOT_STALL_MS, SNAPSHOT_WINDOW_CHUNKS } from "../peer/index.js";
 import { ClusterMembers } from "./membership.js";
 
 /** A stream is given up after SNAPSHOT_STALL_MS, in so many attempts. */
 const SILENCES_MAX = 10;
 
-/** Chunks of about SNAPSHOT_CHUNK_BYTES, the first with the head, the last with the chained checksum of all. */
-async function* chunksOf(snapshot: BackendSnapshot, stream: number): AsyncGenerator<SnapshotChunkInit> {
+/** Chunks of about `chunkBytes`, the first with the head, the last with the chained checksum of all. */
+async function* chunksOf(snapshot: BackendSnapshot, stream: number, chunkBytes: number): AsyncGenerator<SnapshotChunkInit> {
   const { appliedIndex, appliedTerm, state } = snapshot.meta;
   const head = { index: appliedIndex, term: appliedTerm, state: MemberState.from(state) };
   let sequence = 0;
@@ -34,7 +34,7 @@ async function* chunksOf(snapshot: BackendSnapshot, stream: number): AsyncGenera
       key.push(fromLatin1(k));
       value.push(v);
       bytes += k.length + v.length;
-      if (bytes >= SNAPSHOT_CHUNK_BYTES) yield cut(false);
+      if (bytes >= chunkBytes) yield cut(false);
     }
   }
   yield cut(true);
@@ -57,13 +57,22 @@ interface Sending {
   done: boolean;
 }
 
+export interface SenderOptions {
+  readonly backend: Pick<Backend, "snapshot">;
+  readonly peers: Peers;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly chunkBytes: number;
+  readonly fatal: (error: unknown) => void;
+}
+
 /** Streams checkpoints to members that are too far behind. The leader goes on: the checkpoint is pinned, not locked. */
 export class SnapshotSender {
-  readonly #options: { readonly backend: () => Backend; readonly peers: Peers; readonly clock: Clock; readonly log: Log };
+  readonly #options: SenderOptions;
   readonly #sending = new Map<MemberId, Sending>();
   #nextStream = 1;
 
-  constructor(options: { readonly backend: () => Backend; readonly peers: Peers; readonly clock: Clock; readonly log: Log }) {
+  constructor(options: SenderOptions) {
     this.#options = options;
     this.#nextStream = Math.floor(options.clock.wallMs()) * 1_000;
   }
@@ -79,9 +88,13 @@ export class SnapshotSender {
     this.#sending.set(to, state);
     let snapshot: BackendSnapshot | undefined;
     try {
-      snapshot = await this.#options.backend().snapshot();
-      return await this.#stream(to, snapshot, state);
+      snapshot = await this.#options.backend.snapshot();
+      const outcome = await this.#stream(to, snapshot, state);
+      if (outcome === "failed") this.#options.log.warn("cannot send a snapshot", { to: hexId(to), why: state.refused || "no answer" });
+      return outcome;
     } catch (error) {
+      // The store itself has reported damage and errors of the disk.
+      if (error instanceof Bug) this.#options.fatal(error);
       this.#options.log.warn("cannot send a snapshot", { to: hexId(to), why: String(error) });
       return "failed";
     } finally {
@@ -101,7 +114,7 @@ export class SnapshotSender {
 
   async #stream(to: MemberId, snapshot: BackendSnapshot, state: Sending): Promise<"received" | "failed"> {
     const unanswered: SnapshotChunkInit[] = [];
-    for await (const chunk of chunksOf(snapshot, state.stream)) {
+    for await (const chunk of chunksOf(snapshot, state.stream, this.#options.chunkBytes)) {
       unanswered.push(chunk);
       this.#options.peers.sendSnapshotChunk(to, chunk);
       while (unanswered.length >= SNAPSHOT_WINDOW_CHUNKS) if (!(await this.#progress(to, state, unanswered))) return "failed";
@@ -150,22 +163,50 @@ interface Receiving {
   total: number;
 }
 
+export interface ReceiverOptions {
+  readonly backend: Pick<Backend, "beginReplace">;
+  readonly log: Log;
+  /** Resolves with false if the snapshot is not needed. */
+  readonly offer: (snapshot: ReceivedSnapshot) => Promise<boolean>;
+  readonly fatal: (error: unknown) => void;
+}
+
 /** Takes chunks in, one at a time and in order; a stream that breaks off is continued while the sender keeps the same checkpoint. */
 export class SnapshotReceiver {
-  readonly #backend: () => Backend;
-  readonly #offer: (snapshot: ReceivedSnapshot) => Promise<boolean>;
+  readonly #options: ReceiverOptions;
   #current: Receiving | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(backend: () => Backend, offer: (snapshot: ReceivedSnapshot) => Promise<boolean>) {
-    this.#backend = backend;
-    this.#offer = offer;
+  constructor(options: ReceiverOptions) {
+    this.#options = options;
   }
 
   chunk(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
-    const result = this.#queue.then(() => this.#take(chunk)).catch((error: unknown) => ({ stream: chunk.stream, refused: String(error) }));
+    const result = this.#queue.then(() => this.#take(chunk)).catch((error: unknown) => this.#refuse(chunk, error));
     this.#queue = result;
     return result;
+  }
+
+  /** Gives up what has arrived so far. Resolves when no chunk is being handled. */
+  async abandon(): Promise<void> {
+    this.#queue = this.#queue.then(() => this.#discard());
+    await this.#queue;
+  }
+
+  /** A replacement whose write failed cannot be continued: the next stream begins a new one. */
+  async #refuse({ stream }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
+    if (error instanceof Bug) this.#options.fatal(error);
+    this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
+    await this.#discard();
+    return { stream, refused: String(error) };
+  }
+
+  async #discard(): Promise<void> {
+    const current = this.#current;
+    this.#current = undefined;
+    await current?.replacement.abandon().catch((error: unknown) => {
+      this.#options.log.warn("cannot remove an incomplete snapshot", { why: String(error) });
+    });
   }
 
   async #take(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
@@ -185,13 +226,12 @@ export class SnapshotReceiver {
   }
 
   async #begin(chunk: SnapshotChunk): Promise<void> {
-    await this.#current?.replacement.abandon();
-    this.#current = undefined;
+    await this.#discard();
     const head = chunk.head;
     if (!head?.state) return;
     const state = MemberState.bytes(head.state);
     const meta = { index: index(head.index), term: term(head.term), membership: ClusterMembers.decode(state).raftMembership() };
-    const replacement = await this.#backend().beginReplace();
+    const replacement = await this.#options.backend.beginReplace();
     this.#current = { stream: chunk.stream, replacement, meta, state, expected: 0, total: 0 };
   }
 
@@ -202,7 +242,7 @@ export class SnapshotReceiver {
       await replacement.abandon();
       return { stream, taken: current.expected, refused: "total checksum mismatch" };
     }
-    const taken = await this.#offer({ meta, state, replacement });
+    const taken = await this.#options.offer({ meta, state, replacement });
     if (!taken) await replacement.abandon();
     // Not wanted any more is as good as received: the log caught up by itself.
     return { stream, taken: current.expected, done: true };

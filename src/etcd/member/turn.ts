@@ -1,4 +1,4 @@
-import { check, type MemberId, NO_MEMBER } from "../../base/index.js";
+import { check, type Index, type MemberId, NO_MEMBER } from "../../base/index.js";
 import type { Effects, Entry, HardState, Raft, RaftEvent, RaftStatus } from "../../raft/types.js";
 import type { Peers } from "../peer/index.js";
 import type { Applied, Applier, State } from "./applier.js";
@@ -10,6 +10,7 @@ import type { LogWriter } from "./log-writer.js";
 import type { Loop } from "./loop.js";
 import type { Proposals } from "./proposals.js";
 import type { Reads } from "./reads.js";
+import { isDamage, type StateStore } from "./state-store.js";
 import type { Waiter } from "./waiters.js";
 import type { WatchStreams } from "./watch-streams.js";
 
@@ -19,6 +20,7 @@ export interface TurnParts {
   readonly peers: Pick<Peers, "send">;
   readonly applier: Applier;
   readonly state: State;
+  readonly store: Pick<StateStore, "condition">;
   readonly loop: Pick<Loop, "add" | "wake">;
   readonly leadership: Leadership;
   readonly proposals: Proposals;
@@ -29,6 +31,8 @@ export interface TurnParts {
   readonly counters: MemberCounters;
   /** Starts a stream to a member that is too far behind for the log. */
   readonly sendSnapshot: (peer: MemberId) => void;
+  /** The leader has another entry at an index that is committed here. */
+  readonly contradicted: (at: Index) => void;
 }
 
 /** One turn: everything that happened goes through raft in one step, and its effects are carried out: one write, one send, one apply. */
@@ -47,7 +51,7 @@ export class Turn {
   }
 
   run(events: RaftEvent[], nowMs: number): void {
-    const { raft, proposals, reads, leadership, watches, checkpoints, counters } = this.#parts;
+    const { raft, proposals, reads, leadership, checkpoints, counters } = this.#parts;
     counters.turns++;
     const batch = proposals.addBatch(events, leadership.status);
     const round = reads.nextRound(nowMs);
@@ -58,8 +62,22 @@ export class Turn {
       this.perform(effects, batch, nowMs);
     }
     this.#proposeDecisions(nowMs);
-    watches.catchUp();
+    this.#catchUpWatchers();
     checkpoints.startIfDue(nowMs);
+  }
+
+  #catchUpWatchers(): void {
+    const { store, watches } = this.#parts;
+    try {
+      if (store.condition === "sound") watches.catchUp();
+    } catch (error) {
+      this.#surviveDamage(error);
+    }
+  }
+
+  /** The store has reported the damage, and the rest of the turn must still be carried out. */
+  #surviveDamage(error: unknown): void {
+    if (!isDamage(error) || this.#parts.store.condition === "sound") throw error;
   }
 
   /** In a step of its own, after the messages of this turn: they may say that another member leads. */
@@ -74,6 +92,7 @@ export class Turn {
   /** Carries out what raft decided. `batch`: the requests that were proposed in the same step. */
   perform(effects: Effects, batch: readonly Waiter<Applied>[], nowMs: number): void {
     const { raft, writer, peers, proposals, reads, state, loop, sendSnapshot } = this.#parts;
+    if (effects.contradicted !== undefined) return this.#parts.contradicted(effects.contradicted);
     if (effects.persist?.hardState) this.#hardState = effects.persist.hardState;
     writer.write(effects.persist, effects.sendAfterPersist);
     if (effects.sendNow.length > 0) peers.send(effects.sendNow);
@@ -97,11 +116,16 @@ export class Turn {
   }
 
   #apply(entries: readonly Entry[], nowMs: number): void {
-    const { raft, applier, state, loop, leadership, reads, lessor, watches, checkpoints, counters } = this.#parts;
-    applier.apply(entries);
+    const { raft, applier, state, store, loop, leadership, reads, lessor, watches, checkpoints, counters } = this.#parts;
+    if (store.condition !== "sound") return;
+    try {
+      applier.apply(entries);
+    } catch (error) {
+      return this.#surviveDamage(error);
+    }
     counters.proposalsApplied += entries.length;
     counters.proposalsCommitted = Math.max(counters.proposalsCommitted, leadership.status.commit);
-    lessor.follow(state.mvcc);
+    lessor.follow(state.mvcc, (entries[0] as Entry).term < leadership.status.term);
     reads.applied(state.appliedIndex);
     checkpoints.applied(entries, nowMs);
     loop.add({ kind: "applied", index: state.appliedIndex });

@@ -2,5 +2,9 @@
 export const ETCD_VERSION = "3.7.1";
 export const CLUSTER_VERSION = "3.7.0";
 export const STORAGE_VERSION = "3.7.0";
-/** Newest command format that this program writes and reads. The cluster uses the lowest that all members speak. */
-export const SPEAKS = 1;
+/** Newest cluster version that this program understands. New clusters begin with it; existing ones keep theirs until `finishUpgrade`. */
+export const SPEAKS = 2;
+/** From this cluster version on, every member applies with the limits of the log, and no earlier release can take part. */
+export const REPLICATED_LIMITS_VERSION = 2;
+/** What members publish in the log. A leader of release 0.3.0 would raise the cluster's version as soon as all had published more. */
+export const PUBLISHED_SPEAKS = 1;

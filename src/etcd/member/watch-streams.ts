@@ -60,7 +60,7 @@ export class WatchStreams {
   endLeaderless(): void {
     for (const stream of [...this.#streams]) if (stream.requireLeader) stream.end(new EtcdError("noLeader"));
   }
-  endAll(): void {
-    for (const stream of [...this.#streams]) stream.end(new EtcdError("stopped"));
+  endAll(error = new EtcdError("stopped")): void {
+    for (const stream of [...this.#streams]) stream.end(error);
   }
 }

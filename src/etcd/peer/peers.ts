@@ -1,6 +1,7 @@
 import { type Bytes, type ClusterId, hexId, type MemberId, memberId } from "../../base/index.js";
 import type { Clock, Link, LinkHandlers, Log, Net, Timer } from "../../host/index.js";
 import type { Message } from "../../raft/types.js";
+import type { Limits } from "../../wire/gen/trimast-command.js";
 import {
   type Answer,
   type AnswerInit,
@@ -9,10 +10,12 @@ import {
   Frame,
   type FrameInit,
   type Hello,
+  type HelloInit,
   type SnapshotAnswer,
   type SnapshotAnswerInit,
   type SnapshotChunk,
   type SnapshotChunkInit,
+  type Start,
 } from "../../wire/gen/trimast-peer.js";
 import { batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
@@ -41,6 +44,8 @@ export interface PeerHandlers {
   call(from: MemberId, call: Call): Promise<AnswerInit>;
   /** A member of this cluster says that this one was removed. */
   removed(): void;
+  /** A member of this cluster has seen a later start of this one. */
+  oldCopy(): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
   snapshotAnswer(from: MemberId, answer: SnapshotAnswer): void;
 }
@@ -52,6 +57,13 @@ export interface PeersOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
   readonly speaks: number;
+  /** The cluster's version: a member that speaks less is refused. */
+  readonly clusterVersion: () => number;
+  /** This member's own settings, and which start of its directory this is. */
+  readonly limits: Readonly<Limits>;
+  readonly start: Readonly<Start>;
+  /** False if a later start of that member was seen. */
+  readonly admitStart: (id: MemberId, start: Start) => boolean;
   /** Where others reach this member. */
   readonly peerUrls: readonly string[];
   /** A member that knows no leader may be the one that lags: then a stranger of the same cluster is heard until the log names it. */
@@ -63,6 +75,8 @@ export interface PeersOptions {
 
 /** In a hello. etcd answers the same to a removed member's requests. */
 const REMOVED = "the member has been permanently removed from the cluster";
+const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
+const TOO_OLD = "the cluster has been upgraded: run a newer release";
 
 export interface PeerAddress {
   readonly id: MemberId;
@@ -101,6 +115,8 @@ interface Peer {
   farewell: Timer | undefined;
   delayed: number;
   upSinceMs: number;
+  /** Its last hello. */
+  hello: Hello | undefined;
   /** Why there was no link, as the log has said it already. */
   toldReason: string;
   sentBytes: number;
@@ -117,6 +133,9 @@ export interface PeerView {
   readonly dials: number;
   /** Monotonic; when the present link came up. */
   readonly upSinceMs: number;
+  /** From its last hello: the newest cluster version that it understands, 0 before the first, and its own settings. */
+  readonly speaks: number;
+  readonly limits: Readonly<Limits> | undefined;
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly droppedFrames: number;
@@ -166,6 +185,7 @@ export class Peers {
       farewell: undefined,
       delayed: 0,
       upSinceMs: 0,
+      hello: undefined,
       toldReason: "",
       sentBytes: 0,
       receivedBytes: 0,
@@ -183,6 +203,8 @@ export class Peers {
       state: p.state.kind,
       dials: p.dials,
       upSinceMs: p.upSinceMs,
+      speaks: p.hello?.speaks ?? 0,
+      limits: p.hello?.limits,
       sentBytes: p.sentBytes,
       receivedBytes: p.receivedBytes,
       droppedFrames: p.dropped,
@@ -262,20 +284,8 @@ export class Peers {
   // ---------------------------------------------------------------- incoming links
 
   #greet(link: Link, hello: Hello | undefined): Peer | undefined {
-    const { self, clusterId, speaks } = this.#options;
     const why = this.#whyRefuse(hello);
-    link.send(
-      Frame.bytes({
-        hello: {
-          protocol: PEER_PROTOCOL,
-          clusterId,
-          memberId: self,
-          toId: hello?.memberId ?? 0n,
-          refused: why,
-          speaks,
-        },
-      }),
-    );
+    link.send(this.#hello({ toId: hello?.memberId ?? 0n, refused: why }));
     if (why !== "") {
       this.#refuse(link, why);
       return undefined;
@@ -284,6 +294,7 @@ export class Peers {
     if (!this.#peers.has(id)) this.#add({ id, urls: hello?.peerUrls ?? [] });
     const peer = this.#peers.get(id);
     if (peer) {
+      peer.hello = hello;
       peer.incoming.add(link);
       // It lives: no need to wait out the pause before dialling it.
       if (peer.state.kind === "waiting") this.#redialNow(peer);
@@ -297,8 +308,19 @@ export class Peers {
     if (hello.clusterId !== this.#options.clusterId) return "cluster ID mismatch";
     if (hello.toId !== this.#options.self) return "not the member you look for";
     if (this.#options.wasRemoved(memberId(hello.memberId))) return REMOVED;
-    if (this.#peers.has(memberId(hello.memberId))) return "";
-    return this.#options.hearsStrangers() && hello.peerUrls.length > 0 ? "" : "unknown member";
+    const isHeard = this.#peers.has(memberId(hello.memberId)) || (this.#options.hearsStrangers() && hello.peerUrls.length > 0);
+    return isHeard ? this.#whyUnfit(hello) : "unknown member";
+  }
+
+  /** Why a member of this cluster must not take part, whichever side dialled. */
+  #whyUnfit({ speaks, start, memberId: id }: Hello): string {
+    if (speaks < this.#options.clusterVersion()) return TOO_OLD;
+    return start === undefined || this.#options.admitStart(memberId(id), start) ? "" : OLD_COPY;
+  }
+
+  #hello(more: HelloInit): Bytes {
+    const { self, clusterId, speaks, limits, start } = this.#options;
+    return Frame.bytes({ hello: { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start, ...more } });
   }
 
   #refuse(link: Link, why: string): void {
@@ -340,15 +362,9 @@ export class Peers {
   #dial(peer: Peer): void {
     const url = peer.urls[peer.dials++ % Math.max(1, peer.urls.length)];
     if (url === undefined) return this.#scheduleRedial(peer);
-    const { clock, net, self, clusterId, speaks } = this.#options;
+    const { clock, net, peerUrls } = this.#options;
     const link: Link = net.dial(url, {
-      onOpen: () => {
-        link.send(
-          Frame.bytes({
-            hello: { protocol: PEER_PROTOCOL, clusterId, memberId: self, toId: peer.id, speaks, peerUrls: this.#options.peerUrls },
-          }),
-        );
-      },
+      onOpen: () => void link.send(this.#hello({ toId: peer.id, peerUrls })),
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
       onClose: (reason) => this.#outgoingClosed(peer, link, reason),
     });
@@ -370,28 +386,28 @@ export class Peers {
   #greeted(peer: Peer, link: Link, hello: Hello | undefined): void {
     if (peer.state.kind !== "dialling") return;
     peer.state.timer?.cancel();
-    const wrong =
-      hello === undefined
-        ? "no hello"
-        : hello.refused !== ""
-          ? hello.refused
-          : hello.clusterId !== this.#options.clusterId
-            ? "cluster ID mismatch"
-            : hello.memberId !== peer.id
-              ? "another member answers there"
-              : "";
+    const wrong = hello === undefined ? "no hello" : this.#whyWrongAnswer(peer, hello);
     if (wrong !== "") {
       this.#options.log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: wrong });
       peer.redialMs = REDIAL_MS_MAX;
       link.close();
-      if (wrong === REMOVED && hello?.clusterId === this.#options.clusterId) this.#options.handlers.removed();
+      if (hello?.clusterId !== this.#options.clusterId) return;
+      if (hello.refused === REMOVED) this.#options.handlers.removed();
+      if (hello.refused === OLD_COPY) this.#options.handlers.oldCopy();
       return;
     }
+    peer.hello = hello;
     peer.state = { kind: "up", link, timer: undefined };
     peer.redialMs = REDIAL_MS_MIN;
     peer.toldReason = "";
     peer.upSinceMs = this.#options.clock.monotonicMs();
     this.#options.handlers.connected(peer.id);
+  }
+
+  #whyWrongAnswer(peer: Peer, hello: Hello): string {
+    if (hello.refused !== "") return hello.refused;
+    if (hello.clusterId !== this.#options.clusterId) return "cluster ID mismatch";
+    return hello.memberId === peer.id ? this.#whyUnfit(hello) : "another member answers there";
   }
 
   #outgoingClosed(peer: Peer, link: Link, reason: string): void {

@@ -14,6 +14,8 @@ export interface SimDiskOptions {
    */
   readonly delay?: (run: () => void, operation: SimOperation) => void;
   readonly capacityBytes?: number;
+  /** What a power cut keeps or loses as a whole; a sector by default. */
+  readonly unitBytes?: number;
   /** Pid that `lock` reports as the owner's. */
   readonly pid?: number;
 }
@@ -28,6 +30,7 @@ export class SimDisk {
   #life = 0;
   #locks = new Set<string>();
   #syncFailures: { readonly path: string; left: number }[] = [];
+  #readFailures: { readonly path: string; left: number }[] = [];
 
   constructor(options: SimDiskOptions) {
     this.#options = options;
@@ -44,7 +47,7 @@ export class SimDisk {
   crash(): void {
     this.#life++;
     this.#locks.clear();
-    this.#files.crash(this.#options.random);
+    this.#files.crash(this.#options.random, this.#options.unitBytes);
   }
 
   /** Kills the process but not the machine: everything written survives, locks are released. */
@@ -58,6 +61,18 @@ export class SimDisk {
     this.#syncFailures.push({ path, left: times });
   }
 
+  /** The next `times` reads of files whose path contains `path` fail with EIO. */
+  failReads(path: string, times = 1): void {
+    this.#readFailures.push({ path, left: times });
+  }
+
+  /** Ends all failures of reads, syncs and space. */
+  heal(): void {
+    this.#readFailures = [];
+    this.#syncFailures = [];
+    this.#capacityBytes = this.#options.capacityBytes ?? CAPACITY_BYTES;
+  }
+
   /** Writes that need more than this fail with ENOSPC. */
   limitTo(bytes: number): void {
     this.#capacityBytes = bytes;
@@ -66,6 +81,23 @@ export class SimDisk {
   /** Bit rot: changes a stored byte, which reads then return. */
   flip(path: string, offset: number, mask = 0x01): void {
     this.#inode(path).flip(offset, mask);
+  }
+
+  /** Damage: a zeroed page, or a write that went to the wrong place. */
+  overwrite(path: string, offset: number, bytes: Bytes): void {
+    this.#inode(path).overwrite(offset, bytes);
+  }
+
+  /** Puts a file there durably, or takes a file or directory away, as someone at the machine would. */
+  place(path: string, bytes: Bytes | undefined): void {
+    this.#files.remove(path);
+    if (bytes !== undefined) {
+      const inode = new SimInode();
+      inode.sync(inode.write(0, bytes));
+      this.#files.makeDirectory(parentOf(path));
+      this.#files.link(path, inode);
+    }
+    this.#files.settle();
   }
 
   /** Returns a file's contents as a read would. */
@@ -114,6 +146,14 @@ export class SimDisk {
   /** @internal */
   freeBytes(): number {
     return Math.max(0, this.#capacityBytes - this.#files.usedBytes());
+  }
+
+  /** @internal Throws if this read of `path` is to fail. */
+  checkRead(path: string): void {
+    const failure = this.#readFailures.find((each) => each.left > 0 && path.includes(each.path));
+    if (failure === undefined) return;
+    failure.left--;
+    throw new DiskError("EIO", path, "read");
   }
 
   /** @internal Whether this sync of `path` is to fail. */
@@ -173,7 +213,10 @@ class LivingDisk implements Disk {
   }
 
   readFile(path: string): Promise<Bytes | undefined> {
-    return this.#complete("read", () => this.#sim.peek(path));
+    return this.#complete("read", () => {
+      this.#sim.checkRead(path);
+      return this.#sim.peek(path);
+    });
   }
 
   async replaceFile(path: string, bytes: Bytes): Promise<void> {
@@ -237,7 +280,10 @@ class SimDiskFile implements DiskFile {
   }
 
   read(offset: number, length: number): Promise<Bytes> {
-    return this.#sim.complete(this.#life, "read", () => copyBytes(this.#inode.content().subarray(offset, offset + length)));
+    return this.#sim.complete(this.#life, "read", () => {
+      this.#sim.checkRead(this.#path);
+      return copyBytes(this.#inode.content().subarray(offset, offset + length));
+    });
   }
 
   write(offset: number, bytes: Bytes): Promise<void> {

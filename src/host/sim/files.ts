@@ -98,12 +98,18 @@ export class SimFiles {
   }
 
   /** Keeps or loses each unsynced change independently; file contents follow their own rules. */
-  crash(random: Random): void {
+  crash(random: Random, unitBytes?: number): void {
     for (const change of this.#pending) if (random.chance(1, 2)) change.apply(this.#durable);
     this.#pending = [];
     for (const path of [...this.#durable.keys()]) if (!this.#reachable(path)) this.#durable.delete(path);
     this.#live = new Map(this.#durable);
-    for (const entry of this.#live.values()) if (entry !== "directory") entry.crash(random);
+    for (const entry of this.#live.values()) if (entry !== "directory") entry.crash(random, unitBytes);
+  }
+
+  /** Makes all changes of names durable. */
+  settle(): void {
+    this.#durable = new Map(this.#live);
+    this.#pending = [];
   }
 
   #reachable(path: string): boolean {

@@ -61,11 +61,15 @@ export class SimInode {
     if (this.#sizeVersion <= version) this.#durableSize = this.#size;
   }
 
-  /** For each sector, one of its versions survives, independently of the others: any subset, in any order. */
-  crash(random: Random): void {
+  /** For each unit, one of its versions survives, independently of the others: any subset, in any order. */
+  crash(random: Random, unitBytes = SECTOR_BYTES): void {
     const size = random.chance(1, 2) ? this.#size : this.#durableSize;
+    const survivors = new Map<number, number>();
     for (const [sector, versions] of this.#unsynced) {
-      const kept = versions[random.below(versions.length + 1)];
+      const unit = Math.floor((sector * SECTOR_BYTES) / unitBytes);
+      const upTo = survivors.get(unit) ?? versions[random.below(versions.length + 1)]?.at ?? 0;
+      survivors.set(unit, upTo);
+      const kept = versions.findLast((each) => each.at <= upTo);
       if (kept !== undefined) kept.bytes.copy(this.#durable, sector * SECTOR_BYTES);
     }
     this.#restart(size);
@@ -82,6 +86,11 @@ export class SimInode {
 
   flip(offset: number, mask: number): void {
     for (const place of [this.#live, this.#durable]) place[offset] = (place[offset] ?? 0) ^ mask;
+  }
+
+  /** Damage: these bytes take the place of the stored ones. */
+  overwrite(offset: number, bytes: Bytes): void {
+    for (const place of [this.#live, this.#durable]) place.set(bytes.subarray(0, Math.max(0, this.#size - offset)), offset);
   }
 
   #restart(size: number): void {

@@ -232,22 +232,28 @@ export const PublishCommand = {
 
 export interface ClusterVersionCommand {
   version: number;
+  limits: Limits | undefined;
 }
 export interface ClusterVersionCommandInit {
   readonly version?: number | undefined;
+  readonly limits?: LimitsInit | undefined;
 }
 export const ClusterVersionCommand = {
   encode(m: ClusterVersionCommandInit, w: Writer = Writer.create()): Writer {
     if (m.version) w.uint32(8).uint32(m.version);
+    if (m.limits !== undefined) Limits.encode(m.limits, w.uint32(18).fork()).ldelim();
     return w;
   },
   decode(r: Reader, end: number = r.len): ClusterVersionCommand {
-    const m: ClusterVersionCommand = { version: 0 };
+    const m: ClusterVersionCommand = { version: 0, limits: undefined };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
         case 8:
           m.version = r.uint32();
+          break;
+        case 18:
+          m.limits = Limits.decode(r, r.uint32() + r.pos);
           break;
         default:
           r.skipType(tag & 7);
@@ -261,6 +267,46 @@ export const ClusterVersionCommand = {
   },
   from(bytes: Uint8Array): ClusterVersionCommand {
     return ClusterVersionCommand.decode(Reader.create(bytes));
+  },
+};
+
+export interface Limits {
+  quotaBytes: number;
+  leaseTtlMinSeconds: number;
+}
+export interface LimitsInit {
+  readonly quotaBytes?: number | undefined;
+  readonly leaseTtlMinSeconds?: number | undefined;
+}
+export const Limits = {
+  encode(m: LimitsInit, w: Writer = Writer.create()): Writer {
+    if (m.quotaBytes) writeCounter(w.uint32(8), m.quotaBytes);
+    if (m.leaseTtlMinSeconds) writeCounter(w.uint32(16), m.leaseTtlMinSeconds);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): Limits {
+    const m: Limits = { quotaBytes: 0, leaseTtlMinSeconds: 0 };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 8:
+          m.quotaBytes = readCounter(r);
+          break;
+        case 16:
+          m.leaseTtlMinSeconds = readCounter(r);
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("Limits runs past its end");
+    return m;
+  },
+  bytes(m: LimitsInit): Uint8Array {
+    return Limits.encode(m).finish();
+  },
+  from(bytes: Uint8Array): Limits {
+    return Limits.decode(Reader.create(bytes));
   },
 };
 
@@ -368,6 +414,7 @@ export interface MemberState {
   removedId: readonly bigint[];
   clusterVersion: number;
   speaks: readonly SpeaksRecord[];
+  limits: Limits | undefined;
 }
 export interface MemberStateInit {
   readonly clusterId?: bigint | undefined;
@@ -375,6 +422,7 @@ export interface MemberStateInit {
   readonly removedId?: readonly bigint[] | undefined;
   readonly clusterVersion?: number | undefined;
   readonly speaks?: readonly SpeaksRecordInit[] | undefined;
+  readonly limits?: LimitsInit | undefined;
 }
 export const MemberState = {
   encode(m: MemberStateInit, w: Writer = Writer.create()): Writer {
@@ -387,10 +435,11 @@ export const MemberState = {
     }
     if (m.clusterVersion) w.uint32(32).uint32(m.clusterVersion);
     if (m.speaks) for (const x of m.speaks) SpeaksRecord.encode(x, w.uint32(42).fork()).ldelim();
+    if (m.limits !== undefined) Limits.encode(m.limits, w.uint32(50).fork()).ldelim();
     return w;
   },
   decode(r: Reader, end: number = r.len): MemberState {
-    const m: MemberState = { clusterId: 0n, members: [], removedId: [], clusterVersion: 0, speaks: [] };
+    const m: MemberState = { clusterId: 0n, members: [], removedId: [], clusterVersion: 0, speaks: [], limits: undefined };
     const members: MemberRecord[] = [];
     const removedId: bigint[] = [];
     const speaks: SpeaksRecord[] = [];
@@ -414,6 +463,9 @@ export const MemberState = {
           break;
         case 42:
           speaks.push(SpeaksRecord.decode(r, r.uint32() + r.pos));
+          break;
+        case 50:
+          m.limits = Limits.decode(r, r.uint32() + r.pos);
           break;
         default:
           r.skipType(tag & 7);

@@ -1,11 +1,11 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/peer.proto. Do not edit.
 import type { Bytes } from "../../base/index.js";
 import { EMPTY, Reader, readBytes, readCounter, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.js";
-import { MemberState, type MemberStateInit } from "./trimast-command.js";
+import { Limits, MemberState, type LimitsInit, type MemberStateInit } from "./trimast-command.js";
 
 export const RaftMessageKind = { NONE: 0, VOTE: 1, VOTE_ANSWER: 2, APPEND: 3, APPEND_ACCEPTED: 4, APPEND_REJECTED: 5, HEARTBEAT: 6, HEARTBEAT_ANSWER: 7, READ_INDEX: 8, READ_INDEX_ANSWER: 9, READ_INDEX_REFUSED: 10, PROPOSE: 11, TIMEOUT_NOW: 12 } as const;
 
-export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6 } as const;
+export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7 } as const;
 
 export interface Frame {
   hello: Hello | undefined;
@@ -79,6 +79,8 @@ export interface Hello {
   refused: string;
   speaks: number;
   peerUrls: readonly string[];
+  limits: Limits | undefined;
+  start: Start | undefined;
 }
 export interface HelloInit {
   readonly protocol?: number | undefined;
@@ -88,6 +90,8 @@ export interface HelloInit {
   readonly refused?: string | undefined;
   readonly speaks?: number | undefined;
   readonly peerUrls?: readonly string[] | undefined;
+  readonly limits?: LimitsInit | undefined;
+  readonly start?: StartInit | undefined;
 }
 export const Hello = {
   encode(m: HelloInit, w: Writer = Writer.create()): Writer {
@@ -98,10 +102,12 @@ export const Hello = {
     if (m.refused) w.uint32(42).string(m.refused);
     if (m.speaks) w.uint32(48).uint32(m.speaks);
     if (m.peerUrls) for (const x of m.peerUrls) w.uint32(58).string(x);
+    if (m.limits !== undefined) Limits.encode(m.limits, w.uint32(66).fork()).ldelim();
+    if (m.start !== undefined) Start.encode(m.start, w.uint32(74).fork()).ldelim();
     return w;
   },
   decode(r: Reader, end: number = r.len): Hello {
-    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [] };
+    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined };
     const peerUrls: string[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -127,6 +133,12 @@ export const Hello = {
         case 58:
           peerUrls.push(r.string());
           break;
+        case 66:
+          m.limits = Limits.decode(r, r.uint32() + r.pos);
+          break;
+        case 74:
+          m.start = Start.decode(r, r.uint32() + r.pos);
+          break;
         default:
           r.skipType(tag & 7);
       }
@@ -140,6 +152,61 @@ export const Hello = {
   },
   from(bytes: Uint8Array): Hello {
     return Hello.decode(Reader.create(bytes));
+  },
+};
+
+export interface Start {
+  count: number;
+  nonce: number;
+  earlierNonces: readonly number[];
+}
+export interface StartInit {
+  readonly count?: number | undefined;
+  readonly nonce?: number | undefined;
+  readonly earlierNonces?: readonly number[] | undefined;
+}
+export const Start = {
+  encode(m: StartInit, w: Writer = Writer.create()): Writer {
+    if (m.count) writeCounter(w.uint32(8), m.count);
+    if (m.nonce) w.uint32(16).uint32(m.nonce);
+    if (m.earlierNonces?.length) {
+      w.uint32(26).fork();
+      for (const x of m.earlierNonces) w.fixed32(x);
+      w.ldelim();
+    }
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): Start {
+    const m: Start = { count: 0, nonce: 0, earlierNonces: [] };
+    const earlierNonces: number[] = [];
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 8:
+          m.count = readCounter(r);
+          break;
+        case 16:
+          m.nonce = r.uint32();
+          break;
+        case 29:
+          earlierNonces.push(r.fixed32());
+          break;
+        case 26:
+          for (const stop = r.uint32() + r.pos; r.pos < stop; ) earlierNonces.push(r.fixed32());
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("Start runs past its end");
+    m.earlierNonces = earlierNonces;
+    return m;
+  },
+  bytes(m: StartInit): Uint8Array {
+    return Start.encode(m).finish();
+  },
+  from(bytes: Uint8Array): Start {
+    return Start.decode(Reader.create(bytes));
   },
 };
 
@@ -338,12 +405,16 @@ export interface Call {
   kind: number;
   id: bigint;
   revision: number;
+  index: number;
+  afterRevision: number;
 }
 export interface CallInit {
   readonly number?: number | undefined;
   readonly kind?: number | undefined;
   readonly id?: bigint | undefined;
   readonly revision?: number | undefined;
+  readonly index?: number | undefined;
+  readonly afterRevision?: number | undefined;
 }
 export const Call = {
   encode(m: CallInit, w: Writer = Writer.create()): Writer {
@@ -351,10 +422,12 @@ export const Call = {
     if (m.kind) w.uint32(16).int32(m.kind);
     if (m.id) writeId(w.uint32(24), m.id);
     if (m.revision) writeCounter(w.uint32(32), m.revision);
+    if (m.index) writeCounter(w.uint32(40), m.index);
+    if (m.afterRevision) writeCounter(w.uint32(48), m.afterRevision);
     return w;
   },
   decode(r: Reader, end: number = r.len): Call {
-    const m: Call = { number: 0, kind: 0, id: 0n, revision: 0 };
+    const m: Call = { number: 0, kind: 0, id: 0n, revision: 0, index: 0, afterRevision: 0 };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -369,6 +442,12 @@ export const Call = {
           break;
         case 32:
           m.revision = readCounter(r);
+          break;
+        case 40:
+          m.index = readCounter(r);
+          break;
+        case 48:
+          m.afterRevision = readCounter(r);
           break;
         default:
           r.skipType(tag & 7);
@@ -394,6 +473,8 @@ export interface Answer {
   compactRevision: number;
   revision: number;
   freeDiskBytes: number;
+  index: number;
+  summary: number;
 }
 export interface AnswerInit {
   readonly number?: number | undefined;
@@ -404,6 +485,8 @@ export interface AnswerInit {
   readonly compactRevision?: number | undefined;
   readonly revision?: number | undefined;
   readonly freeDiskBytes?: number | undefined;
+  readonly index?: number | undefined;
+  readonly summary?: number | undefined;
 }
 export const Answer = {
   encode(m: AnswerInit, w: Writer = Writer.create()): Writer {
@@ -415,10 +498,12 @@ export const Answer = {
     if (m.compactRevision) writeCounter(w.uint32(48), m.compactRevision);
     if (m.revision) writeCounter(w.uint32(56), m.revision);
     if (m.freeDiskBytes) writeCounter(w.uint32(64), m.freeDiskBytes);
+    if (m.index) writeCounter(w.uint32(72), m.index);
+    if (m.summary) w.uint32(80).uint32(m.summary);
     return w;
   },
   decode(r: Reader, end: number = r.len): Answer {
-    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0 };
+    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0 };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -445,6 +530,12 @@ export const Answer = {
           break;
         case 64:
           m.freeDiskBytes = readCounter(r);
+          break;
+        case 72:
+          m.index = readCounter(r);
+          break;
+        case 80:
+          m.summary = r.uint32();
           break;
         default:
           r.skipType(tag & 7);
