@@ -10,6 +10,8 @@ export interface Room {
 export const ROOMS: Readonly<Record<string, Room>> = {
   base: { may: [], pure: true },
   "base/ip": { may: [], pure: true },
+  // Apart from base, which must not load the yaml library.
+  "base/yaml": { may: [], pure: true },
   host: { may: ["base"] },
   // Whose folder it is.
   "host/folders": { may: [], node: true },
@@ -106,7 +108,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "images/service": { may: ["base", "http", "images"], node: true },
   "containers/oci": { may: ["cri/api", "images/format"], pure: true },
   // node: descriptions of the machine's devices.
-  "containers/cdi": { may: ["containers/oci"], node: true },
+  "containers/cdi": { may: ["base/yaml", "containers/oci"], node: true },
   "containers/held": { may: ["base", "host", "host/folders", "host/cgroups", "host/process", "host/programs", "cri/api"], node: true },
   // node: processes and namespaces of containers.
   containers: {
@@ -131,7 +133,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "kube/meta": { may: ["base"], pure: true },
   // A type for each kind, and where each is served.
   "kube/api": { may: ["kube/meta"], pure: true },
-  "kube/schema": { may: ["base", "kube/meta"], pure: true },
+  "kube/schema": { may: ["base/yaml", "base", "kube/meta"], pure: true },
   "kube/patch": { may: ["kube/meta", "kube/schema"], pure: true },
   "kube/volumes": { may: ["kube/api", "kube/meta"], pure: true },
   "kube/quota": { may: ["kube/meta"], pure: true },
@@ -495,7 +497,18 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   cluster: {
-    may: ["dashboard/seal", "pki", "base", "host", "host/folders", "host/process", "host/programs", "host/text", "etcd/member"],
+    may: [
+      "base/yaml",
+      "dashboard/seal",
+      "pki",
+      "base",
+      "host",
+      "host/folders",
+      "host/process",
+      "host/programs",
+      "host/text",
+      "etcd/member",
+    ],
     node: true,
   },
   // What the dashboard's page and a master tell each other: the browser has it too.
@@ -645,6 +658,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   cli: {
     may: [
+      "base/yaml",
       "host/folders",
       "host/text",
       "base",

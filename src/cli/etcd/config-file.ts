@@ -8,7 +8,7 @@ import { SECURITY_SECTIONS } from "./tls.js";
 export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   if (!existsSync(file)) throw new CliError("TE0101", `error loading config file ${file}: no such file`);
   const read = (await import("../yaml.js")).readYaml(readText(file));
-  if (read.kind === "fault") throw new CliError("TE0101", `error loading config file ${file}: ${read.message}`);
+  if (read.kind === "fault") throw new CliError("TE0101", `error loading config file ${file}: line ${read.line}: ${read.message}`);
   const content: unknown = read.document.toJS() ?? {};
   if (typeof content !== "object" || content === null || Array.isArray(content))
     throw new CliError("TE0101", `error loading config file ${file}: it is no mapping`, { fix: "write `name: m1`, one setting a line" });

@@ -1,4 +1,4 @@
-import { LineCounter, parseDocument } from "yaml";
+import { readYaml } from "../../base/yaml/index.js";
 import { isSecure, type TlsSettings } from "../../host/index.js";
 import type { ClusterSpec, MasterSpec, ServingSettings } from "../spec.js";
 import { ConfigError } from "./error.js";
@@ -20,11 +20,9 @@ import { withScheme } from "./values.js";
 
 /** Reads a cluster's file. `keys.ts` checks single values; this file checks their combinations. */
 export function parseClusterConfig(text: string, file: string): ClusterSpec {
-  const lines = new LineCounter();
-  const doc = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
-  const broken = doc.errors[0];
-  if (broken) throw new ConfigError(file, lines.linePos(broken.pos[0]), broken.message);
-  const { metadata, spec } = readSection({ file, lines }, doc.contents, section(FILE), "the file").values;
+  const read = readYaml(text);
+  if (read.kind === "fault") throw new ConfigError(file, { line: read.line, col: read.col }, read.message);
+  const { metadata, spec } = readSection({ file, lines: read.lines }, read.document.contents, section(FILE), "the file").values;
   if (spec.values.auditWebhook !== undefined && spec.values.auditPolicy === undefined)
     throw spec.refuse("auditWebhook: `auditPolicy` is missing, which says what is recorded", "auditWebhook");
   return {

@@ -52,11 +52,15 @@ async function devicesIn(folder: string): Promise<ReadonlyMap<string, Found>> {
   for (const name of doubtful) devices.delete(name);
   return devices;
 }
+async function fromYaml(text: string): Promise<unknown> {
+  const read = (await import("../../base/yaml/index.js")).readYaml(text);
+  return read.kind === "document" ? read.document.toJS() : {};
+}
 /** undefined: it is no description, and its devices are unknown. */
 async function readDescription(file: string): Promise<Description | undefined> {
   try {
     const text = await readFile(file, "utf8");
-    const parsed: unknown = file.endsWith(".json") ? JSON.parse(text) : (await import("yaml")).parse(text, { prettyErrors: false });
+    const parsed: unknown = file.endsWith(".json") ? JSON.parse(text) : await fromYaml(text);
     const { kind, devices } = parsed as Partial<Description>;
     return typeof kind === "string" && Array.isArray(devices) ? (parsed as Description) : undefined;
   } catch {

@@ -6,14 +6,14 @@ import {
   isNode,
   isScalar,
   isSeq,
-  LineCounter,
+  type LineCounter,
   type Pair,
-  parseDocument,
   Scalar,
   visit,
   type YAMLMap,
 } from "yaml";
 import { type Bytes, utf8Text } from "../../base/index.js";
+import { readYaml, YAML_NESTING_MAX } from "../../base/yaml/index.js";
 import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.js";
 import { DecodeError } from "./errors.js";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.js";
@@ -135,33 +135,12 @@ export function parseYamlBody(body: Bytes | string): ParsedBody {
 /** Parses any YAML value. `repeated`: a message for each repeated key. Throws DecodeError of kind "kind". */
 export function parseYaml(body: Bytes | string): { readonly value: Json; readonly repeated: readonly string[] } {
   const text = typeof body === "string" ? body : utf8Text(body);
-  const lines = new LineCounter();
-  const document = readDocument(text, lines);
-  const error = document.errors[0];
-  if (error !== undefined) throw broken(`line ${lines.linePos(error.pos[0]).line}: ${error.code}`);
+  const read = readYaml(text, { schema: "failsafe", uniqueKeys: false, logLevel: "silent", version: "1.1", further: "ignored" });
+  if (read.kind === "fault")
+    throw broken(`line ${read.line}: ${read.code === "TOO_DEEP" ? `exceeded max depth of ${YAML_NESTING_MAX}` : read.code}`);
+  const { document, lines } = read;
   const conversion = new Conversion(lines);
   return { value: conversion.value(document.contents, 0), repeated: conversion.repeated };
-}
-
-/**
- * The library makes an Error for each fault and warning, and a text can have one per byte. `prettyErrors` would scan the line again for each
- * of them, which is quadratic, and their stack traces would cost five times the parsing.
- */
-function readDocument(text: string, lineCounter: LineCounter): Document {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  try {
-    return parseDocument(text, {
-      schema: "failsafe",
-      uniqueKeys: false,
-      logLevel: "silent",
-      prettyErrors: false,
-      lineCounter,
-      version: "1.1",
-    });
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-  }
 }
 
 /** For configurations: a key that stands twice is refused, for one of its values would be dropped. Throws DecodeError. */

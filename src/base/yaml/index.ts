@@ -1,0 +1,1 @@
+export { readYaml, YAML_NESTING_MAX, type YamlFault, type YamlRead } from "./read.js";
