@@ -1,6 +1,7 @@
 import { isObject, type Json, type JsonObject, type KubeObject } from "../meta/index.js";
 import type { KindSchema } from "../schema/index.js";
 import { typeProblems } from "./check-typed.js";
+import { isTooDeep, TOO_DEEP } from "./nesting.js";
 import { typingOf } from "./ownership.js";
 import { mergeTyped } from "./typed-values.js";
 import type { Type, Typing } from "./typing.js";
@@ -15,6 +16,7 @@ export class ConfigurationProblem extends Error {
  * refused, because other writers' parts of them would be lost. Throws ConfigurationProblem.
  */
 export function withConfiguration(kind: KindSchema, object: KubeObject, configuration: JsonObject): Json {
+  if (isTooDeep(configuration, object as Json)) throw new ConfigurationProblem(TOO_DEEP);
   const t = typingOf(kind);
   const problem = typeProblems(t, configuration, { repeats: "refused" });
   if (problem !== undefined) throw new ConfigurationProblem(`failed to convert patch object to typed object: ${problem}`);

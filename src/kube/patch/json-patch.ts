@@ -1,6 +1,7 @@
 import { copyJson, equalJson, isObject, type Json, type JsonObject, setKey } from "../meta/index.js";
 import { PatchError, PatchTestFailed } from "./errors.js";
 import { COPIED_BYTES_MAX, OPERATIONS_MAX } from "./limits.js";
+import { isTooDeep, TOO_DEEP } from "./nesting.js";
 
 const OPERATIONS = new Set(["add", "remove", "replace", "move", "copy", "test"]);
 
@@ -15,12 +16,16 @@ interface Place {
 export function applyJsonPatch(document: Json, patch: Json): Json {
   const operations = operationsOf(patch);
   const root: JsonObject = { "": copyJson(document) };
+  const limited = (value: Json): Json => {
+    if (isTooDeep(value, document)) throw new PatchError("tooLarge", TOO_DEEP);
+    return value;
+  };
   let copied = 0;
   for (const operation of operations) {
-    copied += apply(root, operation);
+    copied += apply(root, operation, limited);
     if (copied > COPIED_BYTES_MAX) throw new PatchError("failed", "the copies of the patch are too large");
   }
-  return root[""] as Json;
+  return limited(root[""] as Json);
 }
 
 const notAList = (patch: Json): PatchError =>
@@ -62,20 +67,21 @@ const pathOf = (operation: JsonObject, field: "path" | "from"): string => {
   return path;
 };
 
-/** Bytes that were copied. */
-function apply(root: JsonObject, operation: JsonObject): number {
+/** Returns the bytes that were copied. `limited` refuses a value that is too deep, before anything recurses into it. */
+function apply(root: JsonObject, operation: JsonObject, limited: (value: Json) => Json): number {
   const op = operation["op"];
   if (typeof op !== "string" || !OPERATIONS.has(op)) throw failed(`Unexpected kind: ${String(op)}`);
   const path = pathOf(operation, "path");
+  const value = limited(operation["value"] ?? null);
   switch (op) {
     case "add":
-      add(place(root, path, `add operation does not apply: doc is missing path: "${path}"`), path, "add", givenValue(operation));
+      add(place(root, path, `add operation does not apply: doc is missing path: "${path}"`), path, "add", copyJson(value));
       return 0;
     case "remove":
       remove(root, path);
       return 0;
     case "replace":
-      replace(root, path, givenValue(operation));
+      replace(root, path, copyJson(value));
       return 0;
     case "move": {
       const from = pathOf(operation, "from");
@@ -85,19 +91,15 @@ function apply(root: JsonObject, operation: JsonObject): number {
       return 0;
     }
     case "copy": {
-      const copy = copyJson(get(root, pathOf(operation, "from"), "copy"));
+      const copy = copyJson(limited(get(root, pathOf(operation, "from"), "copy")));
       add(place(root, path, `copy operation does not apply: doc is missing destination path: ${path}`), path, "copy", copy);
       return JSON.stringify(copy, (_k, v) => (typeof v === "bigint" ? v.toString() : v)).length;
     }
     default:
-      test(root, path, operation["value"] ?? null);
+      test(root, path, value);
       return 0;
   }
 }
-const givenValue = (operation: JsonObject): Json => {
-  const value = operation["value"];
-  return value === undefined ? null : copyJson(value);
-};
 
 /** `missing`: what is said when the way to the last step ends before. */
 function place(root: JsonObject, pointer: string, missing: string): Place {

@@ -10,6 +10,7 @@ export { decodeProtobuf, protobufKind } from "./envelope.js";
 export { DecodeError } from "./errors.js";
 export { type Decoded, decodeJson, decodeStoredJson, encodeJson, parseJsonBody, toNormalForm } from "./json.js";
 export { allKinds, allTypes, kindSchema, schemaOf } from "./kinds.js";
+export { NESTING_MAX } from "./limits.js";
 export { unionsOf } from "./messages.js";
 export { type Emptied, type FieldValidation, withoutExact } from "./normalize.js";
 export { NO_REPEATED_KEYS, type ParsedText, parseJsonText } from "./parse.js";

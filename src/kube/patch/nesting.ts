@@ -1,0 +1,30 @@
+import type { Json } from "../meta/index.js";
+import { NESTING_MAX } from "../schema/index.js";
+
+// Merge patches, strategic patches and apply put each value at the depth that it has in the patch, which was limited when it was decoded.
+// JSON patches and expressions can put one value inside another, so their results are checked.
+
+export const TOO_DEEP = `lists and maps would be nested deeper than ${NESTING_MAX} levels`;
+
+/** Levels of lists and maps below the value. Not recursive, because the value may be too deep for that. */
+function depthOf(value: Json): number {
+  let depth = -1;
+  for (let level = [value]; level.length > 0; depth++) {
+    const next: Json[] = [];
+    for (const holder of level) {
+      if (typeof holder !== "object" || holder === null) continue;
+      for (const item of Array.isArray(holder) ? holder : Object.values(holder)) if (isCollection(item)) next.push(item);
+    }
+    level = next;
+  }
+  return depth;
+}
+/** Numbers that keep their digits are objects of a class. */
+const isCollection = (value: Json | undefined): value is Json =>
+  typeof value === "object" && value !== null && (Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value)));
+
+/** An object that is beyond the limit already, by its managed fields or from an earlier release, can still be patched, but not deepened. */
+export function isTooDeep(value: Json, original: Json): boolean {
+  const depth = depthOf(value);
+  return depth > NESTING_MAX && depth > depthOf(original);
+}
