@@ -199,3 +199,40 @@ describe("the context of a cluster in a kubeconfig", () => {
     expect([read(), existsSync(at("config.lock"))]).toEqual([BY_KUBECTL, true]);
   });
 });
+
+describe("what belongs to others", () => {
+  const NAME = "trimast-shop";
+  const mode = (): number => statSync(at("config")).mode & 0o777;
+
+  test.skipIf(process.platform === "win32").each(["", BY_KUBECTL])(
+    "a file that all may read is closed before it gets the key (%#)",
+    async (text) => {
+      write(text);
+      for (let start = 0; start < 2; start++) {
+        chmodSync(at("config"), 0o644);
+        expect([await add("shop"), mode()]).toMatchObject([{ kind: "there", wasOpen: true }, 0o600]);
+      }
+      expect(await add("shop")).not.toHaveProperty("wasOpen");
+    },
+  );
+
+  test.each([
+    ["user", BY_KUBECTL.replaceAll("admin", NAME)],
+    ["context", BY_KUBECTL.replace("admin\n  name: prod", `admin\n  name: ${NAME}`)],
+  ])("a %s of the same name stays as it is, also in another file", async (entry, text) => {
+    write(text, "work");
+    write(BY_KUBECTL);
+    for (const env of [files("work"), files("config", "work")]) {
+      expect(await add("shop", env)).toMatchObject({ kind: "left", why: `${at("work")} has another ${entry} named ${NAME}` });
+      await removeContext(at("shop", ".trimast"), env);
+      expect([read("work"), read()]).toEqual([text, BY_KUBECTL]);
+    }
+  });
+
+  test("a user's token that shares an entry with the cluster's key outlives the cluster", async () => {
+    await add("shop");
+    write(read().replace(/^( *)client-key-data/m, "$1token: mine\n$&"));
+    await removeContext(at("shop", ".trimast"), files("config"));
+    expect(config().users).toEqual([{ name: NAME, user: { token: "mine" } }]);
+  });
+});

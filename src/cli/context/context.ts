@@ -12,11 +12,21 @@ import {
 import { quoted } from "../hints.js";
 import { useKubeconfig } from "../platform.js";
 import type { Kubeconfig } from "./edit.js";
-import { type Env, fileForNew, KubeconfigLocked, kubeconfigFiles, textOf, whileLocked, writeKubeconfigFile } from "./files.js";
+import {
+  closeToOthers,
+  type Env,
+  fileForNew,
+  KubeconfigLocked,
+  kubeconfigFiles,
+  textOf,
+  whileLocked,
+  writeKubeconfigFile,
+} from "./files.js";
 
 /** What `up` did with the user's kubeconfig. */
 export type ContextOutcome =
-  | { readonly kind: "there"; readonly name: string; readonly file: string; readonly isCurrent: boolean }
+  /** `wasOpen`: every user could read the file, and now only its owner can. */
+  | { readonly kind: "there"; readonly name: string; readonly file: string; readonly isCurrent: boolean; readonly wasOpen?: true }
   /** The file is as it was, and why. */
   | { readonly kind: "left"; readonly why: string; readonly fix: string }
   /** The cluster serves no API. */
@@ -32,12 +42,15 @@ export async function addContext(dataDir: string, spec: ClusterSpec, env: Env = 
   const target = fileForNew(files);
   try {
     const known = knownWithoutParsing(target, access);
-    if (known !== undefined) return { kind: "there", name: access.name, file: target, isCurrent: known === access.name };
+    if (known !== undefined) return { kind: "there", name: access.name, isCurrent: known === access.name, ...forKeys(target) };
     return await whileLocked(files, () => writeContext(files, access, resolve(dataDir)));
   } catch (error) {
     return leftAlone(target, error);
   }
 }
+
+/** Called before the administrator's key is written to the file. */
+const forKeys = (file: string): Pick<Context, "file" | "wasOpen"> => (closeToOthers(file) ? { file, wasOpen: true } : { file });
 
 /** The current context, if the file already leads to the cluster and has one: then a start needs no YAML reader. */
 function knownWithoutParsing(file: string, access: Access): string | undefined {
@@ -51,9 +64,9 @@ async function writeContext(files: readonly string[], access: Access, directory:
   const ours = kubeconfigText(access, { directory });
   const texts = files.map((file) => ({ file, text: textOf(file) }));
   if (texts.every(({ text }) => text.trim() === "")) {
-    const file = fileForNew(files);
-    writeKubeconfigFile(file, ours);
-    return { kind: "there", name, file, isCurrent: true };
+    const place = forKeys(fileForNew(files));
+    writeKubeconfigFile(place.file, ours);
+    return { kind: "there", name, isCurrent: true, ...place };
   }
   const { Kubeconfig } = await import("./edit.js");
   const configs = texts.map(({ file, text }) => ({ file, text, config: withoutDeleted(new Kubeconfig(text, file)) }));
@@ -62,20 +75,20 @@ async function writeContext(files: readonly string[], access: Access, directory:
   const chosen = configs.find(({ config }) => config.cluster(name) !== undefined) ?? configs.find(({ file }) => file === usual);
   if (chosen === undefined) return { kind: "none" };
   const { file, text, config } = chosen;
-  const known = config.cluster(name);
-  const [, ca] = accessParts(access);
-  if (known !== undefined && known.directory !== directory && known.ca !== ca)
-    return {
-      kind: "left",
-      why: `${file} has another cluster named ${name}`,
-      fix: useKubeconfig(kubeconfigPath(directory)),
-    };
+  const [, ca, certificate] = accessParts(access);
+  // In any of the files: kubectl takes the first entry of a name, so ours would hide the other one or be hidden by it.
+  for (const other of configs) {
+    const entry = other.config.foreignEntry(name, { directory, ca, certificate });
+    if (entry === undefined) continue;
+    return { kind: "left", why: `${other.file} has another ${entry} named ${name}`, fix: useKubeconfig(kubeconfigPath(directory)) };
+  }
   config.take(name, new Kubeconfig(ours, file));
   const current = configs.map((one) => one.config.current).find((one) => one !== "");
   if (current === undefined) config.current = name;
   const next = config.toString();
+  const place = forKeys(file);
   if (next !== text) writeKubeconfigFile(file, next);
-  return { kind: "there", name, file, isCurrent: (current ?? name) === name };
+  return { kind: "there", name, isCurrent: (current ?? name) === name, ...place };
 }
 
 /** Clusters whose directories were deleted by hand leave entries that lead nowhere. */

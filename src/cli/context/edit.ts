@@ -20,6 +20,26 @@ export interface KnownCluster {
   readonly directory: string | undefined;
 }
 
+/** What tells the entries of one of our clusters from others of the same name. The certificates are in base64. */
+export interface OwnMarks {
+  readonly directory: string;
+  readonly ca: string | undefined;
+  readonly certificate: string | undefined;
+}
+
+/** What we write into a user's entry, and the credentials that only someone else puts there. */
+const OWN_CREDENTIALS = ["client-certificate-data", "client-key-data"] as const;
+const OTHER_CREDENTIALS = [
+  "token",
+  "tokenFile",
+  "username",
+  "password",
+  "exec",
+  "auth-provider",
+  "client-certificate",
+  "client-key",
+] as const;
+
 export class Kubeconfig {
   readonly #text: string;
   readonly #root: ReturnType<typeof parse>;
@@ -50,6 +70,21 @@ export class Kubeconfig {
     return { ca: textIn(cluster, "certificate-authority-data") || undefined, directory: directoryOf(cluster) };
   }
 
+  /** The kind of an entry with this name that belongs to someone else; undefined if there is none. */
+  foreignEntry(name: string, own: OwnMarks): "cluster" | "user" | "context" | undefined {
+    const cluster = this.cluster(name);
+    if (cluster !== undefined && cluster.directory !== own.directory && cluster.ca !== own.ca) return "cluster";
+    if (this.#leadsElsewhere(name)) return "context";
+    const user = this.#find("users", name)?.get("user");
+    if (user === undefined || textIn(user, "client-certificate-data") === own.certificate) return undefined;
+    // Beside our cluster, another certificate is ours from before a renewal.
+    return cluster === undefined || hasOtherCredentials(user) ? "user" : undefined;
+  }
+  #leadsElsewhere(name: string): boolean {
+    const context = this.#find("contexts", name);
+    return context !== undefined && textIn(context.get("context"), "cluster") !== name;
+  }
+
   /** Takes the cluster, user and context of that name over from another kubeconfig. Fields that only this one has stay. */
   take(name: string, from: Kubeconfig): void {
     for (const list of listNames()) {
@@ -74,10 +109,19 @@ export class Kubeconfig {
       .filter((entry) => directoryOf(entry.get("cluster")) === directory)
       .map((entry) => textIn(entry, "name"));
     for (const name of names) {
-      for (const list of listNames()) this.#remove(list, name);
+      this.#remove("clusters", name);
+      this.#forgetUser(name);
+      if (this.#leadsElsewhere(name)) continue;
+      this.#remove("contexts", name);
       if (this.current === name) this.current = "";
     }
     return names.length > 0;
+  }
+  /** Earlier releases merged their key into a user of the same name: that user's own credentials stay. */
+  #forgetUser(name: string): void {
+    const user = this.#find("users", name)?.get("user");
+    if (!isMap(user) || !hasOtherCredentials(user)) this.#remove("users", name);
+    else for (const field of OWN_CREDENTIALS) user.delete(field);
   }
 
   #remove(list: List, name: string): void {
@@ -109,12 +153,13 @@ export class Kubeconfig {
   }
 }
 
+const hasOtherCredentials = (user: unknown): boolean => isMap(user) && OTHER_CREDENTIALS.some((field) => user.has(field));
 const listNames = (): readonly List[] => Object.keys(LISTS) as List[];
 
 /** Without a schema every value stays as it is written: `0123` is no number here. */
 function parse(text: string, file: string) {
   const read = readYaml(text, { schema: "failsafe" });
-  if (read.kind === "fault") throw new NotAKubeconfig(`${file} is not YAML: ${read.message}`);
+  if (read.kind === "fault") throw new NotAKubeconfig(`${file} is not YAML: ${read.message} at line ${read.line}, column ${read.col}`);
   const { document } = read;
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === ""))
     document.contents = document.createNode({});

@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   closeSync,
   existsSync,
   fchmodSync,
@@ -78,6 +79,18 @@ async function lock(file: string): Promise<string> {
     }
     if (performance.now() > deadline) throw new KubeconfigLocked(path);
   }
+}
+
+const READ_BY_ALL = 0o004;
+/**
+ * For a file that gets an administrator's key: if every user may read it, only its owner may from now on. Returns whether the mode was
+ * changed. Access for a group alone is someone's choice, and stays.
+ */
+export function closeToOthers(file: string): boolean {
+  const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? FILE_MODE;
+  if (process.platform === "win32" || (mode & READ_BY_ALL) === 0) return false;
+  chmodSync(file, mode & FILE_MODE);
+  return true;
 }
 
 /** Replaces the file whole: a full disk or a crash leaves it as it was. Its mode and owner stay, and a link to it stays a link. */

@@ -161,6 +161,10 @@ async function contextFor({ dataDir, spec }: Pick<Plan, "dataDir" | "spec">, fla
   const outcome = await addContext(dataDir, spec);
   if (outcome.kind === "left")
     out.complain(warn(out.errorStyle, `no context for kubectl: ${outcome.why}. It stays as it is\n    fix:  ${outcome.fix}`));
+  if (outcome.kind === "there" && outcome.wasOpen)
+    out.complain(
+      warn(out.errorStyle, `${outcome.file} was readable by every user: it holds the cluster's key, so now only its owner reads it`),
+    );
   return outcome.kind === "there" ? outcome : undefined;
 }
 
