@@ -29,6 +29,6 @@ export { NumberMap } from "./number-map.js";
 export type { Random } from "./random.js";
 export { seededRandom } from "./random.js";
 export { Slots } from "./slots.js";
-export { NotText, textOf } from "./text.js";
+export { escapeControls, NotText, textOf } from "./text.js";
 export { trimEndOf, trimOf } from "./trim.js";
 export { placeOfUrl } from "./url.js";

@@ -1,23 +1,39 @@
 import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
 import { asTyped, inDirectory } from "./hints.js";
-import { bad, paint, type Style, styleFor } from "./style.js";
+import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
 
 /** Where a verb's words go: data and results to standard output, errors to standard error. */
 export interface Out {
   readonly style: Style;
   readonly errorStyle: Style;
   readonly isTty: boolean;
+  /** Control characters are escaped, here and by `complain`. */
   print(text: string): void;
+  /** Keys and values of the store: unchanged for a pipe or a file, escaped for a terminal. */
+  printData(text: string): void;
   complain(text: string): void;
 }
 
-export function processOut(): Out {
+type Stream = Pick<NodeJS.WriteStream, "write"> & { readonly isTTY?: boolean };
+
+export function processOut({
+  env,
+  stdout,
+  stderr,
+}: {
+  readonly env: NodeJS.ProcessEnv;
+  readonly stdout: Stream;
+  readonly stderr: Stream;
+} = process): Out {
+  const [style, errorStyle] = [styleFor(env, stdout), styleFor(env, stderr)];
+  const isTty = stdout.isTTY === true;
   return {
-    style: styleFor(process.env, process.stdout),
-    errorStyle: styleFor(process.env, process.stderr),
-    isTty: process.stdout.isTTY === true,
-    print: (text) => void process.stdout.write(`${text}\n`),
-    complain: (text) => void process.stderr.write(`${text}\n`),
+    style,
+    errorStyle,
+    isTty,
+    print: (text) => void stdout.write(`${printable(style, text)}\n`),
+    printData: (text) => void stdout.write(`${isTty ? printable(PLAIN, text) : text}\n`),
+    complain: (text) => void stderr.write(`${printable(errorStyle, text)}\n`),
   };
 }
 

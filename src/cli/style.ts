@@ -1,5 +1,6 @@
 import { homedir } from "node:os";
 import { sep } from "node:path";
+import { escapeControls } from "../base/index.js";
 
 /** How text may look where it goes. */
 export interface Style {
@@ -30,6 +31,16 @@ const CODES = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33, blue: 34, magen
 export type Colour = keyof typeof CODES;
 export const paint = (style: Style, colour: Colour, text: string): string =>
   style.colour ? `\u001b[${CODES[colour]}m${text}\u001b[0m` : text;
+
+const PAINT = new RegExp(`(${String.fromCharCode(27)}\\[(?:0|${Object.values(CODES).join("|")})m)`);
+/** Escapes control characters, except for the colours of `paint`: lines hold names, messages and values that other users wrote. */
+export function printable(style: Style, text: string): string {
+  if (!style.colour) return escapeControls(text);
+  return text
+    .split(PAINT)
+    .map((part, at) => (at % 2 === 0 ? escapeControls(part) : part))
+    .join("");
+}
 
 const SIGNS = { ok: ["✓", "+"], bad: ["✗", "x"], warn: ["!", "!"], arrow: ["➜", "->"], bar: ["│", "|"], dot: ["·", "-"] } as const;
 export type Sign = keyof typeof SIGNS;

@@ -248,7 +248,14 @@ describe("errors", () => {
   });
   test("explain knows every code, and the nearest of one it does not", () => {
     const printed: string[] = [];
-    const out = { style: PLAIN, errorStyle: PLAIN, isTty: false, print: (t: string) => void printed.push(t), complain: () => {} };
+    const out = {
+      style: PLAIN,
+      errorStyle: PLAIN,
+      isTty: false,
+      printData: () => {},
+      print: (t: string) => void printed.push(t),
+      complain: () => {},
+    };
     for (const code of Object.keys(ERRORS)) expect(explain(code.toLowerCase(), out)).toBe(0);
     expect(printed[0]).toContain("TE0001 wrong usage");
     expect(() => explain("TE401", out)).toThrow("Did you mean TE0401?");

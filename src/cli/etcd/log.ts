@@ -1,4 +1,5 @@
 import { writeSync } from "node:fs";
+import { escapeControls } from "../../base/index.js";
 import type { Log, LogFields, LogLevel } from "../../host/index.js";
 import { CliError } from "../errors.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
@@ -31,7 +32,7 @@ export function etcdLog(settings: EtcdSettings): Log {
     (message: string, fields: LogFields = {}): void => {
       if (SEVERITY[of] < SEVERITY[level]) return;
       const all = { ...context, ...fields };
-      const line = format === "json" ? jsonLine(of, message, all) : consoleLine(of, message, all);
+      const line = escapeControls(format === "json" ? jsonLine(of, message, all) : consoleLine(of, message, all));
       for (const write of writers) write(line);
     };
   const make = (context: LogFields): Log => ({

@@ -136,17 +136,17 @@ function printResult(result: OpResult, flags: KvFlags, out: Out): void {
   switch (result.kind) {
     case "range":
       for (const kv of result.kvs) {
-        if (flags.output !== "value") out.print(raw(kv.key));
-        if (!flags.keysOnly) out.print(raw(kv.value));
+        if (flags.output !== "value") out.printData(raw(kv.key));
+        if (!flags.keysOnly) out.printData(raw(kv.value));
       }
       return;
     case "put":
       out.print("OK");
-      if (result.prevKv) out.print(`${raw(result.prevKv.key)}\n${raw(result.prevKv.value)}`);
+      if (result.prevKv) out.printData(`${raw(result.prevKv.key)}\n${raw(result.prevKv.value)}`);
       return;
     case "deleteRange":
       out.print(String(result.deleted));
-      for (const kv of result.prevKvs) out.print(`${raw(kv.key)}\n${raw(kv.value)}`);
+      for (const kv of result.prevKvs) out.printData(`${raw(kv.key)}\n${raw(kv.value)}`);
       return;
     case "txn":
       out.print(result.succeeded ? "SUCCESS" : "FAILURE");
@@ -244,8 +244,8 @@ export async function watch(key: string, end: string | undefined, flags: KvFlags
 function printEvents(response: WatchResponse, flags: KvFlags, out: Out): void {
   for (const e of response.events) {
     if (flags.output === "json") out.print(json(eventJson(e)));
-    else if (flags.output === "value") out.print(raw(e.kv.value));
-    else out.print(`${e.type === "put" ? "PUT" : "DELETE"}\n${raw(e.kv.key)}\n${raw(e.kv.value)}`);
+    else if (flags.output === "value") out.printData(raw(e.kv.value));
+    else out.printData(`${e.type === "put" ? "PUT" : "DELETE"}\n${raw(e.kv.key)}\n${raw(e.kv.value)}`);
   }
 }
 
@@ -289,7 +289,7 @@ export const leaseTtl = (id: string, flags: KvFlags, out: Out): Promise<ExitCode
     if (flags.output === "json") out.print(json({ id, ttl: r.ttl, grantedTtl: r.grantedTtl, ...(flags.keys ? { keys } : {}) }));
     else if (r.ttl < 0) out.print(`lease ${id} already expired`);
     else
-      out.print(
+      out.printData(
         `lease ${id} granted with TTL(${r.grantedTtl}s), remaining(${r.ttl}s)${flags.keys ? `, attached keys([${keys.join(" ")}])` : ""}`,
       );
     return EXIT.done;

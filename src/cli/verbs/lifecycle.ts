@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline/promises";
+import { escapeControls } from "../../base/index.js";
 import {
   type ClusterFile,
   ClusterFileBroken,
@@ -246,7 +247,7 @@ async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Prom
   const what = volumes.length === 0 ? dataDir : `${dataDir}, with ${listVolumes(volumes)}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `reset deletes everything in ${what}`, { fix: "trimast reset --yes" });
   const asking = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await asking.question(`  delete everything in ${what}? [y/N] `);
+  const answer = await asking.question(`  delete everything in ${escapeControls(what)}? [y/N] `);
   asking.close();
   return /^y(es)?$/i.test(answer.trim());
 }

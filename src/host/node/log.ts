@@ -1,4 +1,5 @@
 import { writeSync } from "node:fs";
+import { escapeControls } from "../../base/index.js";
 import type { Log, LogFields, LogLevel } from "../index.js";
 
 const SEVERITY: Readonly<Record<LogLevel, number>> = { debug: 10, info: 20, warn: 30, error: 40 };
@@ -35,7 +36,8 @@ function logWith(sink: Sink, context: LogFields): Log {
   const at = (level: LogLevel) => (message: string, fields?: LogFields) => {
     if (SEVERITY[level] < sink.severity) return;
     const all = fields === undefined ? context : { ...context, ...fields };
-    sink.write(sink.format === "json" ? jsonLine(sink, level, message, all) : textLine(sink, level, message, all));
+    // Logs hold what clients sent, and are read in terminals.
+    sink.write(escapeControls(sink.format === "json" ? jsonLine(sink, level, message, all) : textLine(sink, level, message, all)));
   };
   return {
     debug: at("debug"),
