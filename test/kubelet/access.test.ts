@@ -106,6 +106,22 @@ describe("each path of a node has its own right", () => {
     ["config", "/pods", 403],
   ])("%s asks for %s: %i", async (name, path, code) => expect((await asked(path, certified(name))).code).toBe(code));
 
+  test.each([
+    ["node-1", 200],
+    ["node-2", 403],
+  ])("at the endpoint of %s alone, a right to node-1 by name gives %i", async (nodeName, code) => {
+    const { keyPem: key, certPem: cert } = at.ca.issue("localhost");
+    const access = new ApiAccess({ client: at.as("root", ["system:masters"]), clock });
+    const tls = { key, cert, ca: at.ca.ca.certPem };
+    const single = await serveNode({ runtime: { ...runtime, nodeName }, access, tls, host: "127.0.0.1", port: 0 });
+    try {
+      for (const path of ["/pods", "/healthz"])
+        expect((await asked(path, { ...certified("proxy-of-one"), port: single.port })).code).toBe(code);
+    } finally {
+      await single.close();
+    }
+  });
+
   test("a refusal says what was asked for", async () => {
     expect(await asked("/pods", certified("nobody"))).toEqual({
       code: 403,

@@ -39,7 +39,7 @@ export function containerRuntime(context: NodeContext, pods: NodePods): Omit<Nod
     logFiles: MACHINE_LOGS,
     hasLogQuery: context.hasLogQuery,
     checkpoint: (ref, timeoutSeconds) => checkpointContainer(context, ref, { id: runsOf(ref)[0]?.id, timeoutSeconds }),
-    nodeOf: () => context.nodeName,
+    nodeName: context.nodeName,
     refuses: ({ namespace, pod: name, container }) => {
       const pod = pods.find(namespace, name)?.pod;
       if (pod === undefined) return refused(404, `pod "${name}" not found in namespace "${namespace}"\n`);

@@ -30,6 +30,8 @@ export interface NodeDocument {
 export interface NodeRuntime {
   /** v1 Pods that are on this node. */
   pods(): readonly object[];
+  /** Where the endpoint serves one node: rights to that node are enough for all of its pages. */
+  readonly nodeName?: string;
   /** The node that a pod is on, where one endpoint serves several: rights may be for some nodes only. */
   nodeOf?(namespace: string, pod: string): string | undefined;
   /** The same of what really runs, by the runtime's account; undefined: there is no such page. */

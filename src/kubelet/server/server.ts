@@ -88,7 +88,9 @@ async function refuseCaller(
   const page = caller.name === APISERVER ? undefined : judgePage(pageOf(request), NO_PAGES);
   if (page?.kind === "refused") return { code: page.status, message: page.message };
   const [kind = "", namespace = "", pod = ""] = parts;
-  const questions = nodeQuestions(request.method, parts, OF_ONE_POD.has(kind) ? (runtime.nodeOf?.(namespace, pod) ?? "") : "");
+  // The other pages of an endpoint that serves several nodes show them all, and need rights to all nodes.
+  const node = runtime.nodeName ?? (OF_ONE_POD.has(kind) ? runtime.nodeOf?.(namespace, pod) : undefined);
+  const questions = nodeQuestions(request.method, parts, node ?? "");
   const verb = questions[0]?.verb ?? "";
   for (const question of questions) {
     const isAllowed = await access.allows(caller, question).catch(() => undefined);
