@@ -31,6 +31,19 @@ export interface AdmissionRequest {
   warn(text: string): void;
   /** For the record of this request, where one is kept. */
   annotate?(key: string, value: string): void;
+  /** For a CREATE: the object is stored only while `parent` allows it, in the same transaction. Plugins read from a cache that may lag. */
+  createWithin?(parent: ParentObject): void;
+}
+
+/** An object of a cluster-wide kind that others must not outlive: their namespace, or the definition of their kind. */
+export interface ParentObject {
+  readonly group: string;
+  readonly resource: string;
+  readonly name: string;
+  /** Its resourceVersion when the plugin accepted it. */
+  readonly revision: number;
+  /** Called if it has changed since, with undefined if it is gone. Throws a StatusError to refuse. */
+  check(current: KubeObject | undefined): void;
 }
 
 /** Lets plugins see the object once more if later plugins changed it: in a second round of all mutating plugins. */

@@ -46,6 +46,7 @@ interface Known {
   /** The same for the data that watchers of its objects see. */
   readonly shape: string;
   readonly isTerminating: boolean;
+  readonly revision: number;
   readonly served: { readonly row: ResourceRow; readonly retire: () => void } | undefined;
 }
 
@@ -80,8 +81,9 @@ export class Definitions {
   stop(): void {
     this.#stopped = true;
   }
-  isTerminating(group: string, resource: string): boolean {
-    return this.#known.get(`${resource}.${group}`)?.isTerminating === true;
+  /** The definition of a kind as the cache has it; undefined once it is gone. */
+  stateOf(group: string, resource: string): Pick<Known, "name" | "revision" | "isTerminating"> | undefined {
+    return this.#known.get(`${resource}.${group}`);
   }
 
   /** Each once. */
@@ -124,6 +126,7 @@ export class Definitions {
       signature,
       shape,
       isTerminating,
+      revision: object.revision,
       served,
     });
     if (old?.served !== served) this.#show(old, served, old?.shape === shape);

@@ -1,7 +1,7 @@
 import { onceThere, type Soon, stage } from "../../host/index.js";
 import { copyFields, copyJson, equalJson, internalError, type Json, type KubeObject, notFound } from "../../kube/meta/index.js";
 import type { AdmissionRequest } from "../admission/types.js";
-import { atRevision, CachedObject, type Encoded, type ObjectStore, type Stored, withoutRevision } from "../storage/index.js";
+import { atRevision, CachedObject, type Encoded, type ObjectStore, type Parent, type Stored, withoutRevision } from "../storage/index.js";
 import { checkChanged, checkNew } from "./checks.js";
 import { keyOf } from "./keys.js";
 import { fromStored, parseStored, readSoon, reusable, storedObjects, toStored, writeOptions } from "./objects.js";
@@ -23,6 +23,8 @@ export interface Change {
   /** Mutating admission, in the stored version. Changes `object`. */
   readonly mutate?: (object: KubeObject, live: KubeObject | undefined) => Soon<void>;
   readonly admit?: Admit;
+  /** By key: what admission found a new object to depend on. Filled by `mutate`. */
+  readonly parents?: ReadonlyMap<string, Parent>;
   /** For work on a large object: lets other requests run between two stages. */
   readonly pause?: (() => Promise<void>) | undefined;
 }
@@ -167,7 +169,7 @@ function onceReserved(write: Write, reserving: Promise<Reservation> | undefined,
   });
 }
 
-async function storeNew({ target, writer, wanted }: Write, object: KubeObject, { store }: WriteParts): Promise<Saved | Lost> {
+async function storeNew({ target, change, writer, wanted }: Write, object: KubeObject, { store }: WriteParts): Promise<Saved | Lost> {
   const key = keyOf(target, object.metadata.name);
   const given = wanted?.metadata.resourceVersion ?? "";
   if (writer.dryRun) {
@@ -178,7 +180,7 @@ async function storeNew({ target, writer, wanted }: Write, object: KubeObject, {
   const encoding = storedObjects(target.row).encode(object);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
-  const outcome = await store.create(key, value, writeOptions(target, writer, encoded));
+  const outcome = await store.create(key, value, writeOptions(target, writer, encoded), [...(change.parents?.values() ?? [])]);
   if (outcome.kind === "lost") return outcome;
   const { revision } = outcome;
   return {

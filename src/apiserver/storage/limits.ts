@@ -39,6 +39,8 @@ export const STORE_CALL_MS = 10_000;
 export const COMPACT_EVERY_MS = 300_000;
 /** Retries of a fenced write whose Lease was renewed meanwhile, which happens every two seconds. Ours. */
 export const FENCE_TRIES_MAX = 5;
+/** A creation is repeated for this long while its namespace or definition changes between any two attempts. Half of a request's time. */
+export const PARENT_CHANGES_MS_MAX = 30_000;
 /** Objects written here that the store's watch has not delivered yet. Above this, the oldest ones are decoded from their bytes. Ours. */
 export const HANDOVER_OBJECTS_MAX = 1_024;
 /** Number of keys per run in the sorted cache. */

@@ -1,13 +1,14 @@
 import { type Bytes, NO_BYTES, NO_LEASE, utf8, utf8Text } from "../../base/index.js";
 import { type CallContext, type Compare, EtcdError, prefixEnd, putRequest, type RangeResult, rangeRequest } from "../../etcd/api/index.js";
 import type { Clock } from "../../host/index.js";
+import { failure } from "../../kube/meta/index.js";
 import { RevisionCompacted, RevisionInFuture } from "./errors.js";
 import { Fences } from "./fences.js";
 import { type Encoded, Handover } from "./handover.js";
 import { LeasePool } from "./leases.js";
-import { FENCE_TRIES_MAX, STORE_CALL_MS } from "./limits.js";
+import { FENCE_TRIES_MAX, PARENT_CHANGES_MS_MAX, STORE_CALL_MS } from "./limits.js";
 import { StoreTimes } from "./times.js";
-import type { Page, StoreCalls, Stored, StoredKeyValue, WriteFence, Written } from "./types.js";
+import type { Page, Parent, StoreCalls, Stored, StoredKeyValue, WriteFence, Written } from "./types.js";
 
 const stored = (kv: StoredKeyValue): Stored => {
   const found = { key: utf8Text(kv.key), value: kv.value, revision: kv.modRevision };
@@ -78,16 +79,20 @@ export class ObjectStore {
     await this.etcd.range(this.#context(), rangeRequest({ key: NO_OBJECT, revision, countOnly: true })).catch(asRevisionError);
   }
 
-  create(key: string, value: Bytes, more: WriteOptions = {}): Promise<Written> {
-    return this.update(key, 0, value, more);
+  /** Rejects with what the check of one of `parents` throws. */
+  create(key: string, value: Bytes, more: WriteOptions = {}, parents: readonly Parent[] = []): Promise<Written> {
+    return this.#put(key, 0, value, more, parents);
   }
-  async update(key: string, from: number, value: Bytes, more: WriteOptions = {}): Promise<Written> {
+  update(key: string, from: number, value: Bytes, more: WriteOptions = {}): Promise<Written> {
+    return this.#put(key, from, value, more, []);
+  }
+  async #put(key: string, from: number, value: Bytes, more: WriteOptions, parents: readonly Parent[]): Promise<Written> {
     const { encoded } = more;
     // Offer it before the write, because the watch may deliver the change before the response arrives.
     if (encoded !== undefined) this.handover.offer(key, encoded);
     let written: Written | undefined;
     try {
-      written = await this.#write(key, from, value, more);
+      written = await this.#write(key, from, value, more, parents);
       return written;
     } finally {
       if (encoded !== undefined && written?.kind !== "ok") this.handover.withdraw(key, encoded);
@@ -108,35 +113,56 @@ export class ObjectStore {
     }
   }
   delete(key: string, from: number, more: WriteOptions = {}): Promise<Written> {
-    return this.#write(key, from, undefined, more);
+    return this.#write(key, from, undefined, more, []);
   }
 
   /** `from` 0: the key must not be there. `value` undefined: it goes. */
-  async #write(key: string, from: number, value: Bytes | undefined, { ttlSeconds, fence }: WriteOptions): Promise<Written> {
+  async #write(
+    key: string,
+    from: number,
+    value: Bytes | undefined,
+    { ttlSeconds, fence }: WriteOptions,
+    within: readonly Parent[],
+  ): Promise<Written> {
     const lease = !ttlSeconds ? NO_LEASE : await this.#leases.take(ttlSeconds);
-    const keys = fence === undefined ? [utf8(key)] : [utf8(key), utf8(fence.key)];
-    const [own, fenceKey] = keys as [Bytes, Bytes?];
-    for (let tries = 0; ; tries++) {
+    const own = utf8(key);
+    const untilMs = this.clock.monotonicMs() + PARENT_CHANGES_MS_MAX;
+    for (let renewals = 0, parents = within; ; ) {
       const known = fence && this.#fences.revision(fence, () => this.get(fence.key));
       const held = known instanceof Promise ? await known : known;
+      const compare = [modIs(own, from)];
+      for (const parent of parents) compare.push(modIs(utf8(parent.key), parent.revision));
+      if (fence !== undefined) compare.push(modIs(utf8(fence.key), held as number));
       const began = this.clock.monotonicMs();
       const r = await this.etcd.txn(this.#context(), {
         kind: "txn",
-        compare: fenceKey === undefined ? [modIs(own, from)] : [modIs(own, from), modIs(fenceKey, held as number)],
+        compare,
         success: [value === undefined ? deletion(own) : putRequest({ key: own, value, lease })],
-        failure: keys.map((k) => rangeRequest({ key: k })),
+        failure: compare.map((compared) => rangeRequest({ key: compared.key })),
       });
       const operation = value === undefined ? "delete" : from === 0 ? "create" : "update";
       this.times.observe(operation, key, this.clock.monotonicMs() - began);
       if (r.succeeded) return { kind: "ok", revision: r.header.revision };
-      const [now, fenceNow] = r.responses.map((response) => (response as RangeResult).kvs[0]).map((kv) => kv && stored(kv));
+      const [now, ...others] = r.responses.map((response) => (response as RangeResult).kvs[0]).map((kv) => kv && stored(kv));
+      const fenceNow = others[parents.length];
       if (fence !== undefined) this.#fences.seen(fence, fenceNow);
-      // The Lease was only renewed, and the object is unchanged: try again.
-      const onlyRenewed = fence !== undefined && fenceNow?.revision !== held && (now?.revision ?? 0) === from;
-      if (!onlyRenewed || tries >= FENCE_TRIES_MAX) return { kind: "lost", current: now };
+      const changed = parents.find((parent, i) => parent.revision !== others[i]?.revision);
+      if (changed !== undefined) parents = await Promise.all(parents.map((parent, i) => checkedAgain(parent, others[i])));
+      if ((now?.revision ?? 0) !== from) return { kind: "lost", current: now };
+      // The object is unchanged. If a parent changed and still allows it, or the Lease was only renewed, try again.
+      if (changed !== undefined && this.clock.monotonicMs() > untilMs) throw changesTooOften(changed);
+      if (changed === undefined && (fenceNow?.revision === held || renewals++ >= FENCE_TRIES_MAX)) return { kind: "lost", current: now };
     }
   }
 }
+
+async function checkedAgain(parent: Parent, current: Stored | undefined): Promise<Parent> {
+  if (parent.revision === current?.revision) return parent;
+  await parent.check(current);
+  return { ...parent, revision: current?.revision ?? 0 };
+}
+const changesTooOften = ({ key }: Parent): Error =>
+  failure("TooManyRequests", `${key} changed before each attempt to create the object: try again`, { details: { retryAfterSeconds: 1 } });
 
 /** A new object in the form in which it is stored. */
 export interface Made {

@@ -1,5 +1,6 @@
 import type { Bytes } from "../../base/index.js";
 import type { EtcdApi, KeyValue } from "../../etcd/api/index.js";
+import type { Soon } from "../../host/index.js";
 import type { CachedObject } from "./cached-object.js";
 
 /** What is asked of the store. */
@@ -30,5 +31,13 @@ export interface WriteFence {
   /** "namespace/name", for people. */
   readonly lease: string;
   holds(lease: CachedObject): boolean;
+}
+/** An object that a new one depends on, such as its namespace. The creation compares its revision, so it cannot slip past a deletion. */
+export interface Parent {
+  readonly key: string;
+  /** At which it was found to allow the creation. */
+  readonly revision: number;
+  /** Called if it has changed since; throws if it no longer allows the creation. */
+  check(current: Stored | undefined): Soon<void>;
 }
 export type Written = { readonly kind: "ok"; readonly revision: number } | { readonly kind: "lost"; readonly current: Stored | undefined };

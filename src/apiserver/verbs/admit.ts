@@ -1,6 +1,6 @@
 import { inTurn, onceThere, type Soon } from "../../host/index.js";
 import type { GroupVersionKind, JsonObject, KubeObject } from "../../kube/meta/index.js";
-import type { AdmissionRequest, MutationRounds } from "../admission/types.js";
+import type { AdmissionRequest, MutationRounds, ParentObject } from "../admission/types.js";
 import type { Admit } from "../registry/index.js";
 import type { DeleteOptions } from "../resources/index.js";
 import type { Exchange } from "./exchange.js";
@@ -15,6 +15,7 @@ interface About {
   readonly kind?: GroupVersionKind;
   readonly subresource?: string;
   readonly options?: DeleteOptions | undefined;
+  readonly createWithin?: (parent: ParentObject) => void;
 }
 
 /** As Kubernetes decodes them: absent options are left out. */
@@ -80,6 +81,9 @@ class Asked implements AdmissionRequest {
   }
   annotate(key: string, value: string): void {
     this.#x.annotate?.(key, value);
+  }
+  createWithin(parent: ParentObject): void {
+    this.#about.createWithin?.(parent);
   }
 }
 

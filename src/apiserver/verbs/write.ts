@@ -1,9 +1,11 @@
 import { onceThere, type Soon } from "../../host/index.js";
 import { badRequest, conflict, copyFields, copyJson, type Json, type KubeObject, type StatusError } from "../../kube/meta/index.js";
 import { ownersProblem } from "../../kube/patch/index.js";
+import type { ParentObject } from "../admission/types.js";
 import type { ApiResponse } from "../chain/index.js";
-import { type Change, fromStored, groupResource, readSoon, type Saved, type Target } from "../registry/index.js";
+import { type Change, fromStored, groupResource, prefixOf, readSoon, type Saved, type Target } from "../registry/index.js";
 import type { AskedConversion, ResourceRow } from "../resources/index.js";
+import type { Parent } from "../storage/index.js";
 import { admitMutating, validating } from "./admit.js";
 import { bodyObject } from "./body.js";
 import { asSent } from "./emptied.js";
@@ -48,8 +50,14 @@ export async function updateVerb(x: Exchange): Promise<ApiResponse> {
 export function write(x: Exchange, options: WriteOptions, change: Pick<Change, "on" | "merge" | "keepsLive">): Promise<Saved> {
   const { name } = x.info;
   const { dryRun } = options;
+  const parents = new Map<string, Parent>();
+  const createWithin = (object: ParentObject): void => {
+    const parent = storedParent(x, object);
+    parents.set(parent.key, parent);
+  };
   const mutate: Change["mutate"] = (object, old) => {
-    const about = { operation: old ? "UPDATE" : "CREATE", name: name || (object.metadata.name ?? ""), object, old, dryRun } as const;
+    const operation = old ? "UPDATE" : "CREATE";
+    const about = { operation, name: name || (object.metadata.name ?? ""), object, old, dryRun, createWithin } as const;
     const { managedFields } = object.metadata;
     return onceThere(admitMutating(x, about), () => {
       if (object.metadata.managedFields !== managedFields) keepReadableOwners(x, object, managedFields);
@@ -58,7 +66,17 @@ export function write(x: Exchange, options: WriteOptions, change: Pick<Change, "
     });
   };
   const pauses = isLarge(x) ? { pause: () => pause(x) } : undefined;
-  return x.api.registry.write(targetOf(x), { ...change, mutate, admit: validating(x, { name, dryRun }), ...pauses }, writerOf(x, options));
+  return x.api.registry.write(
+    targetOf(x),
+    { ...change, mutate, parents, admit: validating(x, { name, dryRun }), ...pauses },
+    writerOf(x, options),
+  );
+}
+
+function storedParent(x: Exchange, { group, resource, name, revision, check }: ParentObject): Parent {
+  const row = x.api.table.row(group, resource) as ResourceRow;
+  const key = `${prefixOf({ row, namespace: "" })}${name}`;
+  return { key, revision, check: (current) => onceThere(current && readSoon(row, current), check) };
 }
 
 export function saved(x: Exchange, result: Saved, output: ReturnType<typeof outputOf>): Soon<ApiResponse> {

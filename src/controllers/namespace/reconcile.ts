@@ -18,7 +18,7 @@ export const namespaceRow: ControllerRow = {
 const FINALIZER = "kubernetes";
 /** Objects with finalizers are looked at again after this, in seconds. */
 const FINALIZERS_SECONDS = 15;
-/** Another master may admit an object or two before it sees the namespace's deletion. */
+/** Pause before the contents are listed. Correctness does not depend on it: the store refuses a creation after the namespace's deletion. */
 const SETTLE_MS = 100;
 /** Pause after each change, as in Kubernetes: a client that adds a finalizer again has this long for its work. */
 const CHANGED_MS = 5_000;

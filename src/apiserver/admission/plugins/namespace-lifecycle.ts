@@ -1,5 +1,5 @@
 import { onceThere } from "../../../host/index.js";
-import { failure, notFound, type StatusError } from "../../../kube/meta/index.js";
+import { failure, type KubeObject, notFound, type StatusError } from "../../../kube/meta/index.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.js";
 
@@ -20,11 +20,18 @@ export function namespaceLifecycle(reader: AdmissionReader): AdmissionPlugin {
       // An empty name is refused by the rules of metadata.
       if (request.namespace === "") return;
       return onceThere(reader.get("", "namespaces", "", request.namespace), (namespace) => {
-        if (!namespace) throw notFound({ group: "", resource: "namespaces" }, request.namespace);
-        if (request.operation === "CREATE" && namespace.metadata.deletionTimestamp) throw terminating(request);
+        checkNamespace(request, namespace);
+        if (request.operation !== "CREATE") return;
+        const revision = Number(namespace.metadata.resourceVersion);
+        request.createWithin?.({ ...NAMESPACES, name: request.namespace, revision, check: (current) => checkNamespace(request, current) });
       });
     },
   };
+}
+const NAMESPACES = { group: "", resource: "namespaces" } as const;
+function checkNamespace(request: AdmissionRequest, namespace: KubeObject | undefined): asserts namespace is KubeObject {
+  if (!namespace) throw notFound(NAMESPACES, request.namespace);
+  if (request.operation === "CREATE" && namespace.metadata.deletionTimestamp) throw terminating(request);
 }
 const isNamespaces = ({ row }: WriteKind): boolean => row.group === "" && row.resource === "namespaces";
 const areReviews = ({ row }: WriteKind): boolean => row.group === "authorization.k8s.io" && row.resource === "localsubjectaccessreviews";
