@@ -3,7 +3,7 @@ import type { Bytes, ClusterId, MemberId } from "../../base/index.js";
 import type { Host } from "../../host/index.js";
 import type { BeginLoad } from "../../mvcc/types.js";
 import type { Raft, RaftConfig, RaftStart } from "../../raft/types.js";
-import type { CreateWal, OpenWal } from "../../wal/types.js";
+import type { CreateWal, OpenWal, WalOptions } from "../../wal/types.js";
 import type { Member, PasswordHash } from "../api/index.js";
 import type { Identity } from "../auth/index.js";
 import type { Sha256 } from "./backup.js";
@@ -63,6 +63,7 @@ export interface MemberParts {
   readonly host: Host;
   readonly config: MemberConfig;
   readonly walDirectory: string;
+  readonly walLimits?: WalOptions["limits"];
   readonly openBackend: () => Promise<Backend>;
   /** Renames a damaged backend (`setAside`), so that `openBackend` makes an empty one. It must not delete it. */
   readonly discardBackend: () => Promise<void>;

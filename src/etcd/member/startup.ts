@@ -195,8 +195,8 @@ class Startup {
   }
 
   #walOptions(): WalOptions {
-    const { host, walDirectory } = this.#parts;
-    return { disk: host.disk, directory: walDirectory, log: host.log, onSegment: (position) => this.onSegment(position) };
+    const { host, walDirectory, walLimits = {} } = this.#parts;
+    return { disk: host.disk, directory: walDirectory, log: host.log, limits: walLimits, onSegment: (position) => this.onSegment(position) };
   }
 
   #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Opened {

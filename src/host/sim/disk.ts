@@ -106,6 +106,12 @@ export class SimDisk {
     return found instanceof SimInode ? copyBytes(found.content()) : undefined;
   }
 
+  /** False while a power cut could change the file. */
+  isSynced(path: string): boolean {
+    const found = this.#files.find(path);
+    return !(found instanceof SimInode) || found.isSynced;
+  }
+
   /** Every file's path, sorted. */
   paths(): readonly string[] {
     return this.#files.paths();

@@ -27,6 +27,10 @@ export class SimInode {
     return this.#size;
   }
 
+  get isSynced(): boolean {
+    return this.#unsynced.size === 0;
+  }
+
   version(): number {
     return this.#version;
   }
