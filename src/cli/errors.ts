@@ -7,6 +7,8 @@ import {
   type MasterFailure,
   MastersEnded,
   NotReadyInTime,
+  type StartRefusal,
+  StartRefused,
 } from "../cluster/index.js";
 import { errnoName, writeFailureOf } from "../host/folders/index.js";
 
@@ -122,6 +124,12 @@ export const ERRORS = {
     "the file system lacks what a cluster needs",
     "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may have none.",
     "name a folder on a disk of this machine: trimast up --data-dir /var/tmp/$(id -un)/trimast",
+  ),
+  TE0118: row(
+    EXIT.failed,
+    "a restore did not finish",
+    "The directory has the mark `restoring`: a restore, import or replay was interrupted, or still runs. A start would serve part of the data, or none.",
+    "repeat that command: it discards what the interrupted one wrote",
   ),
   TE0201: row(
     EXIT.failed,
@@ -285,9 +293,19 @@ export const OF_FAILURE = {
   other: "TE0104",
 } as const satisfies Record<MasterFailure["code"], ErrorCode>;
 
+const OF_REFUSAL = { restoring: "TE0118" } as const satisfies Record<StartRefusal["reason"], ErrorCode>;
+
+/** The refusal behind an error, whether it arose in this process or in a master's. */
+export function refusalOf(error: unknown): StartRefusal | undefined {
+  if (error instanceof MasterFailed) return error.failure.refusal;
+  return error instanceof StartRefused ? error.refusal : undefined;
+}
+
 /** Anything that was thrown, as one row of the table. `placeOf` finds out what the system did not say. */
 export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof CliError) return error;
+  const refusal = refusalOf(error);
+  if (refusal !== undefined) return new CliError(OF_REFUSAL[refusal.reason], refusal.what, { fix: refusal.fix, cause: error });
   if (error instanceof ConfigError) return new CliError("TE0101", error.message, { cause: error });
   if (error instanceof MasterFailed) return new CliError(OF_FAILURE[error.failure.code], error.message, { cause: error });
   if (error instanceof MastersEnded) return new CliError("TE0104", error.message, { cause: error });

@@ -1,10 +1,9 @@
 import { join } from "node:path";
-import { clustersFolder, givenName } from "../cluster/index.js";
+import { clustersFolder, givenName, quoted } from "../cluster/index.js";
 import { dataDirOf } from "./resolve.js";
 import { hasOtherName } from "./which-cluster.js";
 
-/** Quoted for a shell, because printed commands are pasted. */
-export const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+export { quoted };
 
 /** Verbs that act on a data directory. */
 const COMMAND =

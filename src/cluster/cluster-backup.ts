@@ -106,7 +106,8 @@ export function placeKeys(dataDir: string, { keys }: ClusterBackup): void {
   if (existsSync(join(directory, "ca.crt"))) return;
   mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
   // Only names that are expected: the file may come from elsewhere.
-  for (const name of KEPT_KEYS) {
+  // ca.crt comes last: a repeated restore takes it as the sign that all keys are there.
+  for (const name of KEPT_KEYS.toReversed()) {
     const text = keys[name];
     if (text !== undefined) replaceFile(join(directory, name), text);
   }

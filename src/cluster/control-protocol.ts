@@ -99,4 +99,13 @@ export const FAILURES = ["locked", "wrongDirectory", "portInUse", "tooNew", "cor
 export interface MasterFailure {
   readonly code: (typeof FAILURES)[number];
   readonly message: string;
+  /** The start was refused to protect data. It is no code of its own, because a parent process of an earlier release would not know it. */
+  readonly refusal?: StartRefusal;
+}
+
+export interface StartRefusal {
+  readonly reason: "restoring";
+  readonly what: string;
+  /** The command that is right. */
+  readonly fix: string;
 }

@@ -1,5 +1,5 @@
-import { closeSync, fchmodSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { closeSync, fchmodSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { FILE_MODE, REPLACE_MS_MAX, REPLACE_PAUSE_MS } from "./limits.js";
 
 /** Replaces a small file whole, so that a power cut leaves the old one or the new one: the bytes are on disk before they have the name,
@@ -43,6 +43,26 @@ export function syncDirectory(directory: string): void {
   // Windows opens no directories, and keeps names with their files.
   if (process.platform === "win32") return;
   const fd = openSync(directory, "r");
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Makes every file and name below a directory durable, whatever wrote them. */
+export function syncTree(directory: string): void {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) syncTree(path);
+    else syncFile(path);
+  }
+  syncDirectory(directory);
+}
+
+function syncFile(path: string): void {
+  // Windows syncs only files that are open for writing.
+  const fd = openSync(path, "r+");
   try {
     fsyncSync(fd);
   } finally {

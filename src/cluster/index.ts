@@ -49,6 +49,7 @@ export {
   SERVE,
   type StartOthersAnswer,
   type StartOthersRequest,
+  type StartRefusal,
   type StopRequest,
 } from "./control-protocol.js";
 export { type ControlServer, serveControl } from "./control-server.js";
@@ -78,7 +79,16 @@ export {
   startProcess,
   stopProcesses,
 } from "./own-processes.js";
-export { clusterFolder, foreignFiles, holdsEtcdData, holdsOurLog, MEMBER_FOLDER, type OwnedFolder, removeOwned } from "./owned.js";
+export {
+  clusterFolder,
+  foreignFiles,
+  holdsEtcdData,
+  holdsOurLog,
+  isIgnoredFile,
+  MEMBER_FOLDER,
+  type OwnedFolder,
+  removeOwned,
+} from "./owned.js";
 export {
   clusterCertificate,
   clusterFilePath,
@@ -89,6 +99,7 @@ export {
   masterDirectory,
   ownCertificate,
   REMOVED_FILE,
+  STAGING_FOLDER,
   supervisorSocketPath,
 } from "./paths.js";
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
@@ -108,8 +119,11 @@ export {
   withoutTakenPorts,
 } from "./ports.js";
 export { type ClusterProcess, isAlive, isDoubtful, processState, signal } from "./process-state.js";
+export { quoted } from "./quoted.js";
 export { findMasters } from "./rebuild.js";
 export { keepCertificates, renewIfDue } from "./renewal.js";
+export { DirectoryNotEmpty, Restoration } from "./restoration.js";
+export { readMark, refuseUnfinishedRestore } from "./restore-mark.js";
 export { isMastersCount, type MastersCount, readClusterConfig, SHIPPED, shippedCluster, shippedPath } from "./shipped.js";
 export { bundled, masterProgram, ownProgram, type SpawnedMaster, spawnMaster } from "./spawn.js";
 export {
@@ -121,7 +135,7 @@ export {
   type MasterSpec,
   type ServingSettings,
 } from "./spec.js";
-export { MasterFailed, MastersEnded, NotReadyInTime } from "./start-failures.js";
+export { MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export { type Lent, Supervisor, type SupervisorEvent, type SupervisorOptions } from "./supervisor.js";
 export { VERSION } from "./version.js";
 export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.js";

@@ -34,14 +34,24 @@ const IMAGES: OwnedFolder = {
   ],
 };
 
+/** What a restore writes before it moves it into place. */
+const STAGED: OwnedFolder = {
+  files: /^identity\.json(\.tmp)?$/,
+  folders: [
+    [/^wal$/, LOG],
+    [/^backend$/, BACKEND],
+  ],
+};
+
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
-  files: /^(LOCK|control\.sock|(identity\.json|removed)(\.tmp)?)$/,
+  files: /^(LOCK|control\.sock|(identity\.json|removed)(\.tmp)?|restoring(\.\d+\.tmp)?)$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend$/, BACKEND],
     [/^fixtures$/, FIXTURES],
     [/^images$/, IMAGES],
+    [/^restoring\.new$/, STAGED],
   ],
 };
 
@@ -56,7 +66,8 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
   const names = masters.map(escaped).join("|");
   const processes = [...(names === "" ? [] : [names]), "nodes-\\d+", "container-node-\\d+", ...OWN_PROCESSES.map(processName)].join("|");
   return {
-    files: /^(cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|scheduler-config\.yaml(\.\d+\.tmp)?)$/,
+    files:
+      /^(cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring)(\.\d+\.tmp)?)$/,
     folders: [
       [/^pki$/, PKI],
       [/^logs$/, { files: new RegExp(`^(${processes})\\.log$`) }],
@@ -68,6 +79,8 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
 
 /** Files that file systems, version control and desktops leave in directories that are otherwise empty, and shells in a service's home. */
 const IGNORED = /^(lost\+found|\.gitignore|\.gitkeep|\.keep|\.DS_Store|\.nfs\w*|\.snapshot|\.bash\w*|\.profile|\.cache)$/;
+
+export const isIgnoredFile = (name: string): boolean => IGNORED.test(name);
 
 /** Paths below `directory` that are not in the table; a folder without anything of ours is named once. `named`: absolute paths of files that the
  *  configuration names, which belong to the cluster and are not its own. */

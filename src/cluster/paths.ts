@@ -11,6 +11,10 @@ export const masterDirectory = (dataDir: string, name: string): string => join(d
 /** In a master's directory: it was removed from its cluster. */
 export const REMOVED_FILE = "removed";
 export const isRemovedMaster = (dataDir: string, name: string): boolean => existsSync(join(masterDirectory(dataDir, name), REMOVED_FILE));
+/** In a cluster's or a member's directory while a restore has not finished there. */
+export const RESTORE_MARK = "restoring";
+/** In a member's directory: where a restore writes before it moves the files into place. */
+export const STAGING_FOLDER = "restoring.new";
 export const logDirectory = (dataDir: string): string => join(dataDir, "logs");
 export const logPath = (dataDir: string, name: string): string => join(dataDir, "logs", `${name}.log`);
 export const argumentsPath = (dataDir: string, name: string): string => join(dataDir, "run", `${name}.json`);

@@ -1,4 +1,14 @@
-import type { MasterFailure } from "./control-protocol.js";
+import type { MasterFailure, StartRefusal } from "./control-protocol.js";
+
+/** Starting would lose data or split the cluster. */
+export class StartRefused extends Error {
+  override readonly name = "StartRefused";
+  readonly refusal: StartRefusal;
+  constructor(refusal: StartRefusal) {
+    super(`${refusal.what}. Fix: ${refusal.fix}`);
+    this.refusal = refusal;
+  }
+}
 
 /** A master could not start. */
 export class MasterFailed extends Error {

@@ -106,7 +106,7 @@ export async function unpackVolumes(file: string, { base, paths }: ArchivedFolde
 
 const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";
 const tar = (args: readonly string[], input = "") => asRootOfOwnIds("tar", args, input);
-async function asRootOfOwnIds(program: string, args: readonly string[], input = "") {
+export async function asRootOfOwnIds(program: string, args: readonly string[], input = "") {
   const options = { input, timeoutMs: ARCHIVE_MS_MAX, env: { ...process.env, LC_ALL: "C" } };
   if (process.getuid?.() === 0) return tryProgram(program, args, options);
   return tryProgram("unshare", [...(await ownUserNamespace()), program, ...args], options);

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import type { PageSource } from "../bbolt/index.js";
-import { EtcdDatabase } from "../etcd/database/index.js";
+import { EtcdDatabase, type EtcdTail } from "../etcd/database/index.js";
 import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
 
 /** Thrown by the rooms that read it, for files that are damaged or not etcd's. */
@@ -20,12 +20,26 @@ export function* readDatabase(file: string): Generator<BackupRecord> {
     }
     yield { kind: "end", pairs };
   } catch (error) {
-    if (!(error instanceof Error && DAMAGE.has(error.name))) throw error;
-    throw new BackupUnreadable(`${file}: ${error.message}`, { cause: error });
+    throw asUnreadable(file, error);
   } finally {
     source.close();
   }
 }
+
+/** The alarms that were active at the database's last entry. Throws BackupUnreadable. */
+export function readAlarms(file: string): EtcdTail["alarms"] {
+  const source = openPages(file);
+  try {
+    return new EtcdDatabase(source).alarms();
+  } catch (error) {
+    throw asUnreadable(file, error);
+  } finally {
+    source.close();
+  }
+}
+
+const asUnreadable = (file: string, error: unknown): unknown =>
+  error instanceof Error && DAMAGE.has(error.name) ? new BackupUnreadable(`${file}: ${error.message}`, { cause: error }) : error;
 
 export function openPages(file: string): PageSource & { close(): void } {
   const descriptor = openSync(file, "r");

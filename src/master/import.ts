@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type EtcdEntry, EtcdLogTail } from "../etcd/database/index.js";
 import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
-import { readDatabase } from "./database-file.js";
-import { type NewMember, type Restored, writeMember } from "./new-member.js";
+import { readAlarms, readDatabase } from "./database-file.js";
+import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
 export interface ImportOptions extends NewMember {
   /** Data directory of a stopped etcd. It is only read. */
@@ -18,7 +18,9 @@ export interface Imported extends Restored {
 }
 
 /** Makes the data of a real etcd a member of a new cluster. */
-export async function importEtcd(options: ImportOptions): Promise<Imported> {
+export const importEtcd = (options: ImportOptions): Promise<Imported> => whileMarked(options, () => stageEtcd(options));
+
+async function stageEtcd(options: ImportOptions): Promise<Imported> {
   const database = join(options.etcdDirectory, "member", "snap", "db");
   const directory = options.etcdWalDirectory ?? join(options.etcdDirectory, "member", "wal");
   const before = stampOf(database, directory);
@@ -32,7 +34,7 @@ export async function importEtcd(options: ImportOptions): Promise<Imported> {
     yield* readDatabase(database);
     checkStopped();
   };
-  const restored = await writeMember(options, { records, entries });
+  const restored = await stageMember(options, { records, tail: { entries, alarms: readAlarms(database) } });
   return { ...restored, entries: entries.length };
 }
 

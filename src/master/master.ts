@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { openLevelBackend } from "../backend/index.js";
 import { type Bytes, filled, hexId, type MemberId } from "../base/index.js";
-import { type ClusterSpec, DASHBOARD_URL, keepCertificates, type MasterSpec } from "../cluster/index.js";
+import { type ClusterSpec, DASHBOARD_URL, keepCertificates, type MasterSpec, refuseUnfinishedRestore } from "../cluster/index.js";
 import { type MemberConfig, StoreMember } from "../etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../etcd/rpc/index.js";
@@ -86,6 +86,7 @@ export async function startMaster(options: MasterOptions): Promise<RunningMaster
   const spec = options.cluster.masters.find((m) => m.name === options.name);
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
+  refuseUnfinishedRestore(options.dataDir);
   const disk = await createNodeDisk(options.dataDir);
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);

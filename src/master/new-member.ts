@@ -1,9 +1,8 @@
-import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { openLevelBackend, type Replacement } from "../backend/index.js";
 import { check, copyBytes, hexId, type Index, index, NO_MEMBER, type Term, term } from "../base/index.js";
-import { CLUSTER_LIMITS, type ClusterSpec } from "../cluster/index.js";
-import type { EtcdEntry } from "../etcd/database/index.js";
+import { type ClusterSpec, Restoration, STAGING_FOLDER } from "../cluster/index.js";
+import type { EtcdTail } from "../etcd/database/index.js";
 import { ClusterMembers, replayEtcdEntries } from "../etcd/member/index.js";
 import type { Log } from "../host/index.js";
 import { createNodeDisk } from "../host/node/index.js";
@@ -14,10 +13,7 @@ import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
 import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
 import { lockedError } from "./master.js";
 
-/** A restore writes into an empty directory only. */
-export class DirectoryNotEmpty extends Error {
-  override readonly name = "DirectoryNotEmpty";
-}
+export { DirectoryNotEmpty } from "../cluster/index.js";
 
 export interface NewMember {
   /** The new cluster. Every member is written from the same records with the same cluster. */
@@ -29,6 +25,8 @@ export interface NewMember {
    *  see one of them again with another meaning, and watchers are told to list anew. 0: not. */
   readonly bumpRevision: number;
   readonly log: Log;
+  /** The caller has marked the cluster's directory, and moves the files of all members into place when all are written. */
+  readonly stageOnly?: boolean;
 }
 
 export interface Restored {
@@ -41,7 +39,7 @@ export interface Restored {
 export interface MemberSource {
   readonly records: () => AsyncIterable<BackupRecord> | Iterable<BackupRecord>;
   /** What a real etcd's log has beyond them. */
-  readonly entries: readonly EtcdEntry[];
+  readonly tail?: EtcdTail;
 }
 
 /** Pairs handed to the backend at once. */
@@ -49,34 +47,43 @@ const BATCH_PAIRS = 1_000;
 /** A log that begins behind index 1 has all of the history, and a damaged state would be made anew from it: there is none here. */
 const FIRST_INDEX = 2;
 
-/** Writes what a member finds at a start after a clean stop: a checkpoint that holds the records under new members, and a log that begins
- *  right behind it. Where that fails nothing is left. */
-export async function writeMember(options: NewMember, source: MemberSource): Promise<Restored> {
-  const { dataDir } = options;
-  if (existsSync(dataDir) && readdirSync(dataDir).length > 0) throw new DirectoryNotEmpty(`${dataDir} is not empty`);
-  // The topmost directory that was not there.
-  const made = mkdirSync(dataDir, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  const disk = await createNodeDisk(dataDir);
-  const lock = await disk.lock(".");
-  if ("heldBy" in lock) throw lockedError(dataDir, lock);
-  let written = false;
+/** Runs `stage` while the member's directory is marked as `restoring`, then moves what it wrote into place. An error leaves nothing. */
+export async function whileMarked<T>(
+  { dataDir, stageOnly }: Pick<NewMember, "dataDir" | "stageOnly">,
+  stage: () => Promise<T>,
+): Promise<T> {
+  if (stageOnly) return stage();
+  const restoration = Restoration.begin(dataDir, { members: ["."] });
   try {
-    const restored = await writeFiles(options, source, disk);
-    written = true;
-    return restored;
+    const result = await stage();
+    restoration.publish();
+    restoration.finish();
+    return result;
+  } catch (error) {
+    restoration.abandon();
+    throw error;
+  }
+}
+
+/** Writes into the staging folder what a member finds at a start after a clean stop: a checkpoint that holds the records under new members,
+ *  and a log that begins right behind it. */
+export async function stageMember(options: NewMember, source: MemberSource): Promise<Restored> {
+  const lock = await (await createNodeDisk(options.dataDir)).lock(".");
+  if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
+  try {
+    return await writeFiles({ ...options, dataDir: join(options.dataDir, STAGING_FOLDER) }, source);
   } catch (error) {
     // Each record reads well, and together they cannot be what a store had.
     if (!(error instanceof Error && error.name === "StoreContradiction")) throw error;
     throw new BackupUnreadable(error.message, { cause: error });
   } finally {
     await lock.release();
-    const left = made === undefined ? readdirSync(dataDir).map((name) => join(dataDir, name)) : [made];
-    if (!written) for (const path of left) rmSync(path, { recursive: true, force: true });
   }
 }
 
-async function writeFiles(options: NewMember, source: MemberSource, disk: Awaited<ReturnType<typeof createNodeDisk>>): Promise<Restored> {
+async function writeFiles(options: NewMember, source: MemberSource): Promise<Restored> {
   const { dataDir, cluster, name, log } = options;
+  const disk = await createNodeDisk(dataDir);
   const spec = cluster.masters.find((m) => m.name === name);
   check(spec !== undefined, `no master named ${name}`);
   const founders = foundersOf(cluster);
@@ -90,7 +97,7 @@ async function writeFiles(options: NewMember, source: MemberSource, disk: Awaite
     // Loads all of it as a start does: what a start would refuse is refused here.
     const hashPassword = createPasswords(COST.normal).hash;
     const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
-    const revision = await replayEtcdEntries(replay, source.entries);
+    const revision = await replayEtcdEntries(replay, source.tail ?? { entries: [], alarms: [] });
     const applied = backend.checkpointed?.appliedIndex ?? at.index;
     const identity = { clusterId: members.clusterId, memberId };
     const hardState = { term: at.term, vote: NO_MEMBER, commit: applied };

@@ -9,6 +9,7 @@ import {
   type MasterMessage,
   SERVE,
   type StartOthersRequest,
+  StartRefused,
 } from "../cluster/index.js";
 import { WrongDirectory } from "../etcd/member/index.js";
 import { writeFailureOf } from "../host/folders/index.js";
@@ -103,6 +104,7 @@ function stopper(running: { readonly master?: RunningMaster; readonly control?: 
 /** Why a master could not start, for the parent process. */
 export function startFailureOf(error: unknown): MasterFailure {
   const message = error instanceof Error ? error.message : String(error);
+  if (error instanceof StartRefused) return { code: "other", message, refusal: error.refusal };
   if (error instanceof DirectoryLocked) return { code: "locked", message };
   if (error instanceof WrongDirectory) return { code: "wrongDirectory", message };
   if (error instanceof WalTooNew || error instanceof BackendTooNew) return { code: "tooNew", message };

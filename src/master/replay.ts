@@ -10,7 +10,7 @@ import {
   type Start,
 } from "../recording/index.js";
 import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
-import { type NewMember, type Restored, writeMember } from "./new-member.js";
+import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
 export interface ReplayOptions extends Omit<NewMember, "bumpRevision"> {
   readonly file: string;
@@ -29,7 +29,9 @@ export interface RecordingFacts {
 export interface Replayed extends Restored, RecordingFacts {}
 
 /** Makes a member that knows the recorded history up to a revision, each change at its own revision. */
-export async function replayRecording({ file, toRevision, ...member }: ReplayOptions): Promise<Replayed> {
+export const replayRecording = (options: ReplayOptions): Promise<Replayed> => whileMarked(options, () => stageRecording(options));
+
+async function stageRecording({ file, toRevision, ...member }: ReplayOptions): Promise<Replayed> {
   const open = openRecording(file);
   try {
     const { bases, sealed, ...facts } = survey(open.read);
@@ -42,7 +44,7 @@ export async function replayRecording({ file, toRevision, ...member }: ReplayOpt
       );
     }
     const records = (): Iterable<BackupRecord> => pairsOf(open.read, { base, to: asked, sealed });
-    return { ...facts, ...(await writeMember({ ...member, bumpRevision: 0 }, { records, entries: [] })) };
+    return { ...facts, ...(await stageMember({ ...member, bumpRevision: 0 }, { records })) };
   } catch (error) {
     if (!(error instanceof Error && (error.name === "RecordingUnreadable" || error.name === "BackupUnreadable"))) throw error;
     throw new BackupUnreadable(`${file}: ${error.message}`, { cause: error });

@@ -1,7 +1,7 @@
 import { hexId } from "../base/index.js";
 import { recordRevision } from "../mvcc/index.js";
 import { readBackup, verifyBackup } from "./backup-file.js";
-import { type NewMember, type Restored, writeMember } from "./new-member.js";
+import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
 export interface RestoreOptions extends NewMember {
   readonly file: string;
@@ -9,8 +9,10 @@ export interface RestoreOptions extends NewMember {
 
 /** Makes the backup a member of a new cluster. */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
-  await verifyBackup(options.file);
-  return writeMember(options, { records: () => readBackup(options.file), entries: [] });
+  return whileMarked(options, async () => {
+    await verifyBackup(options.file);
+    return stageMember(options, { records: () => readBackup(options.file) });
+  });
 }
 
 export interface BackupFacts {

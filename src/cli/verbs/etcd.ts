@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { isLoopback, type MasterFailure, VERSION } from "../../cluster/index.js";
+import { isLoopback, type MasterFailure, refuseUnfinishedRestore, VERSION } from "../../cluster/index.js";
 import { endpointOf, isSecure, type Log } from "../../host/index.js";
 import { refuseForeignMember } from "../data-directory.js";
-import { CliError, EXIT, type ExitCode, OF_FAILURE } from "../errors.js";
+import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
 import { ACCEPTED, REFUSED } from "../etcd/accepted.js";
 import { readConfigFile } from "../etcd/config-file.js";
 import { discoverCluster } from "../etcd/discovery.js";
@@ -27,6 +27,7 @@ export async function etcd(args: readonly string[], out: Out): Promise<ExitCode>
   const { settings, notes } = file ? await readConfigFile(file) : given;
   const log = etcdLog(settings);
   for (const note of notes) log[note.level](note.message, note.fields);
+  refuseUnfinishedRestore(dataDirOf(settings));
   // etcd ignores its --initial-* flags where there is data.
   const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
   refuseForeignMember(master.dataDir, master.cluster);
@@ -69,7 +70,7 @@ async function serve(master: EtcdMaster, { log, manager }: Told): Promise<void> 
       if (manager !== undefined) keepTold(manager);
     });
   } catch (error) {
-    throw failed(startFailureOf(error), master);
+    throw refusalOf(error) === undefined ? failed(startFailureOf(error), master) : error;
   }
 }
 

@@ -23,6 +23,8 @@ import {
   processPlans,
   processState,
   readClusterFile,
+  readMark,
+  refuseUnfinishedRestore,
   releaseName,
   removeOwned,
   signal,
@@ -49,6 +51,7 @@ import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf, masterNames } from "../resolve.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
+import { discardVolumes } from "../staged-volumes.js";
 import { ok, warn } from "../style.js";
 import { clusterIn, observe } from "../view.js";
 import { apart, restartThese, startThese } from "./container-nodes.js";
@@ -67,6 +70,7 @@ const dataDirIn = (flags: LifeFlags): string => dataDirOf(flags.dataDir, process
 /** Starts masters that are down: by `up` while it is attached, as daemons otherwise. */
 export async function start(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
+  refuseUnfinishedRestore(dataDir);
   const file = clusterIn(dataDir);
   const alive = new Set(livingMasters(file).map((m) => m.name));
   const { nodes, masters } = apart(dataDir, file, names);
@@ -119,7 +123,7 @@ async function startWhatIsDown(dataDir: string, out: Out): Promise<void> {
 
 /** What the command line says of masters that do not start or end. */
 function explained(dataDir: string, error: unknown): unknown {
-  if (error instanceof MasterFailed)
+  if (error instanceof MasterFailed && error.failure.refusal === undefined)
     return new CliError(error.failure.code === "locked" ? "TE0301" : "TE0104", error.message, {
       fix: `see ${dataDir}/logs/${error.master}.log`,
     });
@@ -178,7 +182,7 @@ async function stopAll(dataDir: string): Promise<number> {
 /** Gone for good: data, logs, keys, remembered ports. What Trimast did not write stays, and then the directory too. */
 export async function reset(flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
-  const names = mastersIn(dataDir);
+  const names = mastersIn(dataDir) ?? mastersOfRestore(dataDir);
   if (names === undefined) {
     out.print(ok(out.style, `nothing of ours in ${dataDir}`));
     return EXIT.done;
@@ -193,6 +197,7 @@ export async function reset(flags: LifeFlags, out: Out): Promise<ExitCode> {
     throw error;
   });
   await removeNode(dataDir);
+  await discardVolumes(dataDir, {});
   for (const { why, fix } of await removeContext(dataDir))
     out.complain(warn(out.errorStyle, `the context for kubectl may be left: ${why}\n    fix:  ${fix}`));
   releaseName(dataDir);
@@ -242,6 +247,12 @@ function mastersIn(dataDir: string): readonly string[] | undefined {
   return masters.length === 0 ? undefined : masters.map((m) => m.name);
 }
 
+/** An interrupted restore has no cluster.json yet. */
+function mastersOfRestore(dataDir: string): readonly string[] | undefined {
+  const mark = readMark(dataDir);
+  return typeof mark === "object" && !mark.members.includes(".") ? mark.members : undefined;
+}
+
 async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Promise<boolean> {
   const what = volumes.length === 0 ? dataDir : `${dataDir}, with ${listVolumes(volumes)}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `reset deletes everything in ${what}`, { fix: "trimast reset --yes" });
@@ -259,6 +270,7 @@ async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Prom
  */
 export async function restart(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
+  refuseUnfinishedRestore(dataDir);
   const file = clusterIn(dataDir);
   const { nodes, masters } = apart(dataDir, file, names);
   const chosen = names.length > 0 ? masterNames(file.spec, masters) : file.spec.masters.map((m) => m.name);

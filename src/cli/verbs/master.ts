@@ -11,6 +11,7 @@ import {
   offLoopback,
   prepareCertificates,
   refOf,
+  refuseUnfinishedRestore,
   updateClusterFile,
   withMaster,
 } from "../../cluster/index.js";
@@ -44,6 +45,7 @@ interface Planned {
 /** One master in the foreground: how it runs under systemd, in a container, or across machines. */
 export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
+  refuseUnfinishedRestore(dataDir);
   const planned = await plan(flags);
   const { name } = planned.mine;
   // The configuration is at hand: it stands in for a cluster.json that is lost.

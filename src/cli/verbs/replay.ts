@@ -1,9 +1,19 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type ClusterSpec, shippedCluster, updateClusterFile, withApi, withFreePorts } from "../../cluster/index.js";
+import {
+  type ClusterSpec,
+  isIgnoredFile,
+  readClusterFile,
+  readMark,
+  shippedCluster,
+  updateClusterFile,
+  withApi,
+  withFreePorts,
+} from "../../cluster/index.js";
 import { CliError, type ExitCode } from "../errors.js";
 import { wholeNumber } from "../kv-values.js";
 import type { Out } from "../out.js";
+import { restoreInto } from "../restore-target.js";
 import { ok, warn } from "../style.js";
 import { up } from "./up.js";
 
@@ -22,18 +32,33 @@ export async function replay(file: string, flags: ReplayFlags, out: Out): Promis
   const dataDir = flags.dataDir ?? DATA_DIR;
   const toRevision = flags.toRevision === undefined ? undefined : wholeNumber(flags.toRevision, "--to-revision");
   if (!existsSync(file)) throw new CliError("TE0604", `there is no file ${file}`, { fix: "trimast record FILE makes one" });
-  if (existsSync(dataDir)) throw new CliError("TE0602", `${dataDir} exists, and a recording is replayed into a new directory`);
+  if (!isUnused(dataDir)) throw new CliError("TE0602", `${dataDir} exists, and a recording is replayed into a new directory`);
   const spec = await stillCluster();
   const [master] = spec.masters;
-  const { replayRecording } = await import("../../master/index.js");
   const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
   const name = master?.name ?? "";
-  const facts = await replayRecording({ cluster: spec, name, dataDir: join(dataDir, name), file, toRevision, log }).catch(notReplayed);
-  updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
+  const facts = await restoreInto(dataDir, [name], async (restoration) => {
+    const { replayRecording } = await import("../../master/index.js");
+    const member = { cluster: spec, name, dataDir: join(dataDir, name), log, stageOnly: true };
+    const replayed = await replayRecording({ ...member, file, toRevision }).catch(notReplayed);
+    restoration.publish();
+    updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
+    return replayed;
+  });
   out.print(ok(out.style, `${file}: as it was at revision ${facts.revision}; it knows ${facts.from} to ${facts.to}`));
   if (facts.ending !== "whole") out.complain(warn(out.errorStyle, `${file} is ${facts.ending}: what comes behind that is not known`));
   if (facts.encrypted > 0) out.complain(warn(out.errorStyle, `${facts.encrypted} objects are left out: their values are encrypted`));
   return up({ dataDir, ...(flags.detach === undefined ? {} : { detach: flags.detach }) }, out);
+}
+
+/** New, empty, or left by a replay that was interrupted. */
+function isUnused(dataDir: string): boolean {
+  if (!existsSync(dataDir)) return true;
+  if (!statSync(dataDir).isDirectory()) return false;
+  if (typeof readMark(dataDir) !== "object") return readdirSync(dataDir).every(isIgnoredFile);
+  // The mark may be that of a restore into a real cluster's directory.
+  const file = readClusterFile(dataDir);
+  return file === undefined || file.recording !== undefined;
 }
 
 function notReplayed(error: unknown): never {

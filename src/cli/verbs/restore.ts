@@ -1,6 +1,6 @@
-import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { hasOtherKeys, livingMasters, placeKeys, readClusterFile, updateClusterFile, withoutApi } from "../../cluster/index.js";
+import { filled } from "../../base/index.js";
+import { hasOtherKeys, livingMasters, placeKeys, readClusterFile, readMark, updateClusterFile, withoutApi } from "../../cluster/index.js";
 import type { Imported, NewMember, Restored } from "../../master/index.js";
 import { refuseForeignFiles } from "../data-directory.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -9,17 +9,14 @@ import { wholeNumber } from "../kv-values.js";
 import type { Out } from "../out.js";
 import { masterName } from "../resolve.js";
 import { planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "../restore-plan.js";
+import { restoreInto } from "../restore-target.js";
+import { NO_VOLUMES, type StagedVolumes, stageVolumes } from "../staged-volumes.js";
 import { ok } from "../style.js";
-import { restoreVolumes } from "../volume-backup.js";
 
 export function unreadable(error: unknown): never {
   if (error instanceof Error && error.name === "BackupUnreadable") throw new CliError("TE0601", error.message, { cause: error });
   if (error instanceof Error && error.name === "DirectoryNotEmpty") throw new CliError("TE0602", error.message, { cause: error });
   throw error;
-}
-
-function isFull(directory: string): boolean {
-  return existsSync(directory) && readdirSync(directory).length > 0;
 }
 
 /** Creates one member's data, and reports it. */
@@ -65,28 +62,24 @@ type Beginning = Pick<RestoreFlags, "dataDir" | "name" | "config"> & { readonly 
 /** Every member of the new cluster, or one with --name, from the same source. */
 async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out): Promise<ExitCode> {
   const { dataDir, bumpRevision } = flags;
-  const before = readClusterFile(dataDir);
-  if (before && livingMasters(before).length > 0)
-    throw new CliError("TE0206", `masters run in ${dataDir}`, { fix: `trimast down --data-dir ${quoted(dataDir)}` });
-  refuseForeignFiles(dataDir, plan.spec);
   const names = flags.name === undefined ? plan.spec.masters.map((m) => m.name) : [masterName(plan.spec, flags.name)];
-  // All before the first is written: half of a cluster would be in the way of the next attempt.
-  const full = names.find((name) => isFull(join(dataDir, name)));
-  if (full !== undefined) throw new CliError("TE0602", `${join(dataDir, full)} is not empty`);
-  if (plan.source && hasOtherKeys(dataDir, plan.source.backup))
-    throw new CliError("TE0602", `${join(dataDir, "pki")} holds other keys than ${plan.source.path}`, {
-      fix: `choose another --data-dir, or move ${quoted(join(dataDir, "pki"))} away; --from ${quoted(dataDir)} keeps what is there`,
-    });
-  const volumeLines = await volumesOf(plan, flags);
-  const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
-  for (const name of names) {
-    const done = await write({ cluster: plan.spec, name, dataDir: join(dataDir, name), bumpRevision, log }).catch(unreadable);
-    out.print(ok(out.style, `${name} ${done}`));
-  }
-  if (plan.source) placeKeys(dataDir, plan.source.backup);
-  // One of several: the others are elsewhere, and a start from here must not make empty ones of them.
-  if (flags.name === undefined) rememberCluster(dataDir, plan);
-  for (const line of [...restoredLines(out.style, dataDir, plan), ...volumeLines(out.style)]) out.print(line);
+  refuseTarget(dataDir, plan, names);
+  const lines = await restoreInto(dataDir, names, async (restoration) => {
+    const volumes = await volumesOf(plan, flags);
+    const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
+    const members: string[] = [];
+    for (const name of names) {
+      const member = { cluster: plan.spec, name, dataDir: join(dataDir, name), bumpRevision, log, stageOnly: true };
+      members.push(ok(out.style, `${name} ${await write(member).catch(unreadable)}`));
+    }
+    restoration.publish();
+    await volumes.publish(restoration);
+    if (plan.source) placeKeys(dataDir, plan.source.backup);
+    // One of several: the others are elsewhere, and a start from here must not make empty ones of them.
+    if (flags.name === undefined) rememberCluster(dataDir, plan);
+    return [...members, ...restoredLines(out.style, dataDir, plan), ...volumes.lines(out.style)];
+  });
+  for (const line of lines) out.print(line);
   const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
   out.print(
     flags.name === undefined
@@ -96,11 +89,27 @@ async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out
   return EXIT.done;
 }
 
+function refuseTarget(dataDir: string, plan: RestorePlan, names: readonly string[]): void {
+  const before = readClusterFile(dataDir);
+  if (before && livingMasters(before).length > 0)
+    throw new CliError("TE0206", `masters run in ${dataDir}`, { fix: `trimast down --data-dir ${quoted(dataDir)}` });
+  const mark = readMark(dataDir);
+  if (typeof mark !== "object") refuseForeignFiles(dataDir, plan.spec);
+  else {
+    // Finishing this restore would remove the mark, and that master would then start empty.
+    const unfinished = plan.spec.masters.find(({ name }) => mark.members.includes(name) && !names.includes(name));
+    if (unfinished !== undefined)
+      throw new CliError("TE0118", `the restore of ${unfinished.name} into ${dataDir} did not finish`, filled({ fix: mark.command }));
+  }
+  if (plan.source && hasOtherKeys(dataDir, plan.source.backup))
+    throw new CliError("TE0602", `${join(dataDir, "pki")} holds other keys than ${plan.source.path}`, {
+      fix: `choose another --data-dir, or move ${quoted(join(dataDir, "pki"))} away; --from ${quoted(dataDir)} keeps what is there`,
+    });
+}
+
 /** One member alone is restored on a machine of several, and volumes belong to the one that they were saved on. */
-function volumesOf({ source }: RestorePlan, { name, snapshot, dataDir }: Beginning) {
-  const known = source?.backup.volumes ?? [];
-  if (snapshot === undefined || name !== undefined) return () => [];
-  return restoreVolumes(snapshot, dataDir, known);
+async function volumesOf({ source }: RestorePlan, { name, snapshot, dataDir }: Beginning): Promise<StagedVolumes> {
+  return snapshot === undefined || name !== undefined ? NO_VOLUMES : stageVolumes(snapshot, dataDir, source?.backup.volumes ?? []);
 }
 
 function rememberCluster(dataDir: string, plan: RestorePlan): void {

@@ -14,6 +14,7 @@ import {
   MasterFailed,
   masterDirectory,
   rangeText,
+  refuseUnfinishedRestore,
   Supervisor,
   stopProcesses,
   VERSION,
@@ -43,6 +44,7 @@ export async function up(typed: UpFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(typed.dataDir, process.env);
   // Clusters with names run side by side.
   const flags = givenName(dataDir) === undefined ? typed : { ...typed, ports: "auto" };
+  refuseUnfinishedRestore(dataDir);
   const before = rememberedCluster(dataDir, namesCluster(flags));
   if (before && (livingSupervisor(before) || livingMasters(before).length > 0)) return alreadyRuns(dataDir, before, flags, out);
   refuseFullDisk(dataDir);
@@ -198,7 +200,7 @@ function announce(plan: Plan, flags: UpFlags, { supervisor, report, readyMs, con
 
 function explain(error: unknown, plan: Plan): CliError {
   const cliError = toCliError(error);
-  if (!(error instanceof MasterFailed)) return cliError;
+  if (!(error instanceof MasterFailed) || error.failure.refusal !== undefined) return cliError;
   const log = resolve(plan.dataDir, "logs", `${error.master}.log`);
   if (cliError.code === "TE0301")
     return new CliError("TE0301", `${error.master}: ${error.failure.message}`, {

@@ -1,4 +1,5 @@
 import { type Bytes, copyBytes, NO_BYTES } from "../../base/index.js";
+import type { AlarmMember } from "../../wire/gen/etcd-rpc.js";
 import { Reader, readBytes, readCounter } from "../../wire/index.js";
 import { LogDamaged, LogRecords, RECORD_TYPE } from "./log-records.js";
 
@@ -124,4 +125,10 @@ function parseHeader(bytes: Bytes): { readonly user: string; readonly authRevisi
     else r.skipType(tag & 7);
   }
   return { user, authRevision };
+}
+
+/** What an etcd's log has beyond its database, and the alarms under which the first of these entries was applied. */
+export interface EtcdTail {
+  readonly entries: readonly EtcdEntry[];
+  readonly alarms: readonly AlarmMember[];
 }

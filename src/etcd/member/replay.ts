@@ -3,7 +3,7 @@ import { type Bytes, index, term } from "../../base/index.js";
 import type { BeginLoad } from "../../mvcc/types.js";
 import * as rpc from "../../wire/gen/etcd-rpc.js";
 import { Command, LeaseCheckpointCommand } from "../../wire/gen/trimast-command.js";
-import { type EtcdEntry, type EtcdRequest, parseRequest, REQUEST_FIELD } from "../database/index.js";
+import { type EtcdRequest, type EtcdTail, parseRequest, REQUEST_FIELD } from "../database/index.js";
 import { Applier, NO_TOKENS, type State } from "./applier.js";
 import { COMMAND_KINDS } from "./commands.js";
 import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "./limits.js";
@@ -25,7 +25,7 @@ export interface Replay {
 const nothing = (): void => {};
 
 /** Applies what a real etcd had in its log and not yet in its database. The store's revision then. */
-export async function replayEtcdEntries(replay: Replay, entries: readonly EtcdEntry[]): Promise<number> {
+export async function replayEtcdEntries(replay: Replay, { entries, alarms }: EtcdTail): Promise<number> {
   const { backend, members } = replay;
   const before = backend.checkpointed;
   if (before === undefined) throw new Error("the entries follow a checkpoint");
@@ -40,6 +40,9 @@ export async function replayEtcdEntries(replay: Replay, entries: readonly EtcdEn
     compacted: nothing,
     tokens: NO_TOKENS,
   });
+  // etcd logs writes that it then refuses because of an alarm. They must be refused here too.
+  for (const { memberId, alarm } of alarms)
+    mvcc.apply({ kind: "alarm", action: "activate", memberId, alarm: alarm === rpc.AlarmType.CORRUPT ? "corrupt" : "nospace" });
   for (const entry of entries) {
     const request = parseRequest(entry);
     const data = request && (await toCommand(request, replay.hashPassword));
