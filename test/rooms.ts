@@ -23,7 +23,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   disposal: { may: ["base", "host"] },
   // node: a native checksum.
   wal: { may: ["base", "host"], node: true },
-  backend: { may: ["base", "host"], node: true },
+  backend: { may: ["base", "host", "host/node", "disposal"], node: true },
   bbolt: { may: ["base"], pure: true },
   // Types and a table; not "pure" only because its calls are typed as promises.
   "etcd/api": { may: ["base"] },

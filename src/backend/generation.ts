@@ -1,16 +1,17 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Bytes, check } from "../base/index.js";
+import { DiskError, type Log } from "../host/index.js";
 import { addPack, bucketOf, copyDigests, type Digests, digestOf, firstDifference, removePack } from "./digest.js";
 import { Directory } from "./directory.js";
+import { ifPresent, levelFailure, mustExist, readTwice } from "./failures.js";
 import { CHANGED_PACKS_MAX, OPEN_SLICE_KEYS, PACK_BYTES, RECLAIM_BYTES_MIN, SCAN_SLICE_BYTES, SCAN_SLICE_PACKS } from "./limits.js";
 import { isMetaKey, MetaKeys, metaKeyBehind } from "./meta-keys.js";
-import { type NativeDb, openNative, readFailure, writeFailure } from "./native.js";
+import { type NativeDb, openNative } from "./native.js";
 import { crcOf, PACK_HEAD_BYTES, type Pack, type Pair, pairsOf, valueIn, verifyPack } from "./pack.js";
 import { repack, type Settled, type Write } from "./pack-layer.js";
 import { Reclaimer } from "./reclaimer.js";
 import { CRC_BYTES, decodeMeta, encodeMeta, encodeStored, type StoredMeta, verifyStored } from "./record.js";
-import { tablesIn, verifyTables } from "./tables.js";
 import { BackendDamaged, type CheckpointMeta, type SpaceKey } from "./types.js";
 
 export type Range = { readonly from: SpaceKey; readonly to: SpaceKey };
@@ -27,8 +28,7 @@ export interface Pin {
 export interface GenerationOptions {
   readonly cacheBytes: number;
   readonly mayCreate: boolean;
-  /** Check every block before reading any: the last start may have died because of a damaged one. */
-  readonly verifyTables: boolean;
+  readonly log: Log;
   /** Written in format 1, one pair per key: readable, but not writable. */
   readonly unpacked?: boolean;
 }
@@ -54,26 +54,26 @@ export class Generation {
   #readers = 0;
   #retire: (() => Promise<void>) | undefined;
   readonly #reclaimer: Reclaimer;
+  #hasMetDamage = false;
 
-  private constructor(db: NativeDb, location: string, keys: StoredKeys, unpacked: boolean) {
+  private constructor(db: NativeDb, location: string, keys: StoredKeys, options: GenerationOptions) {
     this.#db = db;
     this.location = location;
-    this.#unpacked = unpacked;
+    this.#unpacked = options.unpacked === true;
     this.#directory = keys.directory;
     this.#metaKeys = keys.metaKeys;
-    this.#reclaimer = new Reclaimer({ db, directory: keys.directory, sizeBytes: () => this.sizeBytes() });
+    this.#reclaimer = new Reclaimer({ db, directory: keys.directory, sizeBytes: () => this.sizeBytes(), log: options.log });
     const stored = this.#readMeta();
     this.#meta = stored?.meta;
     this.#digests = stored?.digests ?? new Map();
   }
 
+  /** An existing database must have passed `inspectDatabase`. */
   static async open(location: string, options: GenerationOptions): Promise<Generation> {
-    const tables = await tablesIn(location);
     const db = await openNative(location, options);
     try {
-      await verifyTables(location, tables, { everything: options.verifyTables });
-      const keys = await storedKeys(db);
-      const generation = new Generation(db, location, keys, options.unpacked === true);
+      const keys = await readTwice(() => storedKeys(db, location));
+      const generation = new Generation(db, location, keys, options);
       await generation.#noteLeftovers(keys);
       return generation;
     } catch (error) {
@@ -93,6 +93,11 @@ export class Generation {
 
   get meta(): CheckpointMeta | undefined {
     return this.#meta;
+  }
+
+  /** A read or write has thrown BackendDamaged. */
+  get hasMetDamage(): boolean {
+    return this.#hasMetDamage;
   }
 
   get(key: SpaceKey): Bytes | undefined {
@@ -134,13 +139,10 @@ export class Generation {
     const touched = this.#touchedBy(changes);
     for (let from = 0; from < touched.length; from += CHANGED_PACKS_MAX) {
       const slice = touched.slice(from, from + CHANGED_PACKS_MAX);
-      const olds = await this.#readMany(slice.map((each) => each.packKey ?? ""));
+      const olds = await this.#readPacks(slice.map((each) => each.packKey));
       for (const [at, { packKey, writes }] of slice.entries()) {
-        const stored = packKey === undefined ? undefined : olds[at];
-        if (packKey !== undefined && stored !== undefined) {
-          verifyPack(packKey, stored);
-          next.remove({ key: packKey, stored });
-        }
+        const stored = olds[at];
+        if (packKey !== undefined && stored !== undefined) next.remove({ key: packKey, stored });
         for (const pack of repack(packKey, stored, writes)) next.put(pack);
       }
     }
@@ -175,13 +177,15 @@ export class Generation {
     await this.#writeBatch(next.batch);
     this.#underWay = undefined;
     this.#metaKeys.advance(key, obsolete);
-    this.#meta = meta;
+    this.#meta = { appliedIndex: meta.appliedIndex, appliedTerm: meta.appliedTerm, state: meta.state };
   }
 
   pin(): Pin {
-    this.#readers++;
     const snapshot = this.#db.snapshot();
-    return { snapshot, stored: this.#readMeta(snapshot) };
+    // If this throws, the snapshot closes with the database, and no reader is counted.
+    const stored = this.#readMeta(snapshot);
+    this.#readers++;
+    return { snapshot, stored };
   }
 
   async unpin(pin: Pin): Promise<void> {
@@ -192,6 +196,25 @@ export class Generation {
 
   /** Pairs in order, each verified. Buckets that the range covers completely are also compared with the checkpoint's digest. */
   async *pairs(range: Range, pin: Pin): AsyncGenerator<readonly Pair[]> {
+    try {
+      yield* this.#scan(range, pin);
+    } catch (error) {
+      const failure = levelFailure(error, this.location, "read");
+      throw failure instanceof BackendDamaged ? await this.#scanAgain(range, pin, failure) : failure;
+    }
+  }
+
+  /** Damage must show on a second scan too. If it does not, the first still fails: its caller may have received too few pairs. */
+  async #scanAgain(range: Range, pin: Pin, first: BackendDamaged): Promise<unknown> {
+    try {
+      for await (const _ of this.#scan(range, pin));
+    } catch (error) {
+      return this.#failure(error, "read");
+    }
+    return new DiskError("EIO", this.location, "two reads gave different data in", { cause: first });
+  }
+
+  async *#scan(range: Range, pin: Pin): AsyncGenerator<readonly Pair[]> {
     const found: Digests = new Map();
     const iterator = this.#db.iterator({
       gte: await this.#packAtOrBelow(range.from, pin),
@@ -211,8 +234,6 @@ export class Generation {
         const pairs = this.#unpack(entries, found).filter(([key]) => key >= range.from && key < range.to);
         if (pairs.length > 0) yield pairs;
       }
-    } catch (error) {
-      throw readFailure(error);
     } finally {
       await ahead.catch(() => {});
       await iterator.close();
@@ -223,14 +244,12 @@ export class Generation {
 
   /** Bytes of all files. */
   async sizeBytes(): Promise<number> {
-    const names = await readdir(this.location);
+    const names = await mustExist(this.location, "list", () => readdir(this.location));
     // Files that a compaction removes meanwhile count as 0 bytes.
-    const sizes = names.map((name) =>
-      stat(join(this.location, name)).then(
-        (stats) => stats.size,
-        () => 0,
-      ),
-    );
+    const sizes = names.map(async (name) => {
+      const path = join(this.location, name);
+      return (await ifPresent(path, "stat", () => stat(path)))?.size ?? 0;
+    });
     return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
   }
 
@@ -261,28 +280,36 @@ export class Generation {
 
   #readPack(packKey: SpaceKey): Buffer | undefined {
     if (this.#lastRead?.packKey === packKey) return this.#lastRead.stored;
-    const stored = this.#read(packKey);
+    const stored = this.#read(packKey, verifyPack);
     if (stored === undefined) return undefined;
-    verifyPack(packKey, stored);
     this.#lastRead = { packKey, stored };
     return stored;
   }
 
-  #read(key: SpaceKey, snapshot?: Pin["snapshot"]): Buffer | undefined {
-    try {
-      return snapshot === undefined ? this.#db.getSync(key) : this.#db.getSync(key, { snapshot });
-    } catch (error) {
-      throw readFailure(error);
+  /** Reads and verifies one value. Damage must show on a second read too. */
+  #read(key: SpaceKey, verify: (key: SpaceKey, stored: Buffer) => void, snapshot?: Pin["snapshot"]): Buffer | undefined {
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        const stored = snapshot === undefined ? this.#db.getSync(key) : this.#db.getSync(key, { snapshot });
+        if (stored !== undefined) verify(key, stored);
+        return stored;
+      } catch (error) {
+        if (!(isFirst && levelFailure(error, this.location, "read") instanceof BackendDamaged)) throw this.#failure(error, "read");
+      }
     }
+  }
+
+  #failure(error: unknown, operation: "read" | "checkpoint"): unknown {
+    const failure = levelFailure(error, this.location, operation);
+    if (failure instanceof BackendDamaged) this.#hasMetDamage = true;
+    return failure;
   }
 
   /** The meta in this snapshot; that of the running batch if the snapshot already contains it. */
   #readMeta(snapshot?: Pin["snapshot"]): StoredMeta | undefined {
     for (const key of [this.#underWay, this.#metaKeys.newest]) {
-      const stored = key === undefined ? undefined : this.#read(key, snapshot);
-      if (key === undefined || stored === undefined) continue;
-      verifyStored(key, stored);
-      return decodeMeta(stored.subarray(CRC_BYTES));
+      const stored = key === undefined ? undefined : this.#read(key, verifyStored, snapshot);
+      if (stored !== undefined) return decodeMeta(stored.subarray(CRC_BYTES));
     }
     return undefined;
   }
@@ -295,8 +322,6 @@ export class Generation {
     try {
       for (let key = await keys.next(); key !== undefined; key = await keys.next()) if (!isMetaKey(key)) return key;
       return from;
-    } catch (error) {
-      throw readFailure(error);
     } finally {
       await keys.close();
     }
@@ -318,11 +343,20 @@ export class Generation {
     return pairs;
   }
 
-  async #readMany(keys: SpaceKey[]): Promise<readonly (Buffer | undefined)[]> {
+  /** Verified packs; undefined for a key that is undefined or has no pack. */
+  async #readPacks(keys: readonly (SpaceKey | undefined)[]): Promise<readonly (Buffer | undefined)[]> {
     try {
-      return await this.#db.getMany(keys);
+      const packs = await this.#db.getMany(keys.map((key) => key ?? ""));
+      return keys.map((key, at) => {
+        const stored = packs[at];
+        if (key === undefined || stored === undefined) return undefined;
+        verifyPack(key, stored);
+        return stored;
+      });
     } catch (error) {
-      throw readFailure(error);
+      const failure = levelFailure(error, this.location, "read");
+      if (!(failure instanceof BackendDamaged)) throw failure;
+      return keys.map((key) => (key === undefined ? undefined : this.#read(key, verifyPack)));
     }
   }
 
@@ -330,7 +364,7 @@ export class Generation {
     try {
       await batch.write({ sync: true });
     } catch (error) {
-      throw writeFailure(error, this.location);
+      throw this.#failure(error, "checkpoint");
     }
   }
 }
@@ -378,7 +412,7 @@ interface StoredKeys {
   readonly metaKeys: MetaKeys;
 }
 
-async function storedKeys(db: NativeDb): Promise<StoredKeys> {
+async function storedKeys(db: NativeDb, location: string): Promise<StoredKeys> {
   const directory = new Directory();
   const metas: SpaceKey[] = [];
   let last: SpaceKey | undefined;
@@ -392,7 +426,7 @@ async function storedKeys(db: NativeDb): Promise<StoredKeys> {
       last = slice[slice.length - 1];
     }
   } catch (error) {
-    throw readFailure(error);
+    throw levelFailure(error, location, "read");
   } finally {
     await keys.close();
   }

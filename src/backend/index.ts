@@ -1,5 +1,7 @@
-export { type LevelBackend, openLevelBackend } from "./level.js";
+export { withBackendCopy } from "./copy.js";
+export type { LevelBackend } from "./level.js";
 export { createMemoryBackend, createMemoryStore, type MemoryBackendOptions, type MemoryStore } from "./memory.js";
+export { openLevelBackend } from "./open.js";
 export type {
   Backend,
   BackendOptions,

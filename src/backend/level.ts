@@ -1,94 +1,29 @@
 import { join } from "node:path";
 import { Bug, type Bytes, check } from "../base/index.js";
-import type { Disk } from "../host/index.js";
-import { type Current, FORMAT_VERSION, generationName, generationOf, RunningMarker, readCurrent, writeCurrent } from "./files.js";
+import { removeGeneration } from "../disposal/index.js";
+import { type Current, FORMAT, generationName, writeCurrent } from "./files.js";
 import { EVERYTHING, Generation, type Range } from "./generation.js";
-import { CACHE_BYTES } from "./limits.js";
+import type { RunningMarker } from "./marker.js";
 import { Overlay } from "./overlay.js";
 import type { Pair } from "./pack.js";
 import { PackLayer, type Tops, topsOf } from "./pack-layer.js";
 import { Turns } from "./turns.js";
-import {
-  type Backend,
-  BackendDamaged,
-  type BackendOptions,
-  type BackendSnapshot,
-  type CheckpointMeta,
-  type Replacement,
-  type SpaceKey,
-} from "./types.js";
-
-/** Opens the backend in `directory`, creating it when there is none. Throws BackendDamaged or BackendTooNew. */
-export async function openLevelBackend(options: BackendOptions): Promise<LevelBackend> {
-  const { disk, directory, log } = options;
-  const current = (await readCurrent(disk, directory)) ?? (await createCurrent(disk, directory));
-  await removeStale(disk, directory, current);
-  const marker = new RunningMarker(disk, directory);
-  const stop = await marker.raise();
-  if (stop !== "clean") log.warn("backend was not closed cleanly, verifying all records", {});
-  const location = join(options.nativeDirectory, generationName(current.generation));
-  // An unused one is empty, so it can get the new format.
-  const unpacked = current.format < FORMAT_VERSION && current.used;
-  const cacheBytes = options.cacheBytes ?? CACHE_BYTES;
-  const generation = await Generation.open(location, {
-    cacheBytes,
-    mayCreate: !current.used,
-    verifyTables: stop === "while reading",
-    unpacked,
-  });
-  if (current.used && generation.meta === undefined) {
-    await generation.close();
-    throw new BackendDamaged(`${location} has lost its checkpoint`);
-  }
-  const backend = new LevelBackend({ ...options, cacheBytes }, { marker, current, generation });
-  if (unpacked) await rewrite(backend, generation.meta, log);
-  return backend;
-}
-
-/** Converts the backend to the present format, as a replacement of itself: a crash meanwhile leaves the old one. */
-async function rewrite(backend: LevelBackend, meta: CheckpointMeta | undefined, log: BackendOptions["log"]): Promise<void> {
-  check(meta !== undefined, "a used backend has a checkpoint");
-  log.info("migrating the backend to this version's format", {});
-  const replacement = await backend.beginReplace();
-  for await (const pairs of backend.scan(EVERYTHING)) await replacement.put(pairs);
-  await replacement.commit(meta);
-}
-
-/**
- * CURRENT is created before the first database. A directory with a database but without CURRENT was not created by us, or lost the file.
- */
-async function createCurrent(disk: Disk, directory: string): Promise<Current> {
-  await makeDurableDirectory(disk, directory);
-  const names = await disk.list(directory);
-  if (names.some((name) => generationOf(name) !== undefined)) {
-    throw new BackendDamaged(`${directory} holds a database, but the file that says which is gone`);
-  }
-  const current = { generation: 1, used: false, format: FORMAT_VERSION };
-  await writeCurrent(disk, directory, current);
-  return current;
-}
-
-/** Syncs every level from the root down: if a crash loses a parent's entry for the directory, the database is lost with it. */
-async function makeDurableDirectory(disk: Disk, directory: string): Promise<void> {
-  await disk.makeDirectory(directory);
-  const parts = directory.split("/").filter((part) => part !== "" && part !== ".");
-  for (let depth = 0; depth < parts.length; depth++) {
-    await disk.syncDirectory(depth === 0 ? "." : parts.slice(0, depth).join("/"));
-  }
-}
-
-/** Removes replacements that were never committed, and generations that a committed one replaced. */
-async function removeStale(disk: Disk, directory: string, current: Current): Promise<void> {
-  for (const name of await disk.list(directory)) {
-    const generation = generationOf(name);
-    if (generation !== undefined && generation !== current.generation) await disk.remove(`${directory}/${name}`);
-  }
-}
+import type { Backend, BackendOptions, BackendSnapshot, CheckpointMeta, Replacement, SpaceKey } from "./types.js";
 
 interface Opened {
+  /** It says `suspect`. */
   readonly marker: RunningMarker;
   readonly current: Current;
   readonly generation: Generation;
+}
+
+/** A replacement's database. From `committing` on CURRENT may name it, even if the commit fails, so it is never removed. */
+interface Successor {
+  readonly number: number;
+  readonly generation: Generation;
+  /** After a failed write its log may end in half a record, which no further record may follow. */
+  readonly writes: Turns;
+  phase: "filling" | "committing" | "abandoned";
 }
 
 /** An overlay in memory above a LevelDB that only contains complete checkpoints. */
@@ -102,7 +37,9 @@ export class LevelBackend implements Backend {
   #generation: Generation;
   /** Replaced generations that still have readers. */
   readonly #retired = new Set<Generation>();
-  #replacing = false;
+  /** Set from `beginReplace` until the replacement is committed or removed, or has failed to open. */
+  #replacing: Promise<Successor> | undefined;
+  #isProved = false;
   #closed = false;
 
   constructor(options: BackendOptions & { readonly cacheBytes: number }, opened: Opened) {
@@ -145,7 +82,7 @@ export class LevelBackend implements Backend {
   scan(range: Range): AsyncIterable<readonly Pair[]> {
     const generation = this.#generation;
     const pin = generation.pin();
-    const proved = () => this.#marker.proved();
+    const proved = () => this.#proved();
     return (async function* () {
       try {
         yield* generation.pairs(range, pin);
@@ -182,22 +119,21 @@ export class LevelBackend implements Backend {
   }
 
   async beginReplace(): Promise<Replacement> {
-    check(!this.#replacing, "one replacement at a time");
-    this.#replacing = true;
-    const number = this.#current.generation + 1;
-    const { disk, directory, cacheBytes } = this.#options;
-    await disk.remove(`${directory}/${generationName(number)}`);
-    const location = join(this.#options.nativeDirectory, generationName(number));
-    const generation = await Generation.open(location, { cacheBytes, mayCreate: true, verifyTables: false });
-    return {
-      put: (pairs) => generation.write(layerOf(pairs, generation).settle()),
-      commit: (meta) => this.#turns.run(() => this.#replace(generation, number, meta)),
-      abandon: async () => {
-        this.#replacing = false;
-        await generation.close();
-        await this.#removeGeneration(number);
-      },
-    };
+    check(!this.#closed, "backend used after close");
+    check(this.#replacing === undefined, "one replacement at a time");
+    this.#replacing = this.#createSuccessor();
+    try {
+      const successor = await this.#replacing;
+      const { generation, writes } = successor;
+      return {
+        put: (pairs) => writes.run(() => generation.write(layerOf(pairs, generation).settle())),
+        commit: (meta) => this.#commit(successor, meta),
+        abandon: () => this.#abandon(successor),
+      };
+    } catch (error) {
+      this.#replacing = undefined;
+      throw error;
+    }
   }
 
   sizeBytes(): Promise<number> {
@@ -208,33 +144,82 @@ export class LevelBackend implements Backend {
     await this.#generation.defragment();
   }
 
+  /** Writes no data. An unfinished replacement is closed, and the next open removes it. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
     await this.#turns.idle();
-    for (const generation of [this.#generation, ...this.#retired]) await generation.close();
-    await this.#marker.lower();
+    // The caller of `beginReplace` gets its failure.
+    const [replacing] = await Promise.allSettled([this.#replacing]);
+    const successor = replacing.status === "fulfilled" ? replacing.value : undefined;
+    await successor?.writes.idle();
+    for (const generation of [this.#generation, ...this.#retired, successor?.generation]) await generation?.close();
+    if (this.#generation.hasMetDamage) await this.#marker.write("suspect");
+    // A failed write may have left a torn record, which the next start only accepts if the marker is there.
+    else if (!this.#turns.hasFailed) await this.#marker.write("clean");
+  }
+
+  /** Called after a successful scan or checkpoint. Writes the marker only the first time. */
+  async #proved(): Promise<void> {
+    if (this.#isProved || this.#closed) return;
+    this.#isProved = true;
+    await this.#marker.write("killed");
   }
 
   async #write(layer: PackLayer, meta: CheckpointMeta): Promise<void> {
+    const format = this.#formatFor(meta);
+    const raisesBar = format === FORMAT.barring && this.#current.format < format;
+    if (raisesBar) await this.#setCurrent({ ...this.#current, format });
     await this.#generation.write(layer.settle(), meta);
     this.#overlay.drop(layer);
-    await this.#marker.proved();
-    if (!this.#current.used) await this.#setCurrent({ ...this.#current, used: true, format: FORMAT_VERSION });
+    await this.#proved();
+    // One write of CURRENT per checkpoint: the barring format already says that the database exists, so `used` can wait for the next.
+    if (!this.#current.used && !raisesBar) await this.#setCurrent({ ...this.#current, used: true, format });
+  }
+
+  #formatFor(meta: CheckpointMeta): number {
+    return Math.max(this.#current.format, meta.barsOlderReleases === true ? FORMAT.barring : FORMAT.packs);
+  }
+
+  async #createSuccessor(): Promise<Successor> {
+    const number = this.#current.generation + 1;
+    await this.#removeGeneration(number);
+    const location = join(this.#options.nativeDirectory, generationName(number));
+    const generation = await Generation.open(location, { ...this.#options, mayCreate: true });
+    return { number, generation, writes: new Turns(), phase: "filling" };
+  }
+
+  async #abandon(successor: Successor): Promise<void> {
+    if (successor.phase !== "filling" || this.#closed) return;
+    successor.phase = "abandoned";
+    try {
+      await successor.writes.idle();
+      await successor.generation.close();
+      await this.#removeGeneration(successor.number);
+    } finally {
+      this.#replacing = undefined;
+    }
+  }
+
+  async #commit(successor: Successor, meta: CheckpointMeta): Promise<void> {
+    check(!this.#closed, "backend used after close");
+    check(successor.phase === "filling", "a replacement ends once");
+    successor.phase = "committing";
+    await this.#turns.run(() => this.#replace(successor, meta));
   }
 
   /** The new database is complete and synced before CURRENT names it, which is the commit. */
-  async #replace(generation: Generation, number: number, meta: CheckpointMeta): Promise<void> {
-    await generation.write(layerOf([], generation).settle(), meta);
+  async #replace({ generation, number, writes }: Successor, meta: CheckpointMeta): Promise<void> {
+    await writes.run(() => generation.write(layerOf([], generation).settle(), meta));
     const { disk, directory } = this.#options;
     await disk.syncDirectory(`${directory}/${generationName(number)}`);
     await disk.syncDirectory(directory);
-    await this.#setCurrent({ generation: number, used: true, format: FORMAT_VERSION });
+    await this.#setCurrent({ generation: number, used: true, format: this.#formatFor(meta) });
     const [old, oldNumber] = [this.#generation, number - 1];
     this.#generation = generation;
     this.#tops = topsOf(generation.tops);
     this.#overlay.clear();
-    this.#replacing = false;
+    this.#replacing = undefined;
     this.#retired.add(old);
     await old.retire(async () => {
       this.#retired.delete(old);
@@ -248,7 +233,8 @@ export class LevelBackend implements Backend {
   }
 
   async #removeGeneration(number: number): Promise<void> {
-    await this.#options.disk.remove(`${this.#options.directory}/${generationName(number)}`);
+    const { disk, directory } = this.#options;
+    await removeGeneration(disk, { path: `${directory}/${generationName(number)}`, number }, { current: this.#current.generation });
   }
 }
 

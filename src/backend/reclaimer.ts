@@ -1,3 +1,4 @@
+import type { Log } from "../host/index.js";
 import type { Directory } from "./directory.js";
 import { RECLAIM_BYTES_MIN, RECLAIM_PACKS, RECLAIM_SHARE } from "./limits.js";
 import type { NativeDb } from "./native.js";
@@ -8,6 +9,7 @@ interface ReclaimerParts {
   readonly directory: Pick<Directory, "at" | "find">;
   /** Bytes of all files. */
   readonly sizeBytes: () => Promise<number>;
+  readonly log: Log;
 }
 interface Dead {
   readonly from: SpaceKey;
@@ -36,8 +38,11 @@ export class Reclaimer {
   /** To be called after each batch. Works beside reads and writes, if there is enough to gain. */
   start(): void {
     if (this.#running !== undefined || this.#isClosed || (this.#dead?.bytes ?? 0) < RECLAIM_BYTES_MIN) return;
-    // A disk that fails makes the next checkpoint fail, which says so.
-    const run = this.#run().catch(() => false);
+    // No data depends on this work, and the next batch tries again.
+    const run = this.#run().catch((error: unknown) => {
+      this.#parts.log.warn("cannot reclaim the backend's disk space", { why: String(error) });
+      return false;
+    });
     this.#running = run.then((hasMerged) => {
       this.#running = undefined;
       // Packs may have been removed meanwhile.

@@ -3,6 +3,10 @@ export class Turns {
   #last: Promise<unknown> = Promise.resolve();
   #failure: { readonly error: unknown } | undefined;
 
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
   run<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#last.then(async () => {
       if (this.#failure) throw this.#failure.error;

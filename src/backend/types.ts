@@ -20,6 +20,8 @@ export interface CheckpointMeta {
   readonly appliedTerm: Term;
   /** Opaque to the backend: membership, cluster version and the like, encoded by the member. */
   readonly state: Bytes;
+  /** Releases up to 0.3.0 must not open this checkpoint, nor any later one. Write-only: it is not returned with the meta. */
+  readonly barsOlderReleases?: boolean;
 }
 
 export interface Backend extends Space {
@@ -28,7 +30,7 @@ export interface Backend extends Space {
   /** Bytes of keys and values written since the last call of `checkpoint`; repeated writes count each time. */
   pendingBytes(): number;
   /** Makes everything written so far durable as one atomic batch, with `meta`. One in flight: a second call waits its turn.
-   *  Rejects only when the disk failed: the process must stop. */
+   *  Rejects with DiskError or BackendDamaged; after that only `close` is of use. */
   checkpoint(meta: CheckpointMeta): Promise<void>;
   /** Every pair with from <= key < to in order, as of the last durable checkpoint when the call was made, checksums verified.
    *  Throws BackendDamaged. Used to rebuild the index, for hashes and for snapshots. Batches of pairs, yielding between. */
@@ -57,7 +59,7 @@ export interface Replacement {
   abandon(): Promise<void>;
 }
 
-/** The stored state is damaged. The member discards it, logs that, and rebuilds from its peers. */
+/** The stored state is damaged. A checksum failed on two reads, a file is missing, or files contradict each other; never an errno. */
 export class BackendDamaged extends Error {
   override readonly name = "BackendDamaged";
 }

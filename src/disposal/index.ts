@@ -1,8 +1,8 @@
 import { check } from "../base/index.js";
 import type { Disk, DiskFile } from "../host/index.js";
 
-/** Files that hold no data of the store: unfinished files, markers, and files that are rewritten at the next start. */
-const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full)$/;
+/** Files that hold no data of the store: unfinished files, markers, temporary copies, and files that are rewritten at the next start. */
+const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|trimast-copy-\w{6})$/;
 /** Damaged data gets this ending, followed by a number, until a successor is verified. */
 const SET_ASIDE = /\.damaged-\d+$/;
 

@@ -1,46 +1,10 @@
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { build } from "esbuild";
-import { afterEach, describe, expect, test } from "vitest";
-import {
-  BackendDamaged,
-  BackendTooNew,
-  createMemoryBackend,
-  createMemoryStore,
-  type LevelBackend,
-  openLevelBackend,
-} from "../../src/backend/index.js";
-import { crc32c, seededRandom, utf8, utf8Text } from "../../src/base/index.js";
-import type { Log } from "../../src/host/index.js";
-import { createNodeDisk } from "../../src/host/node/index.js";
+import { describe, expect, test, vi } from "vitest";
+import { BackendDamaged, BackendTooNew, createMemoryBackend, createMemoryStore, type LevelBackend } from "../../src/backend/index.js";
+import { crc32c, seededRandom, utf8 } from "../../src/base/index.js";
 import { backendConformance, meta, scanned } from "../conformance/backend.js";
-import { copyAsKilled } from "./killed.js";
-
-const roots: string[] = [];
-afterEach(() => {
-  for (const root of roots.splice(0)) rmSync(root, { recursive: true, force: true });
-});
-
-function silentLog(lines: string[] = []): Log {
-  const note = (line: string) => {
-    lines.push(line);
-  };
-  return { debug: note, info: note, warn: note, error: note, with: () => silentLog(lines) };
-}
-
-/** A directory with a backend in it, or a copy of one as a crash would leave it. */
-async function place(copyOf?: string) {
-  const root = mkdtempSync(join(tmpdir(), "trimast-backend-"));
-  roots.push(root);
-  if (copyOf !== undefined) copyAsKilled(copyOf, root);
-  const disk = await createNodeDisk(root);
-  const nativeDirectory = join(root, "m1/backend");
-  const lines: string[] = [];
-  const open = (): Promise<LevelBackend> => openLevelBackend({ disk, directory: "m1/backend", nativeDirectory, log: silentLog(lines) });
-  return { root, nativeDirectory, lines, open };
-}
+import { filled, place } from "./place.js";
 
 backendConformance("level", () => place());
 backendConformance("memory", async () => {
@@ -51,17 +15,6 @@ backendConformance("memory with delays", async () => {
   const store = createMemoryStore();
   return { open: async () => createMemoryBackend({ store, delay: (run) => setImmediate(run) }) };
 });
-
-async function filled(open: () => Promise<LevelBackend>, checkpoints = 6): Promise<LevelBackend> {
-  const backend = await open();
-  for (let at = 1; at <= checkpoints; at++) {
-    for (let n = 0; n < 50; n++) backend.put(`r${String(at * 100 + n)}`, utf8(`value ${at}.${n} ${"x".repeat(n)}`));
-    backend.put("state", utf8(`at ${at}`));
-    if (at > 2) backend.delete(`r${(at - 1) * 100 + 7}`);
-    await backend.checkpoint(meta(at, `s${at}`));
-  }
-  return backend;
-}
 
 describe("crashes of the level backend", () => {
   test("a copy taken at any moment opens at a checkpoint, whole", async () => {
@@ -78,33 +31,21 @@ describe("crashes of the level backend", () => {
     await backend.close();
   });
 
-  test("a clean stop leaves no marker; three starts in a row that died while reading are damage, not a fourth abort", async () => {
+  test("a clean stop leaves no marker; starts that die while reading are never damage, also for an earlier release", async () => {
     const here = await place();
     await (await filled(here.open)).close();
-    expect(existsSync(join(here.nativeDirectory, "RUNNING"))).toBe(false);
-    let from = here.root;
+    expect(existsSync(here.path("RUNNING"))).toBe(false);
+    // The count at which earlier releases gave up.
+    writeFileSync(here.path("RUNNING"), "3\n");
+    let from = here;
     const open: LevelBackend[] = [];
-    for (let start = 0; start < 3; start++) {
-      const next = await place(from);
-      open.push(await next.open());
-      from = next.root;
-    }
-    await expect((await place(from)).open()).rejects.toThrow(/last 3 starts died/);
-    for (const backend of open) await backend.close();
-  });
-
-  test("a start that read everything resets the count", async () => {
-    const here = await place();
-    await (await filled(here.open)).close();
-    const open: LevelBackend[] = [];
-    let from = here.root;
     for (let start = 0; start < 5; start++) {
-      const next = await place(from);
-      const backend = await next.open();
-      await backend.verifyAll();
-      open.push(backend);
-      from = next.root;
+      from = await place(from.root);
+      open.push(await from.open());
+      expect(readFileSync(from.path("RUNNING"), "latin1")).toBe("1\n");
     }
+    await open.at(-1)?.verifyAll();
+    expect(readFileSync(from.path("RUNNING"), "latin1")).toBe("0\n");
     for (const backend of open) await backend.close();
   });
 
@@ -201,7 +142,7 @@ describe("refusals of the level backend", () => {
     const crc = crc32c(Buffer.from(line)).toString(16).padStart(8, "0");
     writeFileSync(join(here.nativeDirectory, "CURRENT"), `${line} ${crc}\n`);
     await expect(here.open()).rejects.toThrow(BackendTooNew);
-    await expect(here.open()).rejects.toThrow(/format 7, this program reads up to 2/);
+    await expect(here.open()).rejects.toThrow(/format 7, this program reads up to 3/);
   });
 
   test("a lost CURRENT, a lost generation and a database that lost its checkpoint are damage, never an empty store", async () => {
@@ -221,132 +162,44 @@ describe("refusals of the level backend", () => {
   });
 });
 
-/** Reads everything through every door; what it returns is believed by a member. */
-async function readAll(open: () => Promise<LevelBackend>, keys: readonly string[]) {
-  const backend = await open();
-  try {
-    const pairs = await scanned(backend);
-    const gets = keys.map((key) => {
-      const value = backend.get(key);
-      return value === undefined ? `${key} missing` : `${key}=${utf8Text(value)}`;
-    });
-    return { applied: backend.checkpointed?.appliedIndex, pairs, gets };
-  } finally {
-    await backend.close();
-  }
-}
+describe("the format that bars older releases", () => {
+  const barring = (at: number) => ({ ...meta(at), barsOlderReleases: true });
+  const formatIn = (path: string): string | undefined => readFileSync(path, "latin1").split(" ")[1];
 
-describe("damaged files of the level backend", () => {
-  async function original() {
+  test.each([
+    { name: "a new backend", checkpoints: 0 },
+    { name: "a used backend", checkpoints: 2 },
+  ])("$name gets it before the checkpoint that asks for it, by one write, and keeps it", async ({ checkpoints }) => {
     const here = await place();
-    const backend = await filled(here.open);
-    await backend.defragment();
-    for (let n = 0; n < 30; n++) backend.put(`s${n}`, utf8(`late ${n}`));
-    await backend.checkpoint(meta(7));
-    await backend.close();
-    const expected = await readAll(here.open, []);
-    const files = readdirSync(here.nativeDirectory, { recursive: true, encoding: "utf8" });
-    const data = files.filter((name) => /\.(ldb|log)$|MANIFEST-|CURRENT$/.test(name));
-    expect(data.length).toBeGreaterThanOrEqual(4);
-    return { root: here.root, expected, data };
-  }
-
-  /** The damaged copy gives everything, or an older checkpoint as a whole, or BackendDamaged. */
-  async function judge(root: string, name: string, change: (bytes: Buffer) => Buffer, expected: readonly string[]) {
-    const there = await place(root);
-    const path = join(there.nativeDirectory, name);
-    writeFileSync(path, change(readFileSync(path)));
-    // As after a start that died while reading: without it, some of these would abort this very process.
-    writeFileSync(join(there.nativeDirectory, "RUNNING"), "1\n");
-    try {
-      const keys = expected.map((pair) => pair.slice(0, pair.indexOf("=")));
-      const { applied, pairs, gets } = await readAll(there.open, keys);
-      if (applied === 7) {
-        expect(pairs).toEqual(expected);
-        expect(gets).toEqual(expected);
-      }
-      return applied === 7 ? "all there" : `older checkpoint ${applied}`;
-    } catch (error) {
-      if (error instanceof BackendDamaged) return "damaged";
-      throw error;
-    } finally {
-      rmSync(there.root, { recursive: true, force: true });
-    }
-  }
-
-  test("a flipped byte anywhere gives everything, or an older checkpoint that says so, or BackendDamaged", async () => {
-    const { root, expected, data } = await original();
-    const seen = new Map<string, number>();
-    for (const name of data) {
-      const size = readFileSync(join(root, "m1/backend", name)).length;
-      for (let sample = 0; sample < 40; sample++) {
-        const at = Math.floor((sample * size) / 40);
-        const outcome = await judge(
-          root,
-          name,
-          (bytes) => {
-            bytes[at] = (bytes[at] ?? 0) ^ 0x10;
-            return bytes;
-          },
-          expected.pairs,
-        );
-        seen.set(outcome, (seen.get(outcome) ?? 0) + 1);
-      }
-    }
-    expect(seen.get("damaged")).toBeGreaterThan(20);
-  });
-
-  test("a file cut anywhere: the same", async () => {
-    const { root, expected, data } = await original();
-    for (const name of data) {
-      const size = readFileSync(join(root, "m1/backend", name)).length;
-      for (let sample = 0; sample < 12; sample++) {
-        const length = Math.floor((sample * size) / 12);
-        await judge(root, name, (bytes) => bytes.subarray(0, length), expected.pairs);
-      }
-    }
-  });
-
-  test("a block that makes LevelDB abort the process is damage at the next start", async () => {
-    const { root, data } = await original();
-    const there = await place(root);
-    const path = join(there.nativeDirectory, data.find((name) => name.endsWith(".ldb")) ?? "");
-    const bytes = readFileSync(path);
-    // The length of the block's first key: too short for what LevelDB keeps behind each key.
-    bytes[1] = 3;
-    writeFileSync(path, bytes);
-    const reader = join(there.root, "reader.cjs");
-    await build({
-      entryPoints: [join(import.meta.dirname, "reader.ts")],
-      outfile: reader,
-      bundle: true,
-      platform: "node",
-      format: "cjs",
-      external: ["level"],
-      logLevel: "error",
+    const backend = await filled(here.open, checkpoints);
+    await backend.verifyAll();
+    expect(formatIn(here.path("CURRENT"))).toBe("2");
+    const replaceFile = here.disk.replaceFile.bind(here.disk);
+    const durableAtWrites: number[] = [];
+    vi.spyOn(here.disk, "replaceFile").mockImplementation((path, bytes) => {
+      durableAtWrites.push(backend.checkpointed?.appliedIndex ?? 0);
+      return replaceFile(path, bytes);
     });
-    const start = () =>
-      spawnSync(process.execPath, [reader, there.root], {
-        encoding: "latin1",
-        env: { ...process.env, NODE_PATH: join(import.meta.dirname, "../../node_modules") },
-      });
-    expect(start().signal).toBe("SIGABRT");
-    expect(start().stdout).toMatch(/^BackendDamaged: .*block checksum/);
+    await backend.checkpoint(barring(3));
+    expect(durableAtWrites).toEqual([checkpoints]);
+    expect(formatIn(here.path("CURRENT"))).toBe("3");
+    expect(backend.checkpointed).toEqual(meta(3));
+    const lost = await place(here.root);
+    rmSync(lost.path("gen-1"), { recursive: true });
+    await expect(lost.open()).rejects.toThrow(BackendDamaged);
+    await backend.close();
+    const reopened = await here.open();
+    await reopened.checkpoint(meta(4));
+    await (await reopened.beginReplace()).commit(meta(5));
+    await reopened.close();
+    expect(formatIn(here.path("CURRENT"))).toBe("3");
   });
 
-  test("a value that is changed in place under a valid block is damage on get and on scan", async () => {
-    const { root, data } = await original();
-    const table = data.find((name) => name.endsWith(".ldb")) ?? "";
-    const there = await place(root);
-    const path = join(there.nativeDirectory, table);
-    const bytes = readFileSync(path);
-    const at = bytes.indexOf("value 3.20");
-    expect(at).toBeGreaterThan(0);
-    bytes[at + 6] = (bytes[at + 6] ?? 0) ^ 1;
-    writeFileSync(path, bytes);
-    const backend = await there.open();
-    expect(() => backend.get("r320")).toThrow(BackendDamaged);
-    await expect(scanned(backend)).rejects.toThrow(BackendDamaged);
+  test("a replacement brings it with its commit", async () => {
+    const here = await place();
+    const backend = await filled(here.open, 1);
+    await (await backend.beginReplace()).commit(barring(5));
     await backend.close();
+    expect(readFileSync(here.path("CURRENT"), "latin1")).toMatch(/^trimast-backend 3 gen-2 used /);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { writeFailure } from "../../src/backend/native.js";
+import { levelFailure } from "../../src/backend/failures.js";
 import { toCliError } from "../../src/cli/errors.js";
 
 const systemError = (code: string, syscall: string, path?: string): Error =>
@@ -35,5 +35,7 @@ test.each([
   ["Stale file handle", "ESTALE"],
   ["No locks available", "ENOLCK"],
 ])("%s is no damage of the database", (text, code) => {
-  expect(writeFailure(Object.assign(new Error(`IO error: 000003.log: ${text}`), { code: "LEVEL_IO_ERROR" }), "d")).toMatchObject({ code });
+  expect(
+    levelFailure(Object.assign(new Error(`IO error: 000003.log: ${text}`), { code: "LEVEL_IO_ERROR" }), "d", "checkpoint"),
+  ).toMatchObject({ code });
 });

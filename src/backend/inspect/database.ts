@@ -1,0 +1,113 @@
+import { readdir, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { ifPresent, mustExist, onDisk, readTwice } from "../failures.js";
+import { OPEN_VERIFY_BYTES } from "../limits.js";
+import { BackendDamaged } from "../types.js";
+import { type LiveTable, type Manifest, replayManifest } from "./manifest.js";
+import { type RecordFile, readRecords } from "./records.js";
+import { verifyTable } from "./tables.js";
+
+export interface InspectOptions {
+  /** `nothing`: the database may not have been created yet. `checkpoint`: it cannot be empty. */
+  readonly expects: "nothing" | "database" | "checkpoint";
+  /** No write was interrupted, so a last record with a wrong checksum is damage too. */
+  readonly wasClosed: boolean;
+  /** Verify every data block, instead of OPEN_VERIFY_BYTES of them. */
+  readonly everything: boolean;
+}
+
+/** Names of the files that make up a database. */
+export interface DatabaseFiles {
+  readonly tables: readonly string[];
+  /** CURRENT, the MANIFEST and the logs. */
+  readonly others: readonly string[];
+}
+
+/**
+ * Checks a LevelDB directory without changing it. Throws BackendDamaged or DiskError.
+ *
+ * LevelDB's own open destroys the evidence: it skips a log that it cannot read and then deletes it, deletes every file that a shortened
+ * MANIFEST does not name, and starts to merge tables without verifying them.
+ */
+export function inspectDatabase(location: string, options: InspectOptions): Promise<DatabaseFiles> {
+  return readTwice(() => inspectOnce(location, options));
+}
+
+async function inspectOnce(location: string, options: InspectOptions): Promise<DatabaseFiles> {
+  const names = (await ifPresent(location, "list", () => readdir(location))) ?? [];
+  if (options.expects === "nothing" && !names.includes("CURRENT") && !(await hasData(location, names))) return { tables: [], others: [] };
+  const manifestName = await readManifestName(join(location, "CURRENT"));
+  const manifest = await readManifest(join(location, manifestName), options);
+  const logs = liveLogs(names, manifest);
+  const records = await countLogRecords(location, logs, options);
+  if (options.expects === "checkpoint" && records === 0 && manifest.tables.length === 0) {
+    throw new BackendDamaged(`${location} has lost its checkpoint`);
+  }
+  await verifyTables(location, manifest.tables, options);
+  return { tables: manifest.tables.map((table) => fileName(table.number, "ldb")), others: ["CURRENT", manifestName, ...logs] };
+}
+
+const fileName = (number: number, ending: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${ending}`;
+const readWhole = (path: string): Promise<Buffer> => mustExist(path, "read", () => readFile(path));
+
+/** LevelDB writes its CURRENT before any data. Without the file it would create a new database, and delete what is there. */
+async function hasData(location: string, names: readonly string[]): Promise<boolean> {
+  for (const name of names.filter((each) => /\.(ldb|log)$/.test(each))) {
+    const path = join(location, name);
+    if ((await onDisk(path, "stat", () => stat(path))).size > 0) return true;
+  }
+  return false;
+}
+
+async function readManifestName(path: string): Promise<string> {
+  const name = /^(MANIFEST-\d+)\n$/.exec((await readWhole(path)).toString("latin1"))?.[1];
+  if (name === undefined) throw new BackendDamaged(`${path} names no MANIFEST`);
+  return name;
+}
+
+async function readRecordFile(path: string, { wasClosed }: InspectOptions): Promise<RecordFile> {
+  const file = readRecords(await readWhole(path), path);
+  // A cut is allowed even then: earlier releases close normally after a write has failed on a full disk.
+  if (wasClosed && (file.tail === "zeroed" || file.tail === "garbled")) throw lastRecordDamaged(path);
+  return file;
+}
+
+const lastRecordDamaged = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
+
+/** If edits are lost that had taken effect, the earlier ones name a log or a table that LevelDB has deleted since, which is noticed. */
+async function readManifest(path: string, options: InspectOptions): Promise<Manifest> {
+  const { records, tail } = await readRecordFile(path, options);
+  // LevelDB would refuse it.
+  if (tail === "garbled") throw lastRecordDamaged(path);
+  return replayManifest(records, path);
+}
+
+/** Oldest first. The one that the MANIFEST names must exist: it is created, and its directory synced, before that edit. */
+function liveLogs(names: readonly string[], { logNumber }: Manifest): readonly string[] {
+  const later = names.filter((name) => /^\d+\.log$/.test(name)).map((name) => Number.parseInt(name, 10));
+  const numbers = [logNumber, ...later.filter((number) => number > logNumber).sort((a, b) => a - b)];
+  return numbers.filter((number) => number > 0).map((number) => fileName(number, "log"));
+}
+
+async function countLogRecords(location: string, logs: readonly string[], options: InspectOptions): Promise<number> {
+  let count = 0;
+  let torn: string | undefined;
+  for (const name of logs) {
+    const path = join(location, name);
+    const { records, tail } = await readRecordFile(path, options);
+    if (torn !== undefined && records.length > 0) throw new BackendDamaged(`${torn} ends in a broken record, but ${name} continues it`);
+    if (tail !== "none") torn = path;
+    count += records.length;
+  }
+  return count;
+}
+
+/** The lowest levels come first, because LevelDB may merge them as soon as it has opened; then the newest tables, which have the meta. */
+async function verifyTables(location: string, tables: readonly LiveTable[], { everything }: InspectOptions): Promise<void> {
+  let budget = everything ? Number.POSITIVE_INFINITY : OPEN_VERIFY_BYTES;
+  for (const { number, bytes } of [...tables].sort((a, b) => a.level - b.level || b.number - a.number)) {
+    const data = bytes <= budget;
+    if (data) budget -= bytes;
+    await verifyTable({ path: join(location, fileName(number, "ldb")), bytes }, { data });
+  }
+}

@@ -1,0 +1,70 @@
+import { BackendDamaged } from "../types.js";
+import { FieldReader } from "./encoding.js";
+import type { RecordFile } from "./records.js";
+
+export interface LiveTable {
+  readonly number: number;
+  readonly level: number;
+  readonly bytes: number;
+}
+
+/** The files that make up the database. LevelDB deletes all others when it opens. */
+export interface Manifest {
+  /** Logs from this number on are not in a table yet; 0 before the first log exists. */
+  readonly logNumber: number;
+  readonly tables: readonly LiveTable[];
+}
+
+/** Each record of a MANIFEST is an edit: a sequence of fields, each after one of these tags. */
+const TAG = { comparator: 1, log: 2, nextFile: 3, lastSequence: 4, compactPointer: 5, deletedTable: 6, newTable: 7, previousLog: 9 };
+
+interface Edited {
+  logNumber: number | undefined;
+  /** By level and number: one edit moves a table by deleting it from one level and adding it to the next. */
+  readonly tables: Map<string, LiveTable>;
+}
+
+/** Applies all edits. Throws BackendDamaged. */
+export function replayManifest(records: RecordFile["records"], path: string): Manifest {
+  const edited: Edited = { logNumber: undefined, tables: new Map() };
+  for (const fragments of records) {
+    const fields = new FieldReader(Buffer.concat(fragments), path);
+    while (!fields.isAtEnd) applyField(edited, fields, path);
+  }
+  if (edited.logNumber === undefined) throw new BackendDamaged(`${path} is cut short: it names no log`);
+  return { logNumber: edited.logNumber, tables: [...edited.tables.values()] };
+}
+
+function applyField(edited: Edited, fields: FieldReader, path: string): void {
+  const tag = fields.varint();
+  switch (tag) {
+    case TAG.log:
+      edited.logNumber = fields.varint();
+      return;
+    case TAG.deletedTable:
+      edited.tables.delete(`${fields.varint()}/${fields.varint()}`);
+      return;
+    case TAG.newTable: {
+      const table = { level: fields.varint(), number: fields.varint(), bytes: fields.varint() };
+      edited.tables.set(`${table.level}/${table.number}`, table);
+      // Its lowest and highest key.
+      fields.prefixed();
+      fields.prefixed();
+      return;
+    }
+    case TAG.comparator:
+      fields.prefixed();
+      return;
+    case TAG.compactPointer:
+      fields.varint();
+      fields.prefixed();
+      return;
+    case TAG.nextFile:
+    case TAG.lastSequence:
+    case TAG.previousLog:
+      fields.varint();
+      return;
+    default:
+      throw new BackendDamaged(`${path} has a field with the unknown tag ${tag}`);
+  }
+}
