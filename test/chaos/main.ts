@@ -4,6 +4,7 @@ import { parseArgs } from "node:util";
 import { upgradeEach } from "../promises/upgrade/releases.js";
 import { API_FAULTS } from "./attack.js";
 import { soakDefinitions } from "./definitions.js";
+import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
 import { isGoodLoops, loopsReportText, runLoopsChaos } from "./loops/run.js";
 import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
 import { reportText } from "./report.js";
@@ -14,10 +15,14 @@ import { isGoodVolumes, runVolumesChaos } from "./volumes/run.js";
 import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run.js";
 import { runWebhooksChaos } from "./webhooks/run.js";
 
-/** `npm run chaos -- [loops|definitions|watches|webhooks|nodes|traffic|lost-node|volumes|upgrade] --minutes M [--masters 3|5] [--seed S] [--workers W]`: real masters under load and under attack. */
+/**
+ * `npm run chaos -- [loops|definitions|watches|webhooks|nodes|traffic|lost-node|volumes|upgrade|disks] --minutes M [--masters 3|5] [--seed S]
+ * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`.
+ */
+const TEXT = { type: "string" } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { minutes: { type: "string" }, masters: { type: "string" }, seed: { type: "string" }, workers: { type: "string" } },
+  options: { minutes: TEXT, masters: TEXT, seed: TEXT, workers: TEXT, faults: TEXT, only: TEXT },
 });
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => process.exit(130));
 const common = {
@@ -79,6 +84,22 @@ async function upgrade(): Promise<void> {
   process.stdout.write(`${text}\n`);
   process.exitCode = isGoodEach ? 0 : 1;
 }
+async function disks(): Promise<void> {
+  const only = values.only?.split(",").map((name) => {
+    const scenario = SCENARIOS.find((known) => known === name);
+    if (scenario === undefined) throw new Error(`no scenario ${name}; there are: ${SCENARIOS.join(", ")}`);
+    return scenario;
+  });
+  const report = await runDisksChaos({
+    ...common,
+    faults: Number(values.faults ?? Number.POSITIVE_INFINITY),
+    ...(values.faults !== undefined && values.minutes === undefined && { durationMs: Number.POSITIVE_INFINITY }),
+    ...(values.masters !== undefined && { masters: Number(values.masters) }),
+    ...(only !== undefined && { only }),
+  });
+  process.stdout.write(`${disksReportText(report)}\n`);
+  process.exitCode = isGoodDisks(report) ? 0 : 1;
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -90,6 +111,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   "lost-node": lostNode,
   volumes,
   upgrade,
+  disks,
 };
 try {
   const [name = "store"] = positionals;

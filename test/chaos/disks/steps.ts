@@ -1,0 +1,79 @@
+import type { Random } from "../../../src/base/index.js";
+
+/** Where preload.cjs kills its process. */
+export interface Kill {
+  /** "PHASE: OPERATION PATH", with N for the numbers in the path. */
+  readonly step: string;
+  readonly occurrence: number;
+  readonly when: "before" | "during" | "after";
+  /** For `during`: how long the call has run. */
+  readonly delayMs: number;
+}
+
+/** What the harness does to make a process reach steps. A step is only aimed at in a situation in which it has been seen. */
+export type Situation = "founding" | "start" | "load" | "send" | "snapshot" | "defragment" | "repair" | "restore" | "import";
+
+const PHASES: Readonly<Record<Situation, readonly string[]>> = {
+  founding: ["start"],
+  start: ["start"],
+  load: ["checkpoint", "log"],
+  send: ["send"],
+  snapshot: ["receive", "install"],
+  defragment: ["defragment"],
+  repair: ["start", "repair", "receive", "install"],
+  restore: ["restore"],
+  import: ["import"],
+};
+const MOMENTS = ["before", "after", "during"] as const;
+/** A merge of tables lasts this long; most other calls end within the first milliseconds. */
+const DELAY_MS_MAX = 32;
+/** One that was missed counts as this part of a hit: steps that depend on the state of the files are tried again, but not for ever. */
+const MISS_WEIGHT = 0.34;
+
+interface Candidate {
+  occurrences: number;
+  tries: number;
+  hits: number;
+}
+
+export const phaseOf = (step: string): string => step.slice(0, step.indexOf(":"));
+
+/** The steps that processes have reported, and how often each was the place of a kill. */
+export class Steps {
+  readonly #candidates = new Map<Situation, Map<string, Candidate>>();
+  readonly #hits = new Map<string, number>();
+
+  seen(situation: Situation, step: string, occurrence: number): void {
+    if (!PHASES[situation].includes(phaseOf(step))) return;
+    const candidates = this.#candidates.get(situation) ?? new Map<string, Candidate>();
+    const candidate = candidates.get(step) ?? { occurrences: 0, tries: 0, hits: 0 };
+    candidate.occurrences = Math.max(candidate.occurrences, occurrence);
+    this.#candidates.set(situation, candidates.set(step, candidate));
+    this.#hits.set(step, this.#hits.get(step) ?? 0);
+  }
+
+  hit(situation: Situation, step: string): void {
+    this.#hits.set(step, (this.#hits.get(step) ?? 0) + 1);
+    const candidate = this.#candidates.get(situation)?.get(step);
+    if (candidate !== undefined) candidate.hits++;
+  }
+
+  /** One of the steps that were hit least, in any situation; undefined until the situation has been seen once. */
+  choose(situation: Situation, random: Random): Kill | undefined {
+    const candidates = [...(this.#candidates.get(situation) ?? [])];
+    const score = ([step, { tries, hits }]: [string, Candidate]): number => (this.#hits.get(step) ?? 0) + MISS_WEIGHT * (tries - hits);
+    const least = Math.min(...candidates.map(score));
+    const rarest = candidates.filter((each) => score(each) === least);
+    if (rarest.length === 0) return undefined;
+    const [step, candidate] = pick(random, rarest);
+    candidate.tries++;
+    const occurrence = candidate.hits === 0 ? 1 : 1 + random.below(candidate.occurrences);
+    return { step, occurrence, when: pick(random, MOMENTS), delayMs: random.below(1 + random.below(DELAY_MS_MAX)) };
+  }
+
+  get hits(): ReadonlyMap<string, number> {
+    return new Map([...this.#hits].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+}
+
+export const pick = <T>(random: Random, list: readonly T[]): T => list[random.below(list.length)] as T;

@@ -1,0 +1,165 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { appendFileSync, closeSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { awakeMs } from "../../kit/until.js";
+import { wait } from "../clients.js";
+import { type Kill, phaseOf, type Situation, type Steps } from "./steps.js";
+
+/** npm and vitest both run in the project's root; this file itself may run as part of a bundle elsewhere. */
+const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? "dist/trimast.js");
+const PRELOAD = resolve("test/chaos/disks/preload.cjs");
+/** Root ignores file modes unless it gives up these capabilities. */
+const UNPRIVILEGED = process.getuid?.() === 0 ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];
+const WAIT_MS_MAX = 45_000;
+const POLL_MS = 25;
+const LAST_LINES = 8;
+const LINE_CHARS_MAX = 400;
+
+/** A broken promise of the product, as opposed to an error of the harness. */
+export class Violation extends Error {
+  override readonly name = "Violation";
+}
+
+/** Like `until`, but it polls faster, and a probe that throws ends the wait. */
+export async function waitFor(what: string, probe: () => Promise<boolean> | boolean): Promise<void> {
+  for (const deadline = awakeMs() + WAIT_MS_MAX; !(await probe()); await wait(POLL_MS)) {
+    if (awakeMs() > deadline) throw new Violation(`not within ${WAIT_MS_MAX} ms: ${what}`);
+  }
+}
+
+/** `killed`: at a planned step. `stopped`: by the harness. `exited`: by itself. */
+export type State =
+  | { readonly kind: "running"; readonly child: ChildProcess }
+  | { readonly kind: "killed" | "stopped" }
+  | { readonly kind: "exited"; readonly status: number | string };
+
+export interface SubjectOptions {
+  readonly name: string;
+  /** Its data directory. The log and the plan are files beside it. */
+  readonly directory: string;
+  readonly clientPort: number;
+  readonly steps: Steps;
+  readonly onKill: (kill: string) => void;
+}
+
+const children = new Set<ChildProcess>();
+process.on("exit", () => {
+  for (const child of children) child.kill("SIGKILL");
+});
+
+/** A data directory, and the process of `trimast` that works on it, one at a time, under preload.cjs. */
+export class Subject {
+  readonly name: string;
+  readonly directory: string;
+  readonly endpoint: string;
+  state: State = { kind: "stopped" };
+  /** Steps reported since the last plan. */
+  readonly reached = new Set<string>();
+  /** It has renamed data to `*.damaged-N`. The harness resets this. */
+  hasSetAside = false;
+  readonly #options: SubjectOptions;
+  #situation: Situation | undefined;
+  #plans = 0;
+  #isStopping = false;
+
+  constructor(options: SubjectOptions) {
+    this.#options = options;
+    this.name = options.name;
+    this.directory = options.directory;
+    this.endpoint = `http://127.0.0.1:${options.clientPort}`;
+    this.plan(undefined);
+  }
+
+  get isRunning(): boolean {
+    return this.state.kind === "running";
+  }
+
+  /** Steps from now on belong to this situation. Takes effect in a running process too. */
+  plan(situation: Situation | undefined, kill?: Kill): void {
+    this.#situation = situation;
+    this.reached.clear();
+    if (kill !== undefined) this.note(`to be killed ${kill.when} occurrence ${kill.occurrence} of ${kill.step}`);
+    writeFileSync(`${this.directory}.plan.tmp`, JSON.stringify({ number: ++this.#plans, kill }));
+    renameSync(`${this.directory}.plan.tmp`, `${this.directory}.plan`);
+  }
+
+  /** `command` is the phase of all its steps. */
+  spawn(args: readonly string[], command?: "restore" | "import"): void {
+    const settings = { root: this.directory, planFile: `${this.directory}.plan`, clientPort: this.#options.clientPort, command };
+    const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD|TRIMAST)_/.test(name));
+    const env = { ...Object.fromEntries(inherited), NODE_OPTIONS: `--require "${PRELOAD}"`, CHAOS_STEPS: JSON.stringify(settings) };
+    this.note(`trimast ${args[0]} starts`);
+    const log = openSync(`${this.directory}.log`, "a");
+    const [program = "", ...rest] = [...UNPRIVILEGED, process.execPath, PROGRAM, ...args];
+    const child = spawn(program, rest, { env, stdio: ["ignore", log, log, "pipe"] });
+    closeSync(log);
+    children.add(child);
+    this.state = { kind: "running", child };
+    this.#isStopping = false;
+    let wasKilled = false;
+    createInterface({ input: child.stdio[3] as Readable }).on("line", (line) => {
+      wasKilled = this.#onReport(line) || wasKilled;
+    });
+    child.on("close", (code, signal) => {
+      children.delete(child);
+      const status = code ?? String(signal);
+      this.state = wasKilled ? { kind: "killed" } : this.#isStopping ? { kind: "stopped" } : { kind: "exited", status };
+      this.note(`${this.state.kind} (${status})`);
+    });
+  }
+
+  /** Returns true for the report of a kill. */
+  #onReport(line: string): boolean {
+    const [, what, occurrence, step = ""] = /^(seen|killed) (\d+) (.*)$/.exec(line) ?? [];
+    const { steps, onKill } = this.#options;
+    if (what === "killed") {
+      steps.hit(this.#situation ?? "load", step);
+      onKill(step);
+      return true;
+    }
+    this.reached.add(step);
+    if (phaseOf(step) === "repair" && step.includes(": rename ")) this.hasSetAside = true;
+    if (this.#situation !== undefined) steps.seen(this.#situation, step, Number(occurrence));
+    return false;
+  }
+
+  async stop(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    if (this.state.kind !== "running") return;
+    this.note(signal);
+    this.#isStopping = true;
+    this.state.child.kill(signal);
+    await this.ended();
+  }
+
+  ended(): Promise<void> {
+    return waitFor(`${this.name} ends`, () => !this.isRunning);
+  }
+
+  /** Adds a line of the harness to the process's log. */
+  note(text: string): void {
+    appendFileSync(`${this.directory}.log`, `== ${new Date().toISOString()} ${text}\n`);
+  }
+
+  lastLines(): string {
+    const lines = readFileSync(`${this.directory}.log`, "utf8").trimEnd().split("\n").slice(-LAST_LINES);
+    return lines.map((line) => `    ${line.slice(0, LINE_CHARS_MAX)}`).join("\n");
+  }
+
+  violation(text: string): Violation {
+    return new Violation(`${this.name} ${text}\n${this.lastLines()}`);
+  }
+
+  /** A linearizable read succeeds. It uses the JSON gateway, because a gRPC channel backs off while the port is closed. */
+  async serves(): Promise<boolean> {
+    const request = { method: "POST", body: '{"key":"AA=="}', signal: AbortSignal.timeout(1_000) };
+    try {
+      const response = await fetch(`${this.endpoint}/v3/kv/range`, request);
+      await response.arrayBuffer();
+      return response.ok;
+    } catch {
+      return false;
+    }
+  }
+}
