@@ -1,30 +1,6 @@
-import type { Backend, MemoryStore } from "../../src/backend/index.js";
-import type { Random } from "../../src/base/index.js";
 import { Later } from "../../src/etcd/api/index.js";
-import type { MemberConfig, StoreMember } from "../../src/etcd/member/index.js";
-import type { MvccOptions } from "../../src/mvcc/index.js";
-import type { Wal, WalContents } from "../../src/wal/index.js";
-
-/** Ways to break a member from outside: each must be caught by a checker within so many seeds, or the checkers are worth nothing. */
-export interface BugHooks {
-  readonly says: string;
-  wal?(wal: Wal): Wal;
-  contents?(contents: WalContents): WalContents;
-  backend?(backend: Backend, store: MemoryStore): Backend;
-  mvcc?(options: MvccOptions, node: number): MvccOptions;
-  config?(node: number): Partial<MemberConfig>;
-  clockRate?(node: number): number;
-  member?(member: StoreMember, random: Random): void;
-}
-
-const delegate = <T extends object>(target: T, over: Partial<T>): T =>
-  new Proxy(target, {
-    get: (t, name) => {
-      if (Object.hasOwn(over, name)) return Reflect.get(over, name) as unknown;
-      const value = Reflect.get(t, name, t) as unknown;
-      return typeof value === "function" ? value.bind(t) : value;
-    },
-  });
+import { type BugHooks, delegate } from "./bug-hooks.js";
+import { RECOVERY_BUGS } from "./recovery-bugs.js";
 
 const TABLE = {
   none: { says: "nothing is wrong" },
@@ -68,10 +44,6 @@ const TABLE = {
           };
         },
       }),
-  },
-  quotaByFile: {
-    says: "whether a write fits is decided by each member for itself",
-    mvcc: (options, node) => ({ ...options, quotaBytes: 6_000 + node * 900 }),
   },
   leaseClockFast: {
     says: "a lease ends early, because a clock runs fast",
@@ -121,6 +93,7 @@ const TABLE = {
       });
     },
   },
+  ...RECOVERY_BUGS,
 } as const satisfies Record<string, BugHooks>;
 
 export type Bug = keyof typeof TABLE;

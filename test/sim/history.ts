@@ -1,8 +1,12 @@
-import { latin1 } from "../../src/base/index.js";
-import type { WatchEvent } from "../../src/etcd/api/index.js";
-import type { AuthCommand } from "../../src/etcd/auth/index.js";
-import { AUTH_COMMAND_KINDS } from "../../src/etcd/member/auth-commands.js";
-import { decodeBody, decodeEnvelope, type LogCommand } from "../../src/etcd/member/commands.js";
+import { createMemoryBackend } from "../../src/backend/index.js";
+import { clusterId, type LeaseId, latin1 } from "../../src/base/index.js";
+import { DEFAULT_STORE } from "../../src/cluster/index.js";
+import type { Member, WatchEvent } from "../../src/etcd/api/index.js";
+import { AuthState } from "../../src/etcd/auth/index.js";
+import { applySilently, type State } from "../../src/etcd/member/applier.js";
+import { ownLimits } from "../../src/etcd/member/cluster-version.js";
+import { ClusterMembers } from "../../src/etcd/member/index.js";
+import { BIRTH } from "../../src/etcd/member/open.js";
 import { createMvcc } from "../../src/mvcc/index.js";
 import type { Entry } from "../../src/raft/types.js";
 import { Violation } from "./record.js";
@@ -30,12 +34,28 @@ interface Change {
 
 /** The committed log replayed: what happened, revision by revision. */
 export class Truth {
-  readonly changes: readonly Change[];
+  readonly changes: Change[] = [];
+  /** The index of the entry that ended each lease. */
+  readonly revocations = new Map<LeaseId, number>();
+  readonly #state: State;
   readonly #byKey = new Map<string, Change[]>();
   readonly #byValue = new Map<string, Change[]>();
 
-  constructor(log: readonly Entry[]) {
-    this.changes = replay(log);
+  constructor(log: readonly Entry[], founders: readonly Member[]) {
+    const space = createMemoryBackend();
+    // Until the log sets limits, a cluster of the last release goes by flags, which are the defaults then.
+    const minLeaseTtlSeconds = ownLimits(DEFAULT_STORE).leaseTtlMinSeconds;
+    const mvcc = createMvcc({ space, quotaBytes: 0, fragmentBytesMax: 1 << 30, txnOpsMax: 128, minLeaseTtlSeconds });
+    const members = new ClusterMembers(clusterId(0xc1n), founders);
+    this.#state = { mvcc, auth: new AuthState(space), members, appliedIndex: BIRTH.index, appliedTerm: BIRTH.term };
+    const stream = mvcc.watches.open({ deliver: (r) => this.changes.push(...r.events.map(changeOf)) });
+    const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+    stream.create({ ...all, startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false });
+    for (const entry of log) {
+      applySilently(this.#state, [entry]);
+      mvcc.watches.catchUp(10_000);
+      for (const { kind, id } of mvcc.takeLeaseChanges()) if (kind === "revoked") this.revocations.set(id, entry.index);
+    }
     for (const c of this.changes) {
       push(this.#byKey, c.key, c);
       if (c.type === "put") push(this.#byValue, c.value, c);
@@ -70,6 +90,11 @@ export class Truth {
       throw new Violation(`read of ${op.key} at revision ${op.revision} gave ${op.value}, the log says ${expected}`);
   }
 
+  checkState(name: string, state: State): void {
+    const [has, expected] = [describe(state), describe(this.#state)];
+    if (has !== expected) throw new Violation(`states differ: ${name} has ${has}; the log gives ${expected}`);
+  }
+
   checkWatch(watch: WatchLog): void {
     const expected = this.changes.filter((c) => c.revision >= watch.from && c.revision <= watch.upTo && c.key.startsWith(watch.prefix));
     const told = (list: readonly Change[] | WatchLog["heard"]): string[] => list.map((c) => `${c.revision} ${c.type} ${c.key}=${c.value}`);
@@ -102,30 +127,13 @@ function checkRealTime(operations: readonly Operation[]): void {
   }
 }
 
-const isAuth = (command: LogCommand): command is AuthCommand => command.kind in AUTH_COMMAND_KINDS;
-
-function replay(log: readonly Entry[]): Change[] {
-  const space = new Map<string, Uint8Array>();
-  const mvcc = createMvcc({
-    space: { get: (k) => space.get(k), put: (k, v) => void space.set(k, v), delete: (k) => void space.delete(k) },
-    quotaBytes: 0,
-    fragmentBytesMax: 1 << 30,
-    txnOpsMax: 128,
-    minLeaseTtlSeconds: 1,
-  });
-  const changes: Change[] = [];
-  const stream = mvcc.watches.open({ deliver: (r) => changes.push(...r.events.map(changeOf)) });
-  const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  stream.create({ ...all, startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false });
-  for (const entry of log) {
-    if (entry.kind !== "command") continue;
-    const command = decodeBody(decodeEnvelope(entry.data));
-    if (command.kind === "publish" || command.kind === "clusterVersion" || command.kind === "membership") continue;
-    if (isAuth(command)) continue;
-    mvcc.apply(command);
-    mvcc.watches.catchUp(10_000);
-  }
-  return changes;
+/** What no member may differ in. */
+function describe({ mvcc, auth, members, appliedIndex }: State): string {
+  const hash = mvcc.beginHash(0).step(Number.MAX_SAFE_INTEGER)?.hash;
+  const leases = mvcc.leases().map((lease) => `${lease.id}/${lease.ttl}/${lease.remainingTtl}`);
+  const names = members.list().map((m) => `${m.id}${m.isLearner ? " (learner)" : ""}`);
+  const store = `revision ${mvcc.revision()} hash ${hash} size ${mvcc.sizeBytes()} alarms ${mvcc.alarms().length} leases ${leases.sort()}`;
+  return `index ${appliedIndex} ${store} auth ${auth.enabled} ${auth.revision} members ${names}`;
 }
 
 export function changeOf(event: WatchEvent): Change {

@@ -1,18 +1,30 @@
 import { parseArgs } from "node:util";
+import type { Bug } from "./bugs.js";
+import { lastRelease } from "./last-release.js";
 import { sweep } from "./sweep.js";
 
-/** `npm run sim -- --seeds N [--seed S]`: N seeds from S (or S alone), one line at the end, the trace of the first that breaks a rule. */
-const { values } = parseArgs({ options: { seeds: { type: "string" }, seed: { type: "string" } } });
+// `npm run sim -- --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone). Prints how often each fault struck, or the trace
+// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines.
+const options = { seeds: { type: "string" }, seed: { type: "string" }, bug: { type: "string" }, verbose: { type: "boolean" } } as const;
+const { values } = parseArgs({ options });
 const from = Number(values.seed ?? 1);
 const count = Number(values.seeds ?? (values.seed === undefined ? 300 : 1));
+const counts = new Map<string, number>();
 const started = performance.now();
+if (lastRelease() === undefined) process.stderr.write("this clone lacks the last release: no seed mixes releases\n");
 const found = await sweep({
   from,
   to: from + count - 1,
+  counts,
+  bug: values.bug as Bug | undefined,
+  isVerbose: values.verbose ?? false,
   progress: (seed) => {
-    if ((seed - from + 1) % 500 === 0) process.stderr.write(`${seed - from + 1} of ${count} seeds clean\n`);
+    if ((seed - from + 1) % 500 === 0) process.stderr.write(`${seed - from + 1} of ${count} seeds played\n`);
   },
 });
 const seconds = ((performance.now() - started) / 1_000).toFixed(1);
-process.stdout.write(found ? `${found.report}\n` : `${count} seeds clean (${from} to ${from + count - 1}) in ${seconds} s\n`);
+const struck = [...counts].sort().map(([name, times]) => `${String(times).padStart(8)}  ${name}\n`);
+process.stdout.write(
+  found ? `${found.report}\n` : `${struck.join("")}${count} seeds clean (${from} to ${from + count - 1}) in ${seconds} s\n`,
+);
 process.exitCode = found ? 1 : 0;

@@ -1,5 +1,6 @@
-import { check, crc32c, type Index, type MemberId } from "../../src/base/index.js";
-import type { Effects, Entry, Raft, RaftConfig, RaftStart } from "../../src/raft/types.js";
+import { check, equalBytes, type Index, type MemberId } from "../../src/base/index.js";
+import { reaches } from "../../src/raft/index.js";
+import type { Effects, Entry, Raft, RaftConfig, RaftEvent, RaftStart } from "../../src/raft/types.js";
 
 /** What a world must never see; the message names the rule. */
 export class Violation extends Error {
@@ -10,8 +11,14 @@ export class Violation extends Error {
 export class RaftRecord {
   /** Committed entries as first seen, by index. */
   readonly committed = new Map<number, Entry>();
+  /** When each of them was first applied. */
+  readonly committedMs = new Map<number, number>();
+  nowMs: () => number = () => 0;
+  /** The highest entry that each member has applied in any of its lives: it had that entry on its disk. */
+  readonly #applied = new Map<MemberId, Entry>();
   readonly #leaders = new Map<number, MemberId>();
   #highest = 0;
+  newestLeaderTerm = 0;
 
   get highest(): number {
     return this.#highest;
@@ -21,22 +28,33 @@ export class RaftRecord {
   wrap(createRaft: (config: RaftConfig, start: RaftStart) => Raft): (config: RaftConfig, start: RaftStart) => Raft {
     return (config, start) => {
       const raft = createRaft(config, start);
-      const watch = (effects: Effects): Effects => {
+      const stepAll = (events: readonly RaftEvent[]): Effects => {
+        const effects = raft.stepAll(events);
+        this.#checkVotes(config.id, events, effects);
         this.#seen(config.id, raft, effects);
         return effects;
       };
-      return new Proxy(raft, {
-        get: (target, name) => {
-          if (name === "step") return (event: Parameters<Raft["step"]>[0]) => watch(target.step(event));
-          if (name === "stepAll") return (events: Parameters<Raft["stepAll"]>[0]) => watch(target.stepAll(events));
-          const value = Reflect.get(target, name, target) as unknown;
-          return typeof value === "function" ? value.bind(target) : value;
-        },
-      });
+      return { ...raft, stepAll, step: (event) => stepAll([event]) };
     };
   }
 
+  /** A vote without objection says that the candidate has every committed entry that the voter ever had. */
+  #checkVotes(id: MemberId, events: readonly RaftEvent[], { sendAfterPersist }: Effects): void {
+    const had = this.#applied.get(id);
+    for (const answer of sendAfterPersist) {
+      if (answer.kind !== "voteAnswer" || !answer.granted || had === undefined) continue;
+      for (const event of events) {
+        const m = event.kind === "receive" ? event.message : undefined;
+        if (m?.kind !== "vote" || m.preVote || m.from !== answer.to || m.term !== answer.term) continue;
+        if (!reaches({ term: m.lastTerm, index: m.lastIndex }, had))
+          throw new Violation(`member ${id} votes for ${m.from}, which lacks committed entry ${had.index} of term ${had.term}`);
+      }
+    }
+  }
+
   #seen(id: MemberId, raft: Raft, effects: Effects): void {
+    const last = effects.apply.at(-1);
+    if (last !== undefined && last.index > (this.#applied.get(id)?.index ?? 0)) this.#applied.set(id, last);
     for (const entry of effects.apply) this.#committedEntry(entry);
     const status = raft.status();
     if (status.role !== "leader") return;
@@ -44,6 +62,7 @@ export class RaftRecord {
     if (before !== undefined && before !== id) throw new Violation(`two leaders in term ${status.term}: ${before} and ${id}`);
     if (before === id) return;
     this.#leaders.set(status.term, id);
+    this.newestLeaderTerm = Math.max(this.newestLeaderTerm, status.term);
     this.#leaderIsComplete(raft, status.term);
   }
 
@@ -51,8 +70,9 @@ export class RaftRecord {
     const known = this.committed.get(entry.index);
     if (known === undefined) {
       this.committed.set(entry.index, entry);
+      this.committedMs.set(entry.index, this.nowMs());
       this.#highest = Math.max(this.#highest, entry.index);
-    } else if (known.term !== entry.term || crc32c(known.data) !== crc32c(entry.data)) {
+    } else if (known.term !== entry.term || !equalBytes(known.data, entry.data)) {
       throw new Violation(`two different entries committed at index ${entry.index}: terms ${known.term} and ${entry.term}`);
     }
   }

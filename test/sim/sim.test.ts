@@ -1,12 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { BUGS, type Bug } from "./bugs.js";
+import { lastRelease } from "./last-release.js";
 import { runSeed } from "./scenario.js";
 import { sweep } from "./sweep.js";
 
 const SEEDS = 300;
-const CANARY_SEEDS_MAX = 500;
+const CANARY_SEEDS_MAX = 1_500;
 /** Time in these worlds is virtual: how long they take is the machine's matter. */
-const REAL_MS_MAX = 900_000;
+const REAL = { timeout: 900_000 };
+/** A world in which a fault never strikes proves nothing about it. */
+const FAULTS = [
+  ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
+  ...["partition", "reset", "isolatedLeader", "diskError", "membership", "release", "forcedNewCluster"],
+  ...["damage", "damageWhileRunning", "damageOfTheOnlyCopy", "olderCopy", "olderState"],
+];
 
 describe("whole clusters in virtual time", () => {
   test("the same seed gives the same trace", async () => {
@@ -19,17 +26,22 @@ describe("whole clusters in virtual time", () => {
     expect((await runSeed(1)).fingerprint).not.toBe((await runSeed(2)).fingerprint);
   });
 
-  test(`${SEEDS} seeds of crashes, power cuts, hangs, black holes and membership changes run clean`, { timeout: REAL_MS_MAX }, async () => {
-    const found = await sweep({ from: 1, to: SEEDS });
+  test(`${SEEDS} seeds of crashes, damage, partitions, upgrades and membership changes run clean`, REAL, async () => {
+    const counts = new Map<string, number>();
+    const found = await sweep({ from: 1, to: SEEDS, counts });
     expect(found?.report ?? "clean").toBe("clean");
+    expect(FAULTS.filter((fault) => !counts.has(fault))).toEqual([]);
   });
 });
 
 describe("canaries: each way to break a member is caught", () => {
   for (const bug of Object.keys(BUGS).filter((name): name is Bug => name !== "none")) {
-    test(BUGS[bug].says, { timeout: REAL_MS_MAX }, async () => {
-      const found = await sweep({ from: 1, to: CANARY_SEEDS_MAX, bug });
-      expect(found, `${bug} was not caught in ${CANARY_SEEDS_MAX} seeds: the checkers are worth nothing`).toBeDefined();
+    const { says, seed, caughtAs = /./ } = BUGS[bug];
+    test(says, REAL, async ({ skip }) => {
+      if (bug === "stampedTooNew" && lastRelease() === undefined) skip("this clone lacks the last release");
+      const known = seed === undefined ? undefined : await sweep({ from: seed, to: seed, bug });
+      const found = known ?? (await sweep({ from: 1, to: CANARY_SEEDS_MAX, bug }));
+      expect(found?.message ?? `not caught in ${CANARY_SEEDS_MAX} seeds`).toMatch(found === undefined ? "caught by a checker" : caughtAs);
     });
   }
 });

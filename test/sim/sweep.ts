@@ -1,5 +1,4 @@
-import type { Bug } from "./bugs.js";
-import { runSeed } from "./scenario.js";
+import { runSeed, type SeedOptions } from "./scenario.js";
 
 export interface Found {
   readonly seed: number;
@@ -8,21 +7,26 @@ export interface Found {
   readonly report: string;
 }
 
+export interface SweepOptions extends SeedOptions {
+  readonly from: number;
+  readonly to: number;
+  /** How often each fault struck is added to this. */
+  readonly counts?: Map<string, number>;
+  readonly progress?: (seed: number) => void;
+}
+
 const TRACE_LINES = 60;
 
 /** Plays seeds from..to until one breaks a rule. */
-export async function sweep(options: {
-  readonly from: number;
-  readonly to: number;
-  readonly bug?: Bug;
-  readonly progress?: (seed: number) => void;
-}): Promise<Found | undefined> {
-  for (let seed = options.from; seed <= options.to; seed++) {
-    const result = await runSeed(seed, options.bug === undefined ? {} : { bug: options.bug });
-    options.progress?.(seed);
-    if (result.violation === undefined) continue;
-    const message = result.violation.message;
-    const report = `seed ${seed}: ${message}\n${result.trace.slice(-TRACE_LINES).join("\n")}\nagain with: npm run sim -- --seed ${seed}`;
+export async function sweep({ from, to, counts, progress, ...options }: SweepOptions): Promise<Found | undefined> {
+  for (let seed = from; seed <= to; seed++) {
+    const { violation, trace, counts: struck } = await runSeed(seed, options);
+    for (const [name, count] of struck) counts?.set(name, (counts.get(name) ?? 0) + count);
+    progress?.(seed);
+    if (violation === undefined) continue;
+    const { message, stack, name } = violation;
+    const lines = options.isVerbose ? trace : trace.slice(-TRACE_LINES);
+    const report = `${lines.join("\n")}\nseed ${seed}: ${name === "Violation" ? message : stack}\nagain with: npm run sim -- --seed ${seed} --verbose`;
     return { seed, message, report };
   }
   return undefined;

@@ -3,14 +3,17 @@ import { type Backend, createMemoryBackend, createMemoryStore, type MemoryStore 
 import { type Bytes, clusterId, type MemberId, memberId, type Random, seededRandom } from "../../src/base/index.js";
 import { DEFAULT_STORE } from "../../src/cluster/index.js";
 import type { Member } from "../../src/etcd/api/index.js";
-import { type AuthParts, MemberApi, type MemberParts, StoreMember } from "../../src/etcd/member/index.js";
-import type { Log } from "../../src/host/index.js";
+import type { AuthParts, MemberApi, MemberConfig, MemberParts, StoreMember } from "../../src/etcd/member/index.js";
+import type { Disk, Log } from "../../src/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/host/sim/index.js";
-import { beginLoad, MVCC_FROM, MVCC_TO } from "../../src/mvcc/index.js";
-import { createRaft } from "../../src/raft/index.js";
-import { createWal, openWal, type Wal } from "../../src/wal/index.js";
+import { MVCC_FROM, MVCC_TO } from "../../src/mvcc/index.js";
+import type { Wal } from "../../src/wal/index.js";
+import type { BugHooks } from "./bug-hooks.js";
 import { BUGS, type Bug } from "./bugs.js";
+import { type BackendStep, StoreFaults, withFaults } from "./faulty-backend.js";
 import { RaftRecord, Violation } from "./record.js";
+import { type Release, TODAY } from "./release.js";
+import { CALM, pick, type Weather } from "./weather.js";
 
 /** A simulated master: its disk and store outlive its processes. */
 export interface Node {
@@ -19,18 +22,40 @@ export interface Node {
   readonly url: string;
   readonly disk: SimDisk;
   readonly store: MemoryStore;
+  readonly faults: StoreFaults;
   readonly joined: boolean;
+  /** What its next start runs, and with which flag. */
+  release: Release;
+  isForced: boolean;
   clock: SimClock;
   /** undefined while the process is down or opening. */
   member: StoreMember | undefined;
   api: MemberApi | undefined;
+  isStarting: boolean;
+  /** The process dies when so many more operations of its disk have completed. */
+  doom: { calls: number; readonly how: Death } | undefined;
   life: number;
 }
+
+/** "kill": what was written stays. "power": unsynced sectors are lost in part. */
+export type Death = "kill" | "power";
 
 export interface WorldOptions {
   readonly seed: number;
   readonly members: number;
   readonly bug?: Bug | undefined;
+  readonly weather?: Weather;
+  /** The members' log lines go into the trace. */
+  readonly isVerbose?: boolean;
+}
+
+/** What a scenario hears of its nodes. */
+export interface Observer {
+  started(node: Node): void;
+  died(node: Node): void;
+  /** Returns false if the error is a violation. */
+  refused(node: Node, error: Error): boolean;
+  reached(node: Node, step: BackendStep): void;
 }
 
 /** Passwords stand for themselves, tokens for their user. */
@@ -42,7 +67,10 @@ const LATENCY_MS = { min: 0.2, max: 3 };
 const SYNC_MS_MAX = 4;
 /** What a slow disk adds. */
 const SLOW_SYNC_MS = 20;
-const SEGMENT_BYTES = 16 * 1024;
+/** The smaller ones are reached within a run. */
+const QUOTAS = [6_000, 12_000, 40_000, DEFAULT_STORE.quotaBytes];
+/** Steps after which the real event loop gets a turn. */
+const STEPS_AT_ONCE = 10_000;
 
 /** Whole clusters in one thread and virtual time: real members over simulated disks, clocks and links. */
 export class World {
@@ -52,20 +80,23 @@ export class World {
   readonly record = new RaftRecord();
   readonly nodes: Node[] = [];
   readonly trace: string[] = [];
+  readonly weather: Weather;
+  readonly founders: readonly Member[];
   /** What members told of the ways to each other. */
   readonly roundTripsMs: number[] = [];
   /** Names of those whose disks are slow. */
   readonly slowDisks = new Set<string>();
-  readonly #bug: Bug | undefined;
-  readonly #founders: readonly Member[];
+  readonly #options: WorldOptions;
+  observer: Observer | undefined;
   violation: Error | undefined;
 
   constructor(options: WorldOptions) {
     this.random = seededRandom(options.seed);
-    this.#bug = options.bug;
+    this.#options = options;
+    this.weather = options.weather ?? CALM;
     this.net = new SimNet({ schedule: this.schedule, random: this.random.fork("net"), latencyMs: LATENCY_MS });
-    this.#founders = Array.from({ length: options.members }, (_, i) => founder(i));
-    for (const m of this.#founders) this.#addNode(m, false);
+    this.founders = Array.from({ length: options.members }, (_, i) => founder(i));
+    for (const m of this.founders) this.#addNode(m, false);
   }
 
   get nowMs(): number {
@@ -86,34 +117,40 @@ export class World {
   }
 
   #addNode(m: Member, joined: boolean): Node {
-    const clock = new SimClock(this.schedule);
     const random = this.random.fork(`disk ${m.name}`);
-    const disk = new SimDisk({
-      random,
-      delay: (run, operation) => this.#diskDelay(m.name, random, operation, run),
-    });
+    const delay = (run: () => void, operation: string): void => {
+      const slow = this.slowDisks.has(m.name) ? SLOW_SYNC_MS : 0;
+      this.#complete(node, operation === "sync" ? 0.1 + (random.below(1_000) / 1_000) * SYNC_MS_MAX + slow : 0.05, run);
+    };
     const node: Node = {
       name: m.name,
       id: m.id,
       url: m.peerUrls[0] as string,
-      disk,
+      disk: new SimDisk({ random, delay, unitBytes: this.weather.diskUnitBytes }),
       store: createMemoryStore(),
+      faults: new StoreFaults(),
       joined,
-      clock,
+      release: TODAY,
+      isForced: false,
+      clock: new SimClock(this.schedule),
       member: undefined,
       api: undefined,
+      isStarting: false,
+      doom: undefined,
       life: 0,
     };
     this.nodes.push(node);
     return node;
   }
 
-  #diskDelay(name: string, random: Random, operation: string, run: () => void): void {
-    const slow = this.slowDisks.has(name) ? SLOW_SYNC_MS : 0;
-    const ms = operation === "sync" ? 0.1 + (random.below(1_000) / 1_000) * SYNC_MS_MAX + slow : 0.05;
-    const node = this.nodes.find((n) => n.name === name);
-    const clock = node?.clock;
-    this.schedule.after(ms, () => clock?.deliver(run));
+  /** Completes an operation of the node's disk, unless the process dies first. */
+  #complete(node: Node, ms: number, run: () => void): void {
+    const { clock, life } = node;
+    this.schedule.after(ms, () => {
+      if (node.life !== life) return;
+      if (node.doom !== undefined && node.doom.calls-- <= 0) this.crash(node, node.doom.how);
+      else clock.deliver(run);
+    });
   }
 
   // ---------------------------------------------------------------- processes
@@ -123,72 +160,90 @@ export class World {
     // A start that was under way is over: two processes on one directory would be a world that locks forbid.
     node.clock.die();
     node.disk.kill();
-    node.clock = new SimClock(this.schedule, this.#rateOf(node));
-    const net = this.net.host(node.name, node.clock);
-    const parts = this.#parts(node, net, life);
+    node.clock = this.#newClock(node, life);
+    node.isStarting = true;
     try {
-      const member = await StoreMember.open(parts);
+      const parts = this.#parts(node, life);
+      const member = await node.release.StoreMember.open(this.#bug(node).parts?.(parts, node, this) ?? parts);
       if (node.life !== life) return;
-      BUGS[this.#bug ?? "none"].member?.(member, this.random.fork(`bug ${node.name} ${life}`));
-      node.member = member;
-      node.api = new MemberApi(member);
-      this.note(`${node.name} is up, applied ${member.state.appliedIndex}`);
+      this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
+      Object.assign(node, { member, api: new node.release.MemberApi(member), isStarting: false });
+      this.note(`${node.name} is up, applied ${member.state.appliedIndex}${node.release === TODAY ? "" : ", on the last release"}`);
+      this.observer?.started(node);
     } catch (error) {
       if (node.life === life) this.#fatal(node, error);
     }
   }
 
-  #rateOf(node: Node): number {
-    return BUGS[this.#bug ?? "none"].clockRate?.(this.nodes.indexOf(node)) ?? 1;
+  /** Bugs are planted in today's code. */
+  #bug(node: Node): BugHooks {
+    return BUGS[node.release === TODAY ? (this.#options.bug ?? "none") : "none"];
   }
 
-  /** SIGKILL: what was written stays. `power`: unsynced sectors are lost in part. */
-  crash(node: Node, how: "kill" | "power"): void {
-    this.note(`${node.name} dies (${how})`);
+  /** The wall clock jumps from one process to the next. */
+  #newClock(node: Node, life: number): SimClock {
+    const random = this.random.fork(`clock ${node.name} ${life}`);
+    const { clockDrift } = this.weather;
+    const rate = this.#bug(node).clockRate?.(this.nodes.indexOf(node)) ?? 1 + clockDrift * (random.below(201) / 100 - 1);
+    return clockDrift === 0 ? new SimClock(this.schedule, rate) : new SimClock(this.schedule, rate, 1.7e12 + random.uint32() - 2 ** 31);
+  }
+
+  crash(node: Node, how: Death): void {
+    this.note(`${node.name} dies (${how})${node.isStarting ? " while it starts" : ""}`);
     node.life++;
     node.clock.die();
-    node.member = undefined;
-    node.api = undefined;
+    Object.assign(node, { member: undefined, api: undefined, isStarting: false, doom: undefined });
     this.net.kill(node.name);
     if (how === "power") node.disk.crash();
     else node.disk.kill();
+    this.observer?.died(node);
   }
 
-  #parts(node: Node, net: ReturnType<SimNet["host"]>, life: number): MemberParts {
-    const bug = BUGS[this.#bug ?? "none"];
-    const random = this.random.fork(`${node.name} life ${life}`);
-    const disk = node.disk.disk;
-    const wrapWal = (wal: Wal): Wal => bug.wal?.(wal) ?? wal;
-    const limits = { firstSegmentBytes: SEGMENT_BYTES, segmentBytes: SEGMENT_BYTES };
+  #config(node: Node, random: Random): MemberConfig {
+    const { settings, settingsDiffer } = this.weather;
+    // Flags that no longer add up to the cluster's id name no founders.
+    const hasOtherFlags = settingsDiffer && node.disk.peek("promise.1") !== undefined && random.chance(1, 2);
     return {
-      host: { clock: node.clock, random, disk, net, log: SILENT },
-      config: {
-        ...SETTINGS,
-        ...(bug.config?.(this.nodes.indexOf(node)) ?? {}),
-        name: node.name,
-        id: node.id,
-        clusterId: clusterId(0xc1n),
-        initialMembers: node.joined ? [] : this.#founders,
-        seeds: this.#founders,
-        clientUrls: [],
-        peerListenUrls: [node.url],
-        advertisePeerUrls: [node.url],
-        forceNewCluster: false,
-      },
+      ...DEFAULT_STORE,
+      progressNotifyMs: 1_000,
+      ...settings,
+      ...(settingsDiffer ? { quotaBytes: pick(random, QUOTAS) } : {}),
+      ...this.#bug(node).config?.(this.nodes.indexOf(node)),
+      name: node.name,
+      id: node.id,
+      clusterId: clusterId(0xc1n),
+      initialMembers: node.joined || hasOtherFlags ? [] : this.founders,
+      seeds: this.founders,
+      clientUrls: [],
+      peerListenUrls: [node.url],
+      advertisePeerUrls: [node.url],
+      forceNewCluster: node.isForced,
+    };
+  }
+
+  #parts(node: Node, life: number): MemberParts {
+    const bug = this.#bug(node);
+    const { release, clock } = node;
+    const random = this.random.fork(`${node.name} life ${life}`);
+    const wrapWal = (wal: Wal): Wal => bug.wal?.(wal) ?? wal;
+    const limits = { firstSegmentBytes: this.weather.segmentBytes, segmentBytes: this.weather.segmentBytes };
+    const log = this.#options.isVerbose ? this.#logOf(node) : SILENT;
+    return {
+      host: { clock, random, disk: this.#watchedDisk(node), net: this.net.host(node.name, clock), log },
+      config: this.#config(node, random.fork("config")),
+      tuning: this.weather.tuning,
       walDirectory: "wal",
+      walLimits: limits,
       openBackend: async () => this.#backend(node, life),
-      discardBackend: async () => {
-        node.store.pairs = new Map();
-        node.store.meta = undefined;
-      },
+      discardBackend: async () => this.#setAside(node),
       openWal: async (options) => {
-        const opened = await openWal({ ...options, limits });
+        const opened = await release.openWal({ ...options, limits });
         if (opened === "absent") return opened;
-        return { wal: wrapWal(opened.wal), contents: bug.contents?.(opened.contents) ?? opened.contents };
+        return { wal: wrapWal(opened.wal), contents: bug.contents?.(opened.contents, node) ?? opened.contents };
       },
-      createWal: async (options) => wrapWal(await createWal({ ...options, limits })),
-      createRaft: this.record.wrap(createRaft),
-      beginLoad: (options) => beginLoad(bug.mvcc?.(options, this.nodes.indexOf(node)) ?? options),
+      createWal: async (options) => wrapWal(await release.createWal({ ...options, limits })),
+      createRaft: this.record.wrap((config, start) => (bug.raft ?? release.createRaft)(config, start)),
+      beginLoad: (options) => release.beginLoad(bug.mvcc?.(options, this.nodes.indexOf(node)) ?? options),
       auth: PLAIN_AUTH,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },
       sha256: () => {
@@ -196,53 +251,77 @@ export class World {
         return { update: (b: Bytes) => void hash.update(b), digest: () => hash.digest() };
       },
       sha1: (data) => createHash("sha1").update(data).digest(),
-      fatal: (error) => this.#fatal(node, error),
+      fatal: (error) => (node.life === life ? this.#fatal(node, error) : undefined),
       roundTrip: (_, ms) => void this.roundTripsMs.push(ms),
     };
   }
 
+  /** Damaged data may be removed only when the member has a state again, and a log that lacks nothing. */
+  #watchedDisk(node: Node): Disk {
+    const { disk } = node.disk;
+    const remove = disk.remove.bind(disk);
+    disk.remove = (path) => {
+      const isWhole = node.store.meta !== undefined && node.member?.repairing === undefined;
+      if (path.includes(".damaged-") && !isWhole) this.fail(new Violation(`${node.name} removes ${path} before it is repaired`));
+      return remove(path);
+    };
+    return disk;
+  }
+
+  #logOf(node: Node): Log {
+    const line = (message: string, fields?: object): void =>
+      this.note(`  ${node.name}: ${message} ${Object.values(fields ?? {}).join(" ")}`);
+    const log: Log = { debug: () => {}, info: line, warn: line, error: line, with: () => log };
+    return log;
+  }
+
   #backend(node: Node, life: number): Backend {
-    const clock = node.clock;
-    const backend = createMemoryBackend({
-      store: node.store,
-      delay: (run) => void this.schedule.after(1 + this.random.below(5), () => (node.life === life ? clock.deliver(run) : undefined)),
-    });
-    return BUGS[this.#bug ?? "none"].backend?.(backend, node.store) ?? backend;
+    const delay = (run: () => void): void => (node.life === life ? this.#complete(node, 1 + this.random.below(5), run) : undefined);
+    const reached = (step: BackendStep): void => this.observer?.reached(node, step);
+    const backend = withFaults(createMemoryBackend({ store: node.store, delay }), node.store, node.faults, reached);
+    return this.#bug(node).backend?.(backend, node.store) ?? backend;
+  }
+
+  /** A file stands for the renamed directory, so that its removal shows. */
+  #setAside(node: Node): void {
+    if (this.observer !== undefined && !node.faults.isDamaged) this.fail(new Violation(`${node.name} gave up a state that is sound`));
+    this.note(`${node.name} sets its state aside`);
+    node.disk.place(`backend.damaged-${node.life}`, Uint8Array.of(1));
+    node.store.pairs = new Map();
+    node.store.meta = undefined;
+    node.faults.forgetDamage();
   }
 
   /** A member that stops itself is a process that ends: right after a failed disk, a violation otherwise. */
-  #fatal(node: Node, error: unknown): void {
-    if (error instanceof Error && error.name === "DiskError") {
-      this.note(`${node.name} stops itself: ${error.message}`);
-      this.schedule.after(0, () => this.crash(node, "kill"));
-      return;
-    }
-    this.fail(error instanceof Error ? error : new Violation(String(error)));
+  #fatal(node: Node, thrown: unknown): void {
+    const error = thrown instanceof Error ? thrown : new Violation(String(thrown));
+    if (error.name !== "DiskError" && !this.observer?.refused(node, error)) return this.fail(error);
+    this.note(`${node.name} stops itself: ${error.message.slice(0, 100)}`);
+    const { life } = node;
+    this.schedule.after(0, () => (node.life === life ? this.crash(node, "kill") : undefined));
   }
 
   // ---------------------------------------------------------------- time
 
   /** Runs events until `done` or until virtual time `untilMs`. */
   async run(untilMs: number, done: () => boolean = () => false): Promise<void> {
-    while (this.violation === undefined && this.schedule.nowMs < untilMs && !done()) {
+    await promiseJobsDone();
+    for (let steps = 1; this.violation === undefined && this.schedule.nowMs < untilMs && !done(); steps++) {
       try {
         if (!this.schedule.step()) break;
       } catch (error) {
         this.fail(error instanceof Error ? error : new Error(String(error)));
       }
-      await turn();
+      await (steps % STEPS_AT_ONCE === 0 ? new Promise(setImmediate) : promiseJobsDone());
     }
   }
 }
 
-/** All promise jobs have run when a macrotask does. */
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+/** Called from a promise job, it resolves when all others have run: only then does Node turn to its queue of ticks. */
+const promiseJobsDone = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 function founder(i: number): Member {
   return { id: memberId(BigInt(i + 1)), name: `m${i + 1}`, peerUrls: [`http://m${i + 1}:2380`], clientUrls: [], isLearner: false };
 }
-
-/** Defaults, but for a log so short that members often need snapshots. */
-const SETTINGS = { ...DEFAULT_STORE, keepEntries: 40, progressNotifyMs: 1_000 };
 
 const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };

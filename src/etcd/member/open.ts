@@ -206,9 +206,10 @@ function hardStateOf(found: Findings, base: LogPosition, usable: Pick<WalRun, "e
 
 function areVotesKnown(found: Findings, base: LogPosition, end: LogEnd): boolean {
   const record = recordOf(found);
-  // Without a record a sound log is all there is to go by, as in the release that wrote it.
-  if (record === undefined) return found.log.kind === "sound" || end.isRead;
-  return end.isRead || record.term >= base.term;
+  const { log } = found;
+  if (end.isRead || (record !== undefined && record.term >= base.term)) return true;
+  // An earlier release wrote last. Its log is all there is to go by; a crash during an installation leaves it behind the state.
+  return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
 }
 
 interface FloorFacts {

@@ -155,8 +155,10 @@ export class PromiseFile {
   async #write(): Promise<void> {
     this.#isQueued = false;
     const bytes = encode(this.#record, ++this.#writeCount);
-    if (this.#files === undefined) this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#writeFirst(path, bytes)));
-    else await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes)));
+    if (this.#files !== undefined) return void (await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes))));
+    this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#writeFirst(path, bytes)));
+    // The process that made the files may have been killed before their names were durable.
+    if (this.#unsound.length === 0) await this.#disk.syncDirectory(".");
   }
 
   async #writeFirst(path: string, bytes: Bytes): Promise<DiskFile> {

@@ -196,7 +196,13 @@ class Startup {
 
   #walOptions(): WalOptions {
     const { host, walDirectory, walLimits = {} } = this.#parts;
-    return { disk: host.disk, directory: walDirectory, log: host.log, limits: walLimits, onSegment: (position) => this.onSegment(position) };
+    return {
+      disk: host.disk,
+      directory: walDirectory,
+      log: host.log,
+      limits: walLimits,
+      onSegment: (position) => this.onSegment(position),
+    };
   }
 
   #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Opened {

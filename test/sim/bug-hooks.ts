@@ -1,0 +1,34 @@
+import type { Backend, MemoryStore } from "../../src/backend/index.js";
+import type { Random } from "../../src/base/index.js";
+import type { MemberConfig, MemberParts, StoreMember } from "../../src/etcd/member/index.js";
+import type { MvccOptions } from "../../src/mvcc/index.js";
+import type { Raft, RaftConfig, RaftStart } from "../../src/raft/index.js";
+import type { Wal, WalContents } from "../../src/wal/index.js";
+import type { Node, World } from "./world.js";
+
+/** Ways to break a member from outside: each must be caught by a checker within so many seeds, or the checkers are worth nothing. */
+export interface BugHooks {
+  readonly says: string;
+  /** What the checker reports; anything else would be a fault of the world. */
+  readonly caughtAs?: RegExp;
+  /** A seed that caught it. Tests try it first, and then all from 1. */
+  readonly seed?: number;
+  wal?(wal: Wal): Wal;
+  contents?(contents: WalContents, node: Node): WalContents;
+  raft?(config: RaftConfig, start: RaftStart): Raft;
+  parts?(parts: MemberParts, node: Node, world: World): MemberParts;
+  backend?(backend: Backend, store: MemoryStore): Backend;
+  mvcc?(options: MvccOptions, node: number): MvccOptions;
+  config?(node: number): Partial<MemberConfig>;
+  clockRate?(node: number): number;
+  member?(member: StoreMember, random: Random): void;
+}
+
+export const delegate = <T extends object>(target: T, over: Partial<T>): T =>
+  new Proxy(target, {
+    get: (t, name) => {
+      if (Object.hasOwn(over, name)) return Reflect.get(over, name) as unknown;
+      const value = Reflect.get(t, name, t) as unknown;
+      return typeof value === "function" ? value.bind(t) : value;
+    },
+  });

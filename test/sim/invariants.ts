@@ -1,0 +1,33 @@
+import type { LeaseId } from "../../src/base/index.js";
+import { Violation } from "./record.js";
+import { TODAY } from "./release.js";
+import type { Stage } from "./stage.js";
+import type { Node } from "./world.js";
+
+/* What must hold at every moment, beside Raft's own promises (record.ts). */
+
+export function checkStart({ name, member, store, faults }: Node): void {
+  const isSound = store.meta !== undefined && !faults.isDamaged;
+  if (member?.repairing === "state" && isSound) throw new Violation(`${name} gave up a state that is sound`);
+}
+
+export function checkMember({ name, member, faults, release }: Node): void {
+  if (member === undefined) return;
+  const corrupt = member.mvcc.alarms().find(({ alarm }) => alarm === "corrupt");
+  if (corrupt !== undefined) throw new Violation(`the alarm CORRUPT is raised for member ${corrupt.memberId}`);
+  if (release === TODAY && faults.wasNoticed && member.hasState && !member.stopped)
+    throw new Violation(`${name} has read damaged data, and goes on with its state`);
+}
+
+/** The newest leader must not plan to end a lease before the time that was promised. */
+export function checkLeases({ leader, world }: Stage, promisedMs: ReadonlyMap<LeaseId, number>): void {
+  const member = leader?.member;
+  if (member === undefined || !member.hasState || member.state.appliedTerm !== world.record.newestLeaderTerm) return;
+  for (const { id } of member.mvcc.leases()) {
+    const seconds = member.lessor.remaining(member.mvcc, id);
+    const endsBeforeMs = world.nowMs + ((seconds + 1) * 1_000) / (1 - world.weather.clockDrift);
+    const promised = promisedMs.get(id) ?? 0;
+    if (member.status.term === member.state.appliedTerm && seconds >= 0 && endsBeforeMs < promised)
+      throw new Violation(`lease ${id} will end before ${endsBeforeMs} ms, though it was promised until ${promised}`);
+  }
+}

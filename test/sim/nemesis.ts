@@ -1,0 +1,281 @@
+import type { Random } from "../../src/base/index.js";
+import { readPromise } from "../../src/etcd/member/promise.js";
+import type { Clients } from "./clients.js";
+import * as damage from "./damage.js";
+import type { BackendStep } from "./faulty-backend.js";
+import type { Operator } from "./operator.js";
+import { TODAY } from "./release.js";
+import type { Stage } from "./stage.js";
+import { pick } from "./weather.js";
+import type { Death, Node } from "./world.js";
+
+type Fault = (node: Node) => void | Promise<void>;
+
+/** Disk operations that a start may take. */
+const START_CALLS = 50;
+
+/**
+ * Everything that goes wrong. Crashes, errors of the machine and lost messages have no budget. Damage has: only a minority of the voters is
+ * harmed at a time, so each committed entry keeps a sound copy.
+ */
+export class Nemesis {
+  /** How often each fault struck. */
+  readonly counts = new Map<string, number>();
+  readonly #stage: Stage;
+  readonly #operator: Operator;
+  readonly #clients: Clients;
+  readonly #random: Random;
+  /** Damaged nodes, and the life in which the last damage was done. */
+  readonly #harmed = new Map<Node, number>();
+  readonly #copies = new Map<Node, { readonly copy: damage.Copy; readonly starts: number }>();
+  readonly #faults: readonly (readonly [string, Fault])[];
+  /** Percent of the chances to strike at a named step that are taken. */
+  readonly #ambush: number;
+
+  constructor(stage: Stage, operator: Operator, clients: Clients, random: Random) {
+    this.#stage = stage;
+    this.#operator = operator;
+    this.#clients = clients;
+    this.#random = random;
+    this.#ambush = pick(random, [0, 20, 50]);
+    const table: Readonly<Record<string, Fault>> = {
+      crash: (node) => this.#crash(node),
+      leaderCrash: (node) => this.#crash(stage.leader ?? node),
+      powerCut: () => this.powerCut(),
+      crashAtDiskCall: (node) => this.#doom(node, 12),
+      cleanStop: async (node) => void (await this.#stopCleanly(node)),
+      pause: (node) => this.#pause(node),
+      partition: (node) =>
+        this.#hole(
+          node,
+          stage.nodes.filter(() => random.chance(2, 3)),
+          random.chance(2, 3),
+        ),
+      reset: (node) => stage.world.net.cut(node.name, pick(random, stage.nodes).name),
+      isolatedLeader: () => this.#isolateLeader(),
+      diskError: (node) => this.#failDisk(node),
+      damage: (node) => this.#damage(node, pick(random, damage.HARMS)),
+      damageWhileRunning: (node) => this.#damageRunning(random.chance(1, 2) ? (stage.leader ?? node) : node),
+      damageOfTheOnlyCopy: () => this.#damageOnlyCopy(),
+      olderCopy: (node) => this.#replaceDirectory(node),
+      membership: () => (this.#isAnyHarmed() ? undefined : operator.changeMembers()),
+      release: (node) => operator.changeRelease(node, !this.#isAnyHarmed() && node.member?.raft.floor?.() === undefined),
+    };
+    // Each seed leaves some faults out and doubles others: a fault that always happens hides those that need quiet.
+    const drawn = Object.entries(table).flatMap((row) => Array(pick(random, [0, 1, 1, 2]) * (row[0] === "damage" ? 3 : 1)).fill(row));
+    const releases = Array(operator.oldRelease === undefined ? 0 : 4).fill(["release", table["release"]]);
+    this.#faults = [["crash", table["crash"]], ...drawn, ...releases];
+  }
+
+  async run(): Promise<void> {
+    const stage = this.#stage;
+    for (await stage.sleep(this.#random.below(500)); !stage.isQuiet; await stage.sleep(40 + this.#random.below(600))) {
+      const [name, fault] = pick(this.#random, this.#faults);
+      const node = pick(this.#random, stage.nodes);
+      if (!name.startsWith("damage") && name !== "olderCopy") this.#count(name);
+      stage.spawn(async () => fault(node));
+    }
+  }
+
+  /** The node that was damaged last, if any was. */
+  lastHarmed: Node | undefined;
+
+  // ---------------------------------------------------------------- at named steps
+
+  beforeStart(node: Node): void {
+    if (this.#takesChance()) this.#doom(node, START_CALLS, "crashInStart");
+  }
+
+  reached(node: Node, step: BackendStep): void {
+    if (step === "replaced") this.#stage.later(0, () => this.#stage.spawn(async () => void (await this.#clients.read(node, "k0", true))));
+    if (this.#takesChance()) this.#doom(node, step === "replaced" ? 6 : 3, "crashInInstallation");
+  }
+
+  #takesChance(): boolean {
+    return !this.#stage.isQuiet && this.#random.chance(this.#ambush, 100);
+  }
+  #count(name: string): void {
+    this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+  }
+
+  // ---------------------------------------------------------------- processes, links and errors of the machine
+
+  #death(): Death {
+    return this.#random.chance(1, 2) ? "kill" : "power";
+  }
+  #crash(node: Node, how = this.#death()): void {
+    if (node.member !== undefined || node.isStarting) this.#stage.world.crash(node, how);
+  }
+  #doom(node: Node, callsMax: number, name?: string): void {
+    if (name !== undefined) this.#count(name);
+    node.doom = { calls: this.#random.below(callsMax), how: this.#death() };
+  }
+  /** What was acknowledged must be on disks, not in memories. */
+  powerCut(): void {
+    for (const node of this.#stage.nodes) this.#crash(node, "power");
+  }
+
+  /** Resolves with false if the process died another way first. The caller may touch its files before anything else happens. */
+  async #stopCleanly(node: Node): Promise<boolean> {
+    const { member, life } = node;
+    if (member === undefined || member.stopped) return false;
+    this.#stage.world.note(`${node.name} is told to stop`);
+    const isClean = await member.stop({ transfer: this.#random.chance(1, 2) }).then(
+      () => true,
+      (error: Error) => (error.name === "DiskError" ? false : Promise.reject(error)),
+    );
+    if (node.life !== life) return false;
+    this.#crash(node);
+    return isClean;
+  }
+
+  #pause(node: Node): void {
+    const { clock } = node;
+    this.#stage.world.note(`${node.name} hangs`);
+    clock.pause();
+    this.#stage.later(50 + this.#random.below(2_500), () => clock.resume());
+  }
+
+  #hole(node: Node, from: readonly Node[], isBothWays: boolean, ms = 100 + this.#random.below(2_000)): void {
+    const { world } = this.#stage;
+    const others = from.filter((other) => other !== node);
+    const set = (isHole: boolean): void => {
+      for (const other of others) world.net.setHole(node.name, other.name, isHole);
+      for (const other of isBothWays ? others : []) world.net.setHole(other.name, node.name, isHole);
+    };
+    world.note(`${node.name} cut off from ${others.map((n) => n.name).join(" ")}${isBothWays ? "" : " (one way)"}`);
+    set(true);
+    this.#stage.later(ms, () => set(false));
+  }
+
+  /** It goes on appending entries that will never be committed, more than the others write meanwhile. */
+  async #isolateLeader(): Promise<void> {
+    const { leader, nodes } = this.#stage;
+    if (leader === undefined) return;
+    this.#hole(leader, nodes, true, 2_500);
+    await Promise.all(Array.from({ length: 100 }, () => this.#clients.write(leader, "k0")));
+  }
+
+  #failDisk(node: Node): void {
+    const { disk, faults } = node;
+    const times = pick(this.#random, [1, 1, 1_000]);
+    const errors = {
+      "syncs fail": () => disk.failSyncs(pick(this.#random, ["wal", "wal", "promise"])),
+      "reads of files fail": () => disk.failReads(pick(this.#random, ["wal", "promise"]), times),
+      "reads of the state fail": () => Object.assign(faults, { failingReads: times }),
+      "writes of the state fail": () => Object.assign(faults, { failingWrites: times }),
+      "the disk is full": () => disk.limitTo(disk.files.usedBytes()),
+    };
+    const [what, begin] = pick(this.#random, Object.entries(errors));
+    this.#stage.world.note(`${node.name}: ${what}`);
+    begin();
+    if (what.startsWith("reads") && this.#random.chance(1, 2)) this.#crash(node);
+    this.#stage.later(300 + this.#random.below(1_500), () => healDisk(node));
+  }
+
+  // ---------------------------------------------------------------- damage
+
+  #isAnyHarmed(): boolean {
+    for (const [node, life] of this.#harmed) {
+      const { member, faults } = node;
+      const isBack = node.life > life && member?.status.leader !== 0n && member?.hasState && member.repairing === undefined;
+      if (isBack && !faults.isDamaged && node.store.meta !== undefined) this.#harmed.delete(node);
+    }
+    return this.#harmed.size > 0 || this.#operator.forgetful.size > 0;
+  }
+
+  /** Takes the node into the budget if there is room. The last release has no part in damage: it loses data then. */
+  #mayHarm(node: Node): boolean {
+    const operator = this.#operator;
+    this.#isAnyHarmed();
+    const isRecorded = node.disk.peek("promise.1") !== undefined && node.member !== undefined && node.release === TODAY;
+    if (this.#stage.isQuiet || operator.isChanging || operator.forgetful.size > 0 || !isRecorded) return false;
+    if (!this.#harmed.has(node) && this.#harmed.size + 1 > (operator.voters.length - 1) / 2) return false;
+    this.#harmed.set(node, Number.POSITIVE_INFINITY);
+    return true;
+  }
+
+  #harm(node: Node, harm: damage.Harm, isClean: boolean, name: string): void {
+    const what = harm(node, { random: this.#random, isClean });
+    this.#harmed.set(node, node.member === undefined ? node.life : node.life - 1);
+    if (what === undefined) return;
+    this.lastHarmed = node;
+    this.#count(name);
+    this.#stage.world.note(`${node.name}: ${what}`);
+  }
+
+  async #damage(node: Node, harm: damage.Harm, name = "damage"): Promise<void> {
+    if (!this.#mayHarm(node)) return;
+    const isClean = this.#random.chance(1, 3) && (await Promise.race([this.#stopCleanly(node), this.#stage.sleep(1_500)])) === true;
+    if (node.release !== TODAY) return void this.#harmed.delete(node);
+    this.#crash(node);
+    this.#harm(node, harm, isClean, name);
+    // A second fault strikes before the first is repaired.
+    if (this.#random.chance(1, 4))
+      this.#stage.later(200, () => this.#stage.spawn(() => this.#damage(node, pick(this.#random, damage.HARMS))));
+  }
+
+  /** Another member is away for long enough to need a snapshot, which reads every pair. */
+  #damageRunning(node: Node): void {
+    if (!this.#mayHarm(node)) return;
+    this.#harm(node, damage.damagePair, false, "damageWhileRunning");
+    const other = pick(this.#random, this.#stage.nodes);
+    if (other !== node) this.#holdDown(other, 1_500);
+  }
+
+  #holdDown(node: Node, ms: number): void {
+    this.#operator.heldUntilMs.set(node, this.#stage.world.nowMs + ms);
+    this.#crash(node);
+  }
+
+  /** A bare majority acknowledges writes. Then one of it is damaged, the rest of it goes away, and those that missed the writes return. */
+  async #damageOnlyCopy(): Promise<void> {
+    const stage = this.#stage;
+    const { leader } = stage;
+    const [victim, ...others] = this.#operator.voters.filter((node) => node !== leader);
+    if (leader === undefined || victim === undefined) return;
+    const late = others.splice(0, Math.floor((others.length + 1) / 2));
+    for (const node of late) this.#holdDown(node, 250);
+    await stage.sleep(100);
+    await this.#clients.write(leader, "k0", 700);
+    await stage.sleep(this.#random.below(8));
+    await this.#damage(
+      victim,
+      pick(this.#random, [damage.flipLastBatch, damage.zeroEndOfLastBatch, damage.removeSegment, pick(this.#random, damage.HARMS)]),
+      "damageOfTheOnlyCopy",
+    );
+    if (!stage.isQuiet) for (const node of [leader, ...others]) this.#holdDown(node, 2_000);
+  }
+
+  /** Takes a copy of the directory; or puts an earlier one back, the state alone or all of it; or empties the directory. */
+  async #replaceDirectory(node: Node): Promise<void> {
+    const stage = this.#stage;
+    const recordOf = async ({ disk }: Node) => (await readPromise({ readFile: async (path: string) => disk.peek(path) } as never)).record;
+    const [own, ...records] = await Promise.all([node, ...stage.nodes.filter((other) => other !== node)].map(recordOf));
+    const earlier = this.#copies.get(node) ?? (this.#random.chance(1, 2) ? { copy: damage.EMPTY_COPY, starts: 0 } : undefined);
+    if (earlier === undefined && typeof own === "object" && !this.#harmed.has(node)) {
+      this.#copies.set(node, { copy: damage.copyOf(node), starts: own.starts });
+      return this.#crash(node);
+    }
+    if (earlier === undefined || this.#isAnyHarmed() || this.#operator.oldRelease !== undefined || !this.#mayHarm(node)) return;
+    this.#crash(node);
+    // Only a member that remembers a later start can tell an old copy. A sync may be under way, so it must have known for a while.
+    const isKnown = records.every((record) => typeof record === "object" && (record.peers.get(node.id)?.count ?? 0) > earlier.starts);
+    const isWhole = isKnown && stage.nodes.every((other) => other.disk.isSynced("promise.1")) && this.#random.chance(2, 3);
+    const harm: damage.Harm = () => {
+      if (isWhole) damage.putBack(node, earlier.copy);
+      else damage.putStateBack(node, earlier.copy);
+      node.faults.isIncomplete = !isWhole && earlier.copy.state.meta !== undefined;
+      return `${isWhole ? "the directory" : "the state"} is ${earlier.starts === 0 ? "emptied" : "put back from a copy"}`;
+    };
+    this.#harm(node, harm, false, isWhole ? "olderCopy" : "olderState");
+    if (!isWhole) return;
+    this.#harmed.delete(node);
+    this.#operator.forgetful.add(node);
+  }
+}
+
+export function healDisk({ disk, faults }: Node): void {
+  disk.heal();
+  Object.assign(faults, { failingReads: 0, failingWrites: 0 });
+}

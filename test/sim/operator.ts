@@ -1,0 +1,165 @@
+import type { Random } from "../../src/base/index.js";
+import { PUBLISHED_SPEAKS } from "../../src/etcd/member/index.js";
+import { Violation } from "./record.js";
+import { type Release, TODAY } from "./release.js";
+import { AS_ROOT, type Stage } from "./stage.js";
+import { pick } from "./weather.js";
+import type { Node } from "./world.js";
+
+const VOTERS_MIN = 3;
+const JOINERS_MAX = 2;
+
+/** What people and service managers do: restart processes, add and remove members, install releases. */
+export class Operator {
+  /** Directories that were emptied or put back from a copy: their members must be refused, and are then removed. */
+  readonly forgetful = new Set<Node>();
+  /** Nodes that are not started before this time. */
+  readonly heldUntilMs = new Map<Node, number>();
+  /** Set while the cluster may still go back to this release. */
+  oldRelease: Release | undefined;
+  /** A change of membership is under way, or its outcome is unknown. */
+  isChanging = false;
+  /** Called before each start. */
+  onStart: (node: Node) => void = () => {};
+  readonly #stage: Stage;
+  readonly #random: Random;
+  #joiners = 0;
+
+  constructor(stage: Stage, random: Random) {
+    this.#stage = stage;
+    this.#random = random;
+  }
+
+  start(node: Node): void {
+    if (node.member !== undefined || node.isStarting || this.#stage.gone.has(node)) return;
+    const waitMs = (this.heldUntilMs.get(node) ?? 0) - this.#stage.world.nowMs;
+    if (waitMs > 0 && !this.#stage.isQuiet) return this.#stage.later(waitMs, () => this.start(node));
+    this.onStart(node);
+    void this.#stage.world.start(node);
+  }
+
+  restartLater(node: Node): void {
+    this.#stage.later(20 + this.#random.below(this.#random.chance(1, 2) ? 100 : 1_500), () => this.start(node));
+  }
+
+  /** As a master does after each start. */
+  async publish({ member, name, id, life }: Node): Promise<void> {
+    const publish = { id, name, clientUrls: [], speaks: PUBLISHED_SPEAKS };
+    const node = this.#stage.world.nodes.find((each) => each.id === id);
+    while (
+      node?.life === life &&
+      (await this.#stage.ask(node, async () => member?.propose({ kind: "publish", publish }, {}))) === undefined
+    )
+      await this.#stage.sleep(100);
+  }
+
+  /** Returns false for a refusal that the node's faults do not explain. */
+  refused(node: Node, error: Error & { readonly refusal?: string }): boolean {
+    // The last release cannot start after some crashes, and does not take part in an upgraded cluster.
+    if (node.release !== TODAY && error.name === "Bug") {
+      node.release = TODAY;
+      return true;
+    }
+    if (error.refusal !== "oldCopy" || !this.forgetful.has(node)) return false;
+    this.#stage.gone.add(node);
+    this.#stage.spawn(() => this.#remove(node));
+    return true;
+  }
+
+  /** A member that has forgotten its promises must not get a single entry. */
+  checkForgetful(): void {
+    for (const node of this.forgetful) {
+      if (node.member?.peers.views().some((view) => view.up))
+        throw new Violation(`${node.name} takes part, though its directory was replaced`);
+    }
+  }
+
+  get voters(): readonly Node[] {
+    const members = this.#stage.leader?.member?.state.members;
+    return this.#stage.nodes.filter((node) => members?.get(node.id)?.isLearner === false);
+  }
+
+  /** Adds a learner, promotes it, or removes a member: whichever is next. */
+  async changeMembers(): Promise<void> {
+    const { voters } = this;
+    if (this.isChanging || voters.length === 0) return;
+    const learner = this.#stage.nodes.find((node) => !voters.includes(node));
+    this.isChanging = true;
+    if (learner !== undefined) await (this.#random.chance(1, 4) ? this.#remove(learner) : this.#promote(learner));
+    else if (voters.length > VOTERS_MIN && this.#random.chance(2, 3)) await this.#remove(pick(this.#random, voters));
+    else if (this.#joiners < JOINERS_MAX) await this.#add();
+    this.isChanging = false;
+  }
+
+  /** Repeats a call until the log shows its effect. */
+  async #insist(
+    isDone: (members: NonNullable<Node["member"]>["state"]["members"]) => boolean,
+    call: Parameters<Stage["ask"]>[1],
+  ): Promise<void> {
+    const stage = this.#stage;
+    while (!stage.world.nodes.some(({ member }) => member !== undefined && isDone(member.state.members))) {
+      await stage.ask(stage.anyUp(this.#random), call);
+      await stage.sleep(30);
+    }
+  }
+
+  async #add(): Promise<void> {
+    const { world } = this.#stage;
+    const index = world.nodes.length;
+    const url = `http://m${index + 1}:2380`;
+    const found: { id?: Node["id"] | undefined } = {};
+    this.#joiners++;
+
+    await this.#insist(
+      (members) => {
+        found.id = members.list().find((m) => m.peerUrls.includes(url))?.id;
+        return found.id !== undefined;
+      },
+      (api) => api.memberAdd(AS_ROOT, { peerUrls: [url], isLearner: true }),
+    );
+    const node = world.addJoiner(found.id as Node["id"], index);
+    world.note(`${node.name} is added as a learner`);
+    this.start(node);
+  }
+
+  async #promote(node: Node): Promise<void> {
+    await this.#insist(
+      (members) => members.get(node.id)?.isLearner === false,
+      (api) => api.memberPromote(AS_ROOT, node.id),
+    );
+    this.#stage.world.note(`${node.name} is promoted`);
+  }
+
+  async #remove(node: Node): Promise<void> {
+    const stage = this.#stage;
+    await this.#insist(
+      (members) => members.wasRemoved(node.id),
+      (api) => api.memberRemove(AS_ROOT, node.id),
+    );
+    stage.world.note(`${node.name} is removed`);
+    // The others may need its vote until they have all heard of the change.
+    const isKnown = (): boolean => stage.nodes.every((each) => each === node || each.member?.state.members.wasRemoved(node.id));
+    await stage.waitFor(Number.POSITIVE_INFINITY, isKnown);
+    stage.gone.add(node);
+    this.forgetful.delete(node);
+    stage.world.crash(node, "kill");
+  }
+
+  /** Installs the other release on a node, or ends the way back once all run today's. */
+  async changeRelease(node: Node, mayGoBack: boolean): Promise<void> {
+    const stage = this.#stage;
+    if (this.oldRelease !== undefined && stage.nodes.every((each) => each.release === TODAY) && this.#random.chance(1, 2))
+      this.oldRelease = undefined;
+    if (this.oldRelease === undefined) {
+      const isRaised = await stage.ask(node, (api) => api.finishUpgrade(AS_ROOT));
+      if (isRaised) stage.world.note(`the cluster's version is raised through ${node.name}`);
+      return;
+    }
+    const targets = node.release === TODAY ? [node] : stage.nodes.filter((each) => each === node || this.#random.chance(1, 2));
+    const release = node.release === TODAY && mayGoBack ? this.oldRelease : TODAY;
+    for (const each of targets) {
+      stage.world.crash(each, "kill");
+      each.release = release;
+    }
+  }
+}

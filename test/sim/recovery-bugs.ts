@@ -1,0 +1,251 @@
+import { BackendDamaged } from "../../src/backend/index.js";
+import { Bug, type Bytes } from "../../src/base/index.js";
+import { ownLimits } from "../../src/etcd/member/cluster-version.js";
+import type { MemberParts } from "../../src/etcd/member/index.js";
+import type { Link } from "../../src/host/index.js";
+import { createCore } from "../../src/raft/core.js";
+import { createRaft, type Raft, type RaftEvent } from "../../src/raft/index.js";
+import { Frame } from "../../src/wire/gen/trimast-peer.js";
+import { type BugHooks, delegate } from "./bug-hooks.js";
+import type { Node } from "./world.js";
+
+const LOST_WRITES = /lacks committed entry|two different entries|is lost|has another entry/;
+const NOT_WHOLE = /did not settle|does not serve|no service/;
+const DIVERGED = /states differ|CORRUPT|the log says|is lost|where the log has/;
+
+/** The member never sees these files. */
+function hiding(parts: MemberParts, isHidden: (path: string) => boolean): MemberParts {
+  const { disk } = parts.host;
+  return {
+    ...parts,
+    host: { ...parts.host, disk: delegate(disk, { readFile: async (path) => (isHidden(path) ? undefined : disk.readFile(path)) }) },
+  };
+}
+
+const ignoring = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => ({
+  ...raft,
+  stepAll: (events) => raft.stepAll(events.filter((event) => !isIgnored(event))),
+});
+
+const hasLog = ({ disk }: Node): boolean => disk.paths().some((path) => path.endsWith(".wal"));
+const unfinishedStarts = new WeakMap<Node, number>();
+const hadFloor = new WeakSet<Node>();
+
+/** Mistakes about damage, starts and settings that release 0.3.0 made, planted in today's member. */
+export const RECOVERY_BUGS = {
+  poisonEntry: {
+    says: "an entry passes the checks and cannot be stored",
+    caughtAs: /key of \d+ bytes/,
+    backend: (backend) => {
+      const put = backend.put.bind(backend);
+      backend.put = (key, value) => {
+        if (key.length > 1_000) throw new Bug(`key of ${key.length} bytes`);
+        put(key, value);
+      };
+      return backend;
+    },
+  },
+  birthOverState: {
+    says: "a state without a log is taken for a new member's, and the history is applied again",
+    caughtAs: /states differ|CORRUPT|the log says|is lost|where the log has|later start|takes part|Contradiction|gave up a state/,
+    parts: (parts, node) => {
+      if (hasLog(node) || node.store.meta === undefined) return parts;
+      node.store.meta = undefined;
+      return hiding(parts, (path) => path.startsWith("promise"));
+    },
+  },
+  errorIsDamage: {
+    says: "a file that cannot be read is taken for a damaged one",
+    caughtAs: /gave up a state that is sound/,
+    parts: (parts) => ({
+      ...parts,
+      openBackend: () => parts.openBackend().catch((error) => Promise.reject(new BackendDamaged(error.message))),
+    }),
+  },
+  unfinishedStartsAreDamage: {
+    says: "starts that were interrupted are taken for damage",
+    caughtAs: /gave up a state that is sound/,
+    parts: (parts, node) => {
+      const before = unfinishedStarts.get(node) ?? 0;
+      unfinishedStarts.set(node, before + 1);
+      const isGuessing = { now: before >= 2 && node.store.meta !== undefined };
+      return {
+        ...parts,
+        openBackend: () => (isGuessing.now ? Promise.reject(new BackendDamaged("starts died")) : parts.openBackend()),
+        discardBackend: () => parts.discardBackend().then(() => void Object.assign(isGuessing, { now: false })),
+        createRaft: (config, start) => {
+          unfinishedStarts.delete(node);
+          return parts.createRaft(config, start);
+        },
+      };
+    },
+  },
+  votesAfterLoss: {
+    says: "a member that lost the end of its log votes as if it had not",
+    caughtAs: LOST_WRITES,
+    raft: (config, start) => createRaft(config, { ...start, floor: undefined }),
+  },
+  damageIsTorn: {
+    says: "a damaged last batch is taken for one that was never acknowledged",
+    caughtAs: LOST_WRITES,
+    contents: (contents) => ({ ...contents, isTailInDoubt: false }),
+  },
+  campaignsAfterLoss: {
+    says: "a member that lost the end of its log refuses others its vote, and votes for itself",
+    caughtAs: LOST_WRITES,
+    raft: (config, start) => createCore(config, start, { ownVoteIgnoresFloor: true }),
+  },
+  secondDamageEndsTheBan: {
+    says: "a member that is started again during its repair forgets that it lost entries",
+    caughtAs: LOST_WRITES,
+    parts: (parts, node) => ({
+      ...parts,
+      createRaft: (config, start) => {
+        const floor = hadFloor.has(node) ? undefined : start.floor;
+        if (start.floor === undefined) hadFloor.delete(node);
+        else hadFloor.add(node);
+        return parts.createRaft(config, { ...start, floor });
+      },
+    }),
+  },
+  neverVotesAgain: {
+    says: "a member that was repaired never votes again",
+    caughtAs: NOT_WHOLE,
+    raft: (config, start) => {
+      const isBanned = start.floor !== undefined || start.isStateLost === true;
+      return ignoring(createRaft(config, start), (event) => isBanned && event.kind === "receive" && event.message.kind === "vote");
+    },
+  },
+  indexWithoutTerm: {
+    says: "after a crash in an installation the old log is kept, because it has an entry at the snapshot's index",
+    caughtAs: /the log on disk falls from term/,
+    contents: (contents, { store: { meta } }) => ({
+      ...contents,
+      entries: contents.entries.map((entry) => (entry.index === meta?.appliedIndex ? { ...entry, term: meta.appliedTerm } : entry)),
+    }),
+  },
+  damagedLeaderStays: {
+    says: "a leader that finds damage while it sends a snapshot only logs it",
+    caughtAs: /has read damaged data, and goes on/,
+    backend: (backend) => {
+      const snapshot = backend.snapshot.bind(backend);
+      backend.snapshot = async () => {
+        const pinned = await snapshot();
+        async function* pairs() {
+          try {
+            yield* pinned.pairs();
+          } catch (error) {
+            throw new Error(String(error));
+          }
+        }
+        return { ...pinned, pairs };
+      };
+      return backend;
+    },
+  },
+  replacementStuck: {
+    says: "after one snapshot that could not be written, all later ones are refused",
+    caughtAs: NOT_WHOLE,
+    backend: (backend) => {
+      const begin = backend.beginReplace.bind(backend);
+      let failure: Promise<never> | undefined;
+      backend.beginReplace = () =>
+        failure ??
+        begin().catch((error) => {
+          failure = Promise.reject(error);
+          return failure;
+        });
+      return backend;
+    },
+  },
+  readsAcrossInstallation: {
+    says: "the old index reads the new backend while a snapshot is installed",
+    caughtAs: /is in the index and not in the backend/,
+    parts: (parts, node) => {
+      const late: { backend?: Awaited<ReturnType<typeof parts.openBackend>> } = {};
+      return {
+        ...parts,
+        openBackend: async () => Object.assign(late, { backend: await parts.openBackend() }).backend,
+        beginLoad: (options) => {
+          const get = (key: string): Bytes | undefined => (node.faults.isDamaged ? options.space.get(key) : late.backend?.get(key));
+          return parts.beginLoad({ ...options, space: { ...options.space, get } });
+        },
+      };
+    },
+    member: (member) => void Object.defineProperty(member, "hasState", { get: () => member.repairing !== "state" }),
+  },
+  renewalForgotten: {
+    says: "a new leader goes by a lease's remaining time before it has applied its predecessor's entries",
+    caughtAs: /though it was promised until/,
+    member: ({ lessor }) => {
+      const follow = lessor.follow.bind(lessor);
+      lessor.follow = (mvcc) => follow(mvcc, false);
+    },
+  },
+  renewalBesideCheckpoint: {
+    says: "a renewal does not withdraw the remaining time that the log has",
+    caughtAs: /though it was promised until/,
+    member: ({ lessor }) => {
+      lessor.isCheckpointed = () => false;
+    },
+  },
+  foundersFromFlags: {
+    says: "a replay from the cluster's birth begins with the members that today's flags name",
+    caughtAs: /states differ|CORRUPT|two leaders|two different entries|lacks committed entry|has another entry/,
+    parts: (parts, node, world) => {
+      if (parts.config.initialMembers.length > 0 || node.joined) return parts;
+      const initialMembers = world.founders.filter((m) => m.id !== world.founders.find((other) => other.id !== node.id)?.id);
+      return hiding({ ...parts, config: { ...parts.config, initialMembers } }, (path) => path === "wal/founders");
+    },
+  },
+  stampedTooNew: {
+    says: "entries are stamped with this release's version instead of the cluster's",
+    caughtAs: /run the newer version/,
+    member: (member) => void Object.defineProperty(member.state.members, "version", { value: 2 }),
+  },
+  forceDropsEntries: {
+    says: "a member that is forced to go on alone drops the entries beyond its commit index",
+    caughtAs: /went on alone without revision|lacks committed entry/,
+    parts: (parts, node) => ({
+      ...parts,
+      openWal: async (options) => {
+        const opened = await parts.openWal(options);
+        if (opened === "absent" || !node.isForced) return opened;
+        const { contents } = opened;
+        return { ...opened, contents: { ...contents, entries: contents.entries.filter((e) => e.index <= contents.hardState.commit) } };
+      },
+    }),
+  },
+  quotaByFlag: {
+    says: "whether a write fits is decided by each member's own quota",
+    caughtAs: DIVERGED,
+    parts: (parts) => ({
+      ...parts,
+      beginLoad: (options) => {
+        const loader = parts.beginLoad({ ...options, quotaBytes: parts.config.quotaBytes });
+        const finish = () => {
+          const mvcc = loader.finish();
+          const setLimits = mvcc.setLimits.bind(mvcc);
+          return Object.assign(mvcc, { setLimits: () => setLimits(ownLimits(parts.config)) });
+        };
+        return { ...loader, finish };
+      },
+    }),
+  },
+  wipedMemberAdmitted: {
+    says: "a member whose directory was emptied or put back from a copy is admitted under its old id",
+    caughtAs: /takes part, though its directory was replaced/,
+    parts: (parts) => {
+      const { net } = parts.host;
+      const withoutStart = (link: Link): Link =>
+        delegate(link, {
+          send: (bytes) => {
+            const { hello } = Frame.from(bytes);
+            return link.send(hello === undefined ? bytes : Frame.bytes({ hello: { ...hello, start: undefined } }));
+          },
+        });
+      const dial: typeof net.dial = (url, handlers) => withoutStart(net.dial(url, handlers));
+      return { ...parts, host: { ...parts.host, net: { ...net, dial } } };
+    },
+  },
+} as const satisfies Record<string, BugHooks>;
