@@ -19,6 +19,7 @@ import {
   type OwnedFolder,
   readClusterFile,
   removeOwned,
+  startRecordPath,
 } from "../cluster/index.js";
 import { existingFolder, freeBytesAt } from "../host/folders/index.js";
 import { CliError } from "./errors.js";
@@ -45,8 +46,10 @@ export function rememberedCluster(dataDir: string, isNamed: boolean): ClusterFil
 /** For a first start that finds another cluster's data: takes away what it is about to write, and nothing that is there now. */
 export function prepareUndo(dataDir: string, { masters }: ClusterSpec): () => void {
   const fresh = masters.map((m) => masterDirectory(dataDir, m.name)).filter((directory) => !existsSync(directory));
+  const records = fresh.map(startRecordPath).filter((record) => !existsSync(record));
   return () => {
     for (const directory of fresh) removeOwned(directory, MEMBER_FOLDER, "LOCK");
+    for (const record of records) rmSync(record, { force: true });
     removeOwned(join(dataDir, "run"), { files: /\.json$/ }, "control.sock");
     rmSync(clusterFilePath(dataDir), { force: true });
   };

@@ -74,7 +74,7 @@ export const ERRORS = {
     EXIT.failed,
     "the log is damaged",
     "Something before the last write is not what was written. Nobody may guess what was acknowledged, so the master refuses to start.",
-    "move the member's directory away, remove and add the member; the others have the data",
+    "trimast rejoin NAME; or move the member's directory away, remove and add the member. The others have the data",
   ),
   TE0109: row(EXIT.failed, "an address cannot be listened on", "The system refuses the address.", "trimast config print --show-origin"),
   TE0110: row(
@@ -130,6 +130,24 @@ export const ERRORS = {
     "a restore did not finish",
     "The directory has the mark `restoring`: a restore, import or replay was interrupted, or still runs. A start would serve part of the data, or none.",
     "repeat that command: it discards what the interrupted one wrote",
+  ),
+  TE0119: row(
+    EXIT.failed,
+    "a master has lost its data",
+    "It has run before, and its directory is empty. Under its old id it could vote twice and elect a leader that lacks acknowledged writes; alone it would be an empty cluster.",
+    "trimast rejoin NAME; without other masters, trimast snapshot restore FILE",
+  ),
+  TE0120: row(
+    EXIT.failed,
+    "the other masters are another cluster",
+    "This master is new, has data from before a restore, or was left behind. If it ran, there would be two clusters with the same certificates.",
+    "trimast rejoin NAME",
+  ),
+  TE0121: row(
+    EXIT.failed,
+    "--force-new-cluster is not needed",
+    "It removes all other members, and drops writes that only they have. It is for a quorum that is lost for good, and acts once.",
+    "start without the flag",
   ),
   TE0201: row(
     EXIT.failed,
@@ -293,7 +311,10 @@ export const OF_FAILURE = {
   other: "TE0104",
 } as const satisfies Record<MasterFailure["code"], ErrorCode>;
 
-const OF_REFUSAL = { restoring: "TE0118" } as const satisfies Record<StartRefusal["reason"], ErrorCode>;
+const OF_REFUSAL = { restoring: "TE0118", lostData: "TE0119", otherCluster: "TE0120", force: "TE0121" } as const satisfies Record<
+  StartRefusal["reason"],
+  ErrorCode
+>;
 
 /** The refusal behind an error, whether it arose in this process or in a master's. */
 export function refusalOf(error: unknown): StartRefusal | undefined {

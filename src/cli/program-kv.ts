@@ -19,6 +19,9 @@ export function addStore(program: Command, out: Out, done: Done): void {
 }
 
 function connected(command: Command): Command {
+  return withConnection(command).addOption(new Option("-o, --output <format>", "how").choices(["text", "json", "value"]));
+}
+export function withConnection(command: Command): Command {
   return choosesCluster(command, "whose endpoints (default: .trimast)")
     .option("--endpoints <list>", "client addresses (default: those of the data directory, or TRIMAST_ENDPOINTS)")
     .option("--timeout <duration>", "default: 5s")
@@ -28,8 +31,7 @@ function connected(command: Command): Command {
     .option("--cacert <file>", "whose certificates to trust (default: those of the data directory's cluster)")
     .option("--cert <file>", "the certificate to show")
     .option("--key <file>", "its key")
-    .option("--insecure-skip-tls-verify", "do not verify the server's certificate")
-    .addOption(new Option("-o, --output <format>", "how").choices(["text", "json", "value"]));
+    .option("--insecure-skip-tls-verify", "do not verify the server's certificate");
 }
 const ranged = (command: Command): Command =>
   connected(command).option("--prefix", "all keys that begin so").option("--from-key", "all keys from this one on");
@@ -85,7 +87,10 @@ function addSnapshots(command: Command, out: Out, done: Done): void {
   newCluster(command.command("restore <file>").requiredOption("--data-dir <dir>", "where `up --data-dir` will find it"))
     .description("write members' directories that start from the backup, as a new cluster")
     .option("--from <path>", "roles, nodes, ports and keys: a data directory, or a file FILE.cluster (default: the one beside the backup)")
-    .option("--bump-revision <n>", "raise the revision by so much: clients that saw newer ones are not confused")
+    .option(
+      "--bump-revision <n>",
+      "raise the revision by so much, for clients that saw newer ones (default: 1000000000 for a Kubernetes; 0: not)",
+    )
     .option("--mark-compacted", "with --bump-revision: watchers of older revisions are told to list again")
     .action(async (file, flags) => done(await (await restore()).restore(file, flags, out)));
 }

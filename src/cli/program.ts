@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from "commander";
 import { ROLES, VERSION } from "../cluster/index.js";
 import { CliError, EXIT, type ExitCode } from "./errors.js";
 import type { Out } from "./out.js";
-import { addStore } from "./program-kv.js";
+import { addStore, withConnection } from "./program-kv.js";
 import { CLUSTER_DIRECTORY, choosesCluster } from "./which-cluster.js";
 
 const HELP_AFTER = `
@@ -105,7 +105,7 @@ function addRunning(program: Command, out: Out, done: Done): void {
         .choices(["new", "existing"])
         .default("new"),
     )
-    .option("--force-new-cluster", "the quorum is lost for good: go on alone with this member's data")
+    .option("--force-new-cluster", "the quorum is lost for good: go on alone with this member's data; acts once")
     .action(async (flags) => done(await (await import("./verbs/master.js")).master(flags, out)));
 }
 
@@ -260,6 +260,12 @@ function addLife(program: Command, out: Out, done: Done): void {
     .description("stop and start masters; without names all that runs here, except containers: they go on")
     .option("--rolling", "one at a time, the leader last: the quorum holds")
     .action(async (names, flags) => done(await (await life()).restart(names, flags, out)));
+  withConnection(program.command("rejoin <master>"))
+    .description(
+      "make a stopped master a new member of the others' cluster: it lost its data, is new, or was removed. Its old data is set aside",
+    )
+    .option("--config <file>", "the cluster configuration, if the data directory does not have it or has an older one")
+    .action(async (name, flags) => done(await (await import("./verbs/rejoin.js")).rejoin(name, flags, out)));
   choosesCluster(program.command("down"))
     .description("stop all masters; the data stays")
     .action(async (flags) => done(await (await life()).down(flags, out)));

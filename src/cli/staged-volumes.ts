@@ -17,7 +17,7 @@ import { restoreVolumes } from "./volume-backup.js";
 const containers = () => import("../containers/index.js");
 
 /** The only paths that are ever moved or removed, whatever an archive's index or a mark says. */
-const VOLUME_PATH = /^node\/[^./][^/]*\/claims\/pvc-[^/]+$/;
+const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;
 
 export interface StagedVolumes {
   /** Moves them into the data directory, durably. */

@@ -104,7 +104,7 @@ export interface MasterFailure {
 }
 
 export interface StartRefusal {
-  readonly reason: "restoring";
+  readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
   readonly what: string;
   /** The command that is right. */
   readonly fix: string;

@@ -93,7 +93,7 @@ export {
   clusterCertificate,
   clusterFilePath,
   controlSocketPath,
-  isRemovedMaster,
+  IDENTITY_FILE,
   logDirectory,
   logPath,
   masterDirectory,
@@ -106,6 +106,7 @@ export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
 export { KeyDamaged } from "./pki-files.js";
 export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
 export {
+  answersAt,
   freePorts,
   frontTaken,
   isOwnAddress,
@@ -136,6 +137,18 @@ export {
   type ServingSettings,
 } from "./spec.js";
 export { MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
+export {
+  hasLostData,
+  holdsMemberData,
+  isRemovedMaster,
+  lostDataRefusal,
+  readStartRecord,
+  refuseLostData,
+  rejoinCommand,
+  type StartRecord,
+  startRecordPath,
+  writeStartRecord,
+} from "./started.js";
 export { type Lent, Supervisor, type SupervisorEvent, type SupervisorOptions } from "./supervisor.js";
 export { VERSION } from "./version.js";
 export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.js";

@@ -34,9 +34,9 @@ const IMAGES: OwnedFolder = {
   ],
 };
 
-/** What a restore writes before it moves it into place. */
-const STAGED: OwnedFolder = {
-  files: /^identity\.json(\.tmp)?$/,
+/** What a restore writes before it moves it into place, and what `rejoin` sets aside. */
+const MEMBER_DATA: OwnedFolder = {
+  files: /^(identity\.json|removed|forced)(\.tmp)?$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend$/, BACKEND],
@@ -45,13 +45,13 @@ const STAGED: OwnedFolder = {
 
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
-  files: /^(LOCK|control\.sock|(identity\.json|removed)(\.tmp)?|restoring(\.\d+\.tmp)?)$/,
+  files: /^(LOCK|control\.sock|(identity\.json|removed|forced)(\.tmp)?|(removed|restoring)(\.\d+\.tmp)?)$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend$/, BACKEND],
     [/^fixtures$/, FIXTURES],
     [/^images$/, IMAGES],
-    [/^restoring\.new$/, STAGED],
+    [/^(restoring\.new|before-rejoin-\d+)$/, MEMBER_DATA],
   ],
 };
 
@@ -70,6 +70,7 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
       /^(cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring)(\.\d+\.tmp)?)$/,
     folders: [
       [/^pki$/, PKI],
+      [/^started$/, { files: /\.json(\.\d+\.tmp)?$/ }],
       [/^logs$/, { files: new RegExp(`^(${processes})\\.log$`) }],
       [/^run$/, { files: new RegExp(`^(control\\.sock|(${processes})\\.json)$`) }],
       ...(names === "" ? [] : [[new RegExp(`^(${names})$`), MEMBER_FOLDER] as const]),

@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { TlsFiles } from "../host/index.js";
@@ -10,7 +9,8 @@ export const clusterFilePath = (dataDir: string): string => join(dataDir, "clust
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
 /** In a master's directory: it was removed from its cluster. */
 export const REMOVED_FILE = "removed";
-export const isRemovedMaster = (dataDir: string, name: string): boolean => existsSync(join(masterDirectory(dataDir, name), REMOVED_FILE));
+/** In a master's directory, if its ids do not follow from the configuration: it joined later, or was restored. */
+export const IDENTITY_FILE = "identity.json";
 /** In a cluster's or a member's directory while a restore has not finished there. */
 export const RESTORE_MARK = "restoring";
 /** In a member's directory: where a restore writes before it moves the files into place. */

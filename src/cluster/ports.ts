@@ -61,6 +61,12 @@ export async function frontTaken({ front }: ClusterSpec): Promise<PortTaken | un
   return { url: front, port: Number(port), member: "all masters", use: "shared API", code: "EADDRINUSE" };
 }
 
+/** Whether something takes connections at this address, on any machine. */
+export async function answersAt(url: string): Promise<boolean> {
+  const at = endpointOf(url);
+  return at.kind === "tcp" && answers(at.host, at.port);
+}
+
 export const isTaken = async (url: string): Promise<boolean> => (await tryAddress(url)) === "EADDRINUSE";
 /** Whether it is an address of this machine: a balancer's, or a floating one that another machine has now, is not. */
 export const isOwnAddress = async (url: string): Promise<boolean> => [undefined, "EADDRINUSE", "EACCES"].includes(await tryAddress(url));

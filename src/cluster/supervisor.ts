@@ -18,11 +18,12 @@ import { type FrontSocket, openApis, openFront } from "./front.js";
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, LOG_TAIL_LINES, RESTART_MS_MAX, RESTART_MS_MIN, STOP_MS_MAX } from "./limits.js";
 import { prepareCertificates } from "./machine-pki.js";
 import { turnOver } from "./own-log.js";
-import { isRemovedMaster, logDirectory, logPath, supervisorSocketPath } from "./paths.js";
+import { logDirectory, logPath, supervisorSocketPath } from "./paths.js";
 import { signal } from "./process-state.js";
 import { type SpawnedMaster, spawnMaster } from "./spawn.js";
 import type { ClusterSpec } from "./spec.js";
 import { MasterFailed, MastersEnded, NotReadyInTime } from "./start-failures.js";
+import { isRemovedMaster } from "./started.js";
 
 export interface SupervisorOptions {
   readonly dataDir: string;

@@ -20,6 +20,12 @@ export function clusterIdOf(members: readonly MemberId[]): ClusterId {
   return clusterId(sha1(bytes).readBigUInt64BE(0));
 }
 
+/** A restored cluster gets another id than the one that the backup came from, so that members with data from before are not accepted.
+ *  `origin` describes what was restored, and is the same on every machine that restores it. */
+export function restoredClusterId(founders: ClusterId, origin: readonly (string | number)[]): ClusterId {
+  return clusterId(sha1(JSON.stringify([founders.toString(16), ...origin])).readBigUInt64BE(0));
+}
+
 /** The members that a cluster is born with, the same list on each of them. */
 export function foundersOf({ masters, store }: ClusterSpec): readonly Member[] {
   return masters.map((m) => ({

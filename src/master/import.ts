@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type EtcdEntry, EtcdLogTail } from "../etcd/database/index.js";
@@ -30,11 +31,22 @@ async function stageEtcd(options: ImportOptions): Promise<Imported> {
     if (stampOf(database, directory) !== before)
       throw new BackupUnreadable(`${options.etcdDirectory} changed meanwhile: stop the etcd that runs there`);
   };
+  // Of the contents, not of the files: those differ between members of an etcd that have the same data.
+  const hash = createHash("sha256");
+  for (const { data } of entries) hash.update(data);
   const records = function* (): Generator<BackupRecord> {
-    yield* readDatabase(database);
+    for (const record of readDatabase(database)) {
+      if (record.kind === "checkpoint") hash.update(`${record.checkpoint.index} ${record.checkpoint.term}`);
+      if (record.kind === "pair") hash.update(record.key, "latin1").update(record.value);
+      yield record;
+    }
     checkStopped();
   };
-  const restored = await stageMember(options, { records, tail: { entries, alarms: readAlarms(database) } });
+  const restored = await stageMember(options, {
+    records,
+    checksum: () => hash.digest("hex"),
+    tail: { entries, alarms: readAlarms(database) },
+  });
   return { ...restored, entries: entries.length };
 }
 

@@ -7,7 +7,8 @@ export { DirectoryLocked, type MasterOptions, type RunningMaster, startMaster } 
 export { DirectoryNotEmpty, type NewMember, type Restored } from "./new-member.js";
 export { failureOf, runMaster, startFailureOf } from "./process.js";
 export { type RecordedFacts, type RecordOptions, recordCluster } from "./record.js";
+export { type Rejoined, type RejoinOptions, rejoinMember } from "./rejoin.js";
 export { type ServeRemote, serveRemote } from "./remote-api.js";
 export { type Replayed, type ReplayOptions, replayRecording } from "./replay.js";
-export { type BackupFacts, describeBackup, type RestoreOptions, restoreBackup } from "./restore.js";
+export { type BackupFacts, describeBackup, holdsKubernetes, type RestoreOptions, restoreBackup } from "./restore.js";
 export { StoreAway } from "./store-wait.js";

@@ -27,11 +27,11 @@ import { warnOfEtcd } from "./foreign.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
 import { sha1 } from "./ids.js";
-import { type Identity, identityOf, refuseForgottenFounder, WAL_DIRECTORY } from "./join.js";
+import { type Identity, WAL_DIRECTORY } from "./join.js";
 import { Metrics, sumOf } from "./metrics.js";
-import { refuseRemoved, rememberRemoval } from "./removal.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
+import { StartGuard } from "./start-guard.js";
 
 /** Another living process has the data directory open. */
 export class DirectoryLocked extends Error {
@@ -133,17 +133,15 @@ async function run(
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
   const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
   const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
-  const { initialState, dataDecides = false, forceNewCluster = false } = options;
-  if (!forceNewCluster) await refuseRemoved(at.disk, spec.name);
-  const identity = await identityOf(options.cluster, spec, { disk: at.disk, joins: initialState === "existing", dataDecides, security });
-  const config = memberConfig(options, spec, identity);
+  const guard = await StartGuard.check({ ...options, spec, disk: at.disk, security, log }, options);
+  const config = memberConfig({ ...options, forceNewCluster: guard.forces }, spec, guard.identity);
   const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   const metrics = new Metrics();
   const member = await StoreMember.open({
     host,
     config,
     walDirectory: WAL_DIRECTORY,
-    beforeBirth: () => refuseForgottenFounder(options.cluster, spec, { identity, security: security.peer }),
+    beforeBirth: () => guard.beforeBirth(),
     openBackend: async () => metrics.timedBackend(await openLevelBackend({ log, disk: at.disk, ...backendAt })),
     discardBackend: () => at.disk.remove(backendAt.directory),
     openWal: async (from) => {
@@ -158,10 +156,11 @@ async function run(
     sha256: newSha256,
     sha1: (data: Bytes) => sha1(data),
     fatal: options.fatal,
-    removed: () => void rememberRemoval(at.disk).finally(() => options.removed?.()),
+    removed: () => guard.removed(),
     roundTrip: (to, ms) => metrics.roundTrip(to, ms),
     late: (ms) => metrics.loopLag.observe(ms),
   });
+  await guard.opened(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
   const api = new MasterApi(member);
   const serving = {
@@ -172,6 +171,7 @@ async function run(
   };
   const memberList = serving.methods.find((m) => m.path === MEMBER_LIST_PATH);
   if (memberList?.kind === "unary") asked.memberList = async (request) => memberList.handle(AS_ROOT, request);
+  await guard.admit(member);
   const published = publishWhenPossible(member, spec);
   // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
   if (member.state.appliedIndex === 0) await published;

@@ -10,7 +10,8 @@ import { beginLoad, encodeNumbers, META_ALARM, META_COMPACT, MVCC_FROM, MVCC_TO,
 import { createWal } from "../wal/index.js";
 import { COST, createPasswords } from "./auth/index.js";
 import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
-import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
+import { writeIdentity } from "./identity-file.js";
+import { clusterIdOf, foundersOf, memberIdOf, restoredClusterId } from "./ids.js";
 import { lockedError } from "./master.js";
 
 export { DirectoryNotEmpty } from "../cluster/index.js";
@@ -27,6 +28,9 @@ export interface NewMember {
   readonly log: Log;
   /** The caller has marked the cluster's directory, and moves the files of all members into place when all are written. */
   readonly stageOnly?: boolean;
+  /** Id of the cluster that this one replaces. It makes the new id differ even if that cluster was restored from the same backup. All
+   *  members need the same value. */
+  readonly replaces?: string;
 }
 
 export interface Restored {
@@ -40,6 +44,8 @@ export interface MemberSource {
   readonly records: () => AsyncIterable<BackupRecord> | Iterable<BackupRecord>;
   /** What a real etcd's log has beyond them. */
   readonly tail?: EtcdTail;
+  /** Tells this source from others; part of the new cluster's id. Called after the records were read. */
+  readonly checksum: () => string;
 }
 
 /** Pairs handed to the backend at once. */
@@ -87,12 +93,14 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
   const spec = cluster.masters.find((m) => m.name === name);
   check(spec !== undefined, `no master named ${name}`);
   const founders = foundersOf(cluster);
-  const members = new ClusterMembers(clusterIdOf(founders.map((m) => m.id)), founders);
+  const foundersId = clusterIdOf(founders.map((m) => m.id));
   const memberId = memberIdOf(spec.advertisePeerUrls, cluster.store.token);
   const backend = await openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") });
   try {
     const replacement = await backend.beginReplace();
     const { at, pairs } = await fill(options, source, replacement);
+    const origin = [source.checksum(), options.bumpRevision, options.replaces ?? ""];
+    const members = new ClusterMembers(restoredClusterId(foundersId, origin), founders);
     await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
     // Loads all of it as a start does: what a start would refuse is refused here.
     const hashPassword = createPasswords(COST.normal).hash;
@@ -103,6 +111,7 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
     const hardState = { term: at.term, vote: NO_MEMBER, commit: applied };
     const wal = await createWal({ disk, directory: "wal", log, identity, start: { index: applied, term: at.term }, hardState });
     await wal.close();
+    await writeIdentity(disk, { id: memberId, clusterId: members.clusterId, founders: foundersId });
     return { revision, pairs, clusterId: hexId(members.clusterId), memberId: hexId(memberId) };
   } finally {
     await backend.close();

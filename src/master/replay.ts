@@ -44,7 +44,7 @@ async function stageRecording({ file, toRevision, ...member }: ReplayOptions): P
       );
     }
     const records = (): Iterable<BackupRecord> => pairsOf(open.read, { base, to: asked, sealed });
-    return { ...facts, ...(await stageMember({ ...member, bumpRevision: 0 }, { records })) };
+    return { ...facts, ...(await stageMember({ ...member, bumpRevision: 0 }, { records, checksum: () => `recording at ${asked}` })) };
   } catch (error) {
     if (!(error instanceof Error && (error.name === "RecordingUnreadable" || error.name === "BackupUnreadable"))) throw error;
     throw new BackupUnreadable(`${file}: ${error.message}`, { cause: error });

@@ -1,5 +1,6 @@
-import { hexId } from "../base/index.js";
+import { hexId, latin1 } from "../base/index.js";
 import { recordRevision } from "../mvcc/index.js";
+import { KeyValue } from "../wire/gen/etcd-kv.js";
 import { readBackup, verifyBackup } from "./backup-file.js";
 import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
@@ -10,9 +11,21 @@ export interface RestoreOptions extends NewMember {
 /** Makes the backup a member of a new cluster. */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
   return whileMarked(options, async () => {
-    await verifyBackup(options.file);
-    return stageMember(options, { records: () => readBackup(options.file) });
+    const { sha256 } = await verifyBackup(options.file);
+    return stageMember(options, { records: () => readBackup(options.file), checksum: () => sha256 });
   });
+}
+
+const KUBERNETES_PREFIX = "/registry/";
+
+/** Whether the backup has keys of a Kubernetes API server. */
+export async function holdsKubernetes(file: string): Promise<boolean> {
+  await verifyBackup(file);
+  for await (const record of readBackup(file)) {
+    if (record.kind !== "pair" || recordRevision(record.key) === undefined) continue;
+    if (latin1(KeyValue.from(record.value).key).startsWith(KUBERNETES_PREFIX)) return true;
+  }
+  return false;
 }
 
 export interface BackupFacts {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { hexId, index, NO_MEMBER, present, term } from "../../src/base/index.js";
 import { shippedCluster } from "../../src/cluster/index.js";
+import type { Disk } from "../../src/host/index.js";
 import { createNodeDisk, createNodeLog } from "../../src/host/node/index.js";
 import { identityOf } from "../../src/master/join.js";
 import { createWal } from "../../src/wal/index.js";
@@ -17,16 +18,18 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const cluster = shippedCluster(3);
 const spec = present(cluster.masters[0], "a first master");
 const JOINED = { clusterId: 0x1234n, memberId: 0xabcdef0123456789n };
+const log = createNodeLog({ level: "error" });
+const identityIn = (disk: Disk) =>
+  identityOf({ cluster, spec, disk, dataDir: directory, log, security: {} }, { joins: false, dataDecides: false });
 
 test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself from its log when identity.json is %j", async (text) => {
   const disk = await createNodeDisk(directory);
   const at = { index: index(1), term: term(1) };
   const hardState = { term: at.term, vote: NO_MEMBER, commit: at.index };
-  const log = createNodeLog({ level: "error" });
   const wal = await createWal({ disk, directory: "wal", log, identity: JOINED, start: at, hardState });
   await wal.close();
   writeFileSync(join(directory, "identity.json"), text);
-  const ask = () => identityOf(cluster, spec, { disk, joins: false, security: {} });
+  const ask = () => identityIn(disk);
   const { id, clusterId, founder } = await ask();
   expect([id, clusterId, founder]).toEqual([JOINED.memberId, JOINED.clusterId, false]);
   expect(JSON.parse(readFileSync(join(directory, "identity.json"), "utf8"))).toEqual({
@@ -38,5 +41,5 @@ test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself f
 test("without a log it says what to do", async () => {
   writeFileSync(join(directory, "identity.json"), "");
   const disk = await createNodeDisk(directory);
-  await expect(identityOf(cluster, spec, { disk, joins: false, security: {} })).rejects.toThrow("identity.json is damaged");
+  await expect(identityIn(disk)).rejects.toThrow("identity.json is damaged");
 });

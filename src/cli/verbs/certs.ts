@@ -31,6 +31,11 @@ export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
       : ok(out.style, `the authorities are those of ${source}`),
   );
   for (const { name } of spec.masters) out.print(ok(out.style, `${join(flags.out, name)}: copy it to the data directory of ${name}`));
+  const later = source === undefined ? [] : spec.masters.filter(({ name }) => !earlier.includes(join(flags.out, name)));
+  for (const { name } of later)
+    out.print(
+      `    if the cluster runs without ${name}: trimast rejoin ${name} --config FILE --data-dir DIR on its machine, before its first start`,
+    );
   writeClientFiles(flags.out, join(flags.out, spec.masters[0]?.name ?? ""), out);
   return EXIT.done;
 }

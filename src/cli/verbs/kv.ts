@@ -72,7 +72,7 @@ function remote(flags: KvFlags, endpoints: readonly string[]): RemoteEtcd {
 }
 
 /** As etcdctl: `--user name:password`, or the password by itself; TRIMAST_USER and TRIMAST_PASSWORD keep it out of the shell's history. */
-function userOf(flags: KvFlags): Credentials | undefined {
+export function userOf(flags: KvFlags): Credentials | undefined {
   const user = pick(flags.user, "user", process.env)?.value;
   if (user === undefined) return undefined;
   const password = pick(secretOf("--password", flags.password, flags.passwordFile), "password", process.env)?.value;
@@ -104,7 +104,7 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
   }
 }
 
-function explained(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
+export function explained(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
   if (error instanceof EtcdError && QUORUM_CODES.has(error.code)) return new CliError("TE0401", error.message, { cause: error });
   if (!(error instanceof RemoteError)) return error;
   if (error.code === UNAVAILABLE) return new CliError("TE0501", `no answer from ${endpoints.join(", ")}`, { cause: error });

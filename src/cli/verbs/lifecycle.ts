@@ -10,6 +10,7 @@ import {
   endForSuccessors,
   findMasters,
   foreignFiles,
+  hasLostData,
   isDoubtful,
   isElsewhere,
   isRemovedMaster,
@@ -24,6 +25,7 @@ import {
   processState,
   readClusterFile,
   readMark,
+  refuseLostData,
   refuseUnfinishedRestore,
   releaseName,
   removeOwned,
@@ -80,8 +82,10 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   for (const name of wanted) if (alive.has(name)) out.print(ok(out.style, `${name} is running already`));
   const missing = membersAmong(dataDir, file, wanted, { named: !flags.all }).filter((n) => !alive.has(n));
   const began = performance.now();
-  await explaining(dataDir, startMasters(dataDir, withConfig(dataDir, file), missing));
-  for (const name of missing) out.print(ok(out.style, `${name} started   ${Math.round(performance.now() - began)} ms`));
+  const whole = missing.filter((name) => !hasLostData(dataDir, name));
+  await explaining(dataDir, startMasters(dataDir, withConfig(dataDir, file), whole));
+  for (const name of whole) out.print(ok(out.style, `${name} started   ${Math.round(performance.now() - began)} ms`));
+  refuseLostData(dataDir, file.spec, missing);
   if (!flags.all) await startThese(dataDir, nodes, out);
   const view = await observe(dataDir);
   if (flags.all && hasQuorum(view.quorum)) await startWhatIsDown(dataDir, out);

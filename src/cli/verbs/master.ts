@@ -12,6 +12,7 @@ import {
   prepareCertificates,
   refOf,
   refuseUnfinishedRestore,
+  rolesIn,
   updateClusterFile,
   withMaster,
 } from "../../cluster/index.js";
@@ -20,7 +21,7 @@ import { CliError, EXIT, type ExitCode, OF_FAILURE, toCliError } from "../errors
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
-import { dataDirOf, masterName, wantedCluster, withGrpcServer } from "../resolve.js";
+import { dataDirOf, masterName, type WantedCluster, wantedCluster, withGrpcServer } from "../resolve.js";
 import { type RoleFlags, withMasterRoles } from "../roles.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
@@ -46,7 +47,7 @@ interface Planned {
 export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   refuseUnfinishedRestore(dataDir);
-  const planned = await plan(flags);
+  const planned = await plan(dataDir, flags);
   const { name } = planned.mine;
   // The configuration is at hand: it stands in for a cluster.json that is lost.
   rememberedCluster(dataDir, true);
@@ -72,7 +73,9 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   } catch (error) {
     const failure = startFailureOf(error);
     const cliError = toCliError(error);
-    throw cliError.code === "TE0003" ? new CliError(OF_FAILURE[failure.code], `${name}: ${failure.message}`) : cliError;
+    throw cliError.code === "TE0003"
+      ? new CliError(OF_FAILURE[failure.code], `${name}: ${failure.message}`)
+      : withConfigFlag(cliError, flags);
   }
   updateClusterFile(dataDir, (file) =>
     withMaster(fileOf(file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
@@ -81,8 +84,24 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
 }
 export { EXIT };
 
-async function plan(flags: MasterFlags): Promise<Planned> {
-  const { spec: wanted, from } = await wantedCluster(flags, process.env);
+/** A new machine has no cluster.json, and that of a machine which is replaced may name other masters. */
+function withConfigFlag(error: CliError, { config }: MasterFlags): CliError {
+  if (config === undefined) return error;
+  const fix = error.fix.replace(/trimast rejoin \S+/, (command) => `${command} --config ${quoted(config)}`);
+  return new CliError(error.code, error.message, { fix, cause: error.cause });
+}
+
+/** Without a configuration: the shipped one, unless the directory has other masters, such as those of `up --ports auto`. */
+async function configuredCluster(dataDir: string, flags: MasterFlags): Promise<Pick<WantedCluster, "spec" | "from">> {
+  const wanted = await wantedCluster(flags, process.env);
+  const file = wanted.byDefault ? rememberedCluster(dataDir, true) : undefined;
+  const peersOf = ({ masters }: ClusterSpec): string => masters.flatMap((m) => m.advertisePeerUrls).join();
+  if (file === undefined || peersOf(file.spec) === peersOf(wanted.spec)) return wanted;
+  return { spec: { ...file.spec, roles: rolesIn(file.spec) }, from: file.origin };
+}
+
+async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
+  const { spec: wanted, from } = await configuredCluster(dataDir, flags);
   const spec = withGrpcServer(await withMasterRoles(wanted, flags, from), flags.grpcServer, process.env);
   const name = masterName(spec, flags.name);
   const mine = present(

@@ -9,6 +9,7 @@ import {
   updateClusterFile,
   withApi,
   withFreePorts,
+  writeStartRecord,
 } from "../../cluster/index.js";
 import { CliError, type ExitCode } from "../errors.js";
 import { wholeNumber } from "../kv-values.js";
@@ -42,6 +43,7 @@ export async function replay(file: string, flags: ReplayFlags, out: Out): Promis
     const member = { cluster: spec, name, dataDir: join(dataDir, name), log, stageOnly: true };
     const replayed = await replayRecording({ ...member, file, toRevision }).catch(notReplayed);
     restoration.publish();
+    writeStartRecord(member.dataDir, { id: replayed.memberId, clusterId: replayed.clusterId });
     updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
     return replayed;
   });

@@ -1,6 +1,17 @@
 import { join } from "node:path";
 import { filled } from "../../base/index.js";
-import { hasOtherKeys, livingMasters, placeKeys, readClusterFile, readMark, updateClusterFile, withoutApi } from "../../cluster/index.js";
+import {
+  hasOtherKeys,
+  isSpread,
+  livingMasters,
+  placeKeys,
+  readClusterFile,
+  readMark,
+  readStartRecord,
+  updateClusterFile,
+  withoutApi,
+  writeStartRecord,
+} from "../../cluster/index.js";
 import type { Imported, NewMember, Restored } from "../../master/index.js";
 import { refuseForeignFiles } from "../data-directory.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -19,35 +30,44 @@ export function unreadable(error: unknown): never {
   throw error;
 }
 
-/** Creates one member's data, and reports it. */
-type Write = (member: NewMember) => Promise<string>;
+/** Writes one member's data. `report` follows its name in the output. */
+type Write = (member: Omit<NewMember, "bumpRevision">) => Promise<Restored & { readonly report: string }>;
+
+/** What Kubernetes' manual suggests: more than a cluster writes between two backups. */
+const KUBERNETES_BUMP = 1_000_000_000;
 
 export async function restore(file: string, flags: RestoreFlags, out: Out): Promise<ExitCode> {
-  const bumpRevision = wholeNumber(flags.bumpRevision, "--bump-revision");
-  if (bumpRevision < 0) throw new CliError("TE0002", "--bump-revision raises the revision", { fix: "write a positive number" });
-  if (bumpRevision > 0 !== (flags.markCompacted === true)) {
+  const requested = wholeNumber(flags.bumpRevision, "--bump-revision");
+  if (requested < 0) throw new CliError("TE0002", "--bump-revision raises the revision", { fix: "write a positive number" });
+  if (requested > 0 !== (flags.markCompacted === true)) {
     throw new CliError("TE0002", "--bump-revision and --mark-compacted go together: revisions that never were must not be watched from", {
       fix: "give both, or neither",
     });
   }
+  let bumpRevision = flags.bumpRevision === undefined ? undefined : requested;
   const write: Write = async (member) => {
-    const { restoreBackup } = await import("../../master/index.js");
-    const restored = await restoreBackup({ ...member, file });
-    return `restored at revision ${restored.revision}: ${factsOf(restored)}`;
+    const { holdsKubernetes, restoreBackup } = await import("../../master/index.js");
+    // Kubelets and controllers that ran on would wait for revisions that they have seen already, and miss every change until then.
+    bumpRevision ??= (await holdsKubernetes(file)) ? KUBERNETES_BUMP : 0;
+    const restored = await restoreBackup({ ...member, bumpRevision, file });
+    return { ...restored, report: `restored at revision ${restored.revision}: ${factsOf(restored)}` };
   };
-  return begin(await planRestore(file, flags), { ...flags, bumpRevision, snapshot: file }, write, out);
+  const raised = `a Kubernetes: revision raised by ${KUBERNETES_BUMP} and marked compacted, so that its clients list again (off: --bump-revision 0)`;
+  const notes = (): readonly string[] => (bumpRevision === requested ? [] : [ok(out.style, raised)]);
+  return begin(await planRestore(file, flags), { ...flags, snapshot: file, notes }, write, out);
 }
 
 /** The data directory of a real etcd becomes a cluster that is a store, as that etcd was. */
 export async function importData(etcdDirectory: string, flags: RestoreFlags & { readonly walDir?: string }, out: Out): Promise<ExitCode> {
   const write: Write = async (member) => {
     const { importEtcd } = await import("../../master/index.js");
-    const imported = await importEtcd({ ...member, etcdDirectory, etcdWalDirectory: flags.walDir }).catch(notImported);
-    return `has the data of ${etcdDirectory} at revision ${imported.revision}: ${factsOf(imported)}${logFacts(imported)}`;
+    const imported = await importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory: flags.walDir }).catch(notImported);
+    const report = `has the data of ${etcdDirectory} at revision ${imported.revision}: ${factsOf(imported)}${logFacts(imported)}`;
+    return { ...imported, report };
   };
   const plan = await planRestore(etcdDirectory, flags);
   const spec = plan.source === undefined ? { ...withoutApi(plan.spec), nodes: 0 } : plan.spec;
-  return begin({ ...plan, spec }, { ...flags, bumpRevision: 0 }, write, out);
+  return begin({ ...plan, spec }, flags, write, out);
 }
 function notImported(error: unknown): never {
   if (!(error instanceof Error && error.name === "BackupUnreadable")) throw error;
@@ -57,27 +77,30 @@ function notImported(error: unknown): never {
 const factsOf = ({ pairs, clusterId }: Restored): string => `${pairs} pairs, cluster ${clusterId}`;
 const logFacts = ({ entries }: Imported): string => (entries === 0 ? "" : `, ${entries} entries of its log`);
 
-type Beginning = Pick<RestoreFlags, "dataDir" | "name" | "config"> & { readonly bumpRevision: number; readonly snapshot?: string };
+type Beginning = Pick<RestoreFlags, "dataDir" | "name" | "config"> & {
+  readonly snapshot?: string;
+  readonly notes?: () => readonly string[];
+};
 
 /** Every member of the new cluster, or one with --name, from the same source. */
 async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out): Promise<ExitCode> {
-  const { dataDir, bumpRevision } = flags;
+  const { dataDir } = flags;
   const names = flags.name === undefined ? plan.spec.masters.map((m) => m.name) : [masterName(plan.spec, flags.name)];
   refuseTarget(dataDir, plan, names);
   const lines = await restoreInto(dataDir, names, async (restoration) => {
     const volumes = await volumesOf(plan, flags);
     const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
-    const members: string[] = [];
-    for (const name of names) {
-      const member = { cluster: plan.spec, name, dataDir: join(dataDir, name), bumpRevision, log, stageOnly: true };
-      members.push(ok(out.style, `${name} ${await write(member).catch(unreadable)}`));
-    }
+    const common = { cluster: plan.spec, log, stageOnly: true, ...filled({ replaces: replacedCluster(plan, flags) }) };
+    const members = new Map<string, Awaited<ReturnType<Write>>>();
+    for (const name of names) members.set(name, await write({ ...common, name, dataDir: join(dataDir, name) }).catch(unreadable));
     restoration.publish();
     await volumes.publish(restoration);
     if (plan.source) placeKeys(dataDir, plan.source.backup);
     // One of several: the others are elsewhere, and a start from here must not make empty ones of them.
     if (flags.name === undefined) rememberCluster(dataDir, plan);
-    return [...members, ...restoredLines(out.style, dataDir, plan), ...volumes.lines(out.style)];
+    for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
+    const reports = [...members].map(([name, { report }]) => ok(out.style, `${name} ${report}`));
+    return [...reports, ...(flags.notes?.() ?? []), ...restoredLines(out.style, dataDir, plan), ...volumes.lines(out.style)];
   });
   for (const line of lines) out.print(line);
   const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
@@ -87,6 +110,12 @@ async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out
       : `    next: trimast master --name ${flags.name} --data-dir ${quoted(dataDir)}${config}`,
   );
   return EXIT.done;
+}
+
+/** Only where this command writes all members: other machines may not know the id, and must arrive at the same new one. */
+function replacedCluster({ spec }: RestorePlan, { dataDir, name }: Beginning): string | undefined {
+  if (name !== undefined || spec.masters.some((m) => isSpread(spec, m))) return undefined;
+  return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
 }
 
 function refuseTarget(dataDir: string, plan: RestorePlan, names: readonly string[]): void {

@@ -14,6 +14,7 @@ import {
   MasterFailed,
   masterDirectory,
   rangeText,
+  refuseLostData,
   refuseUnfinishedRestore,
   Supervisor,
   stopProcesses,
@@ -50,6 +51,11 @@ export async function up(typed: UpFlags, out: Out): Promise<ExitCode> {
   refuseFullDisk(dataDir);
   const planned = await planUp(dataDir, before, flags);
   if (before === undefined) refuseForeignFiles(dataDir, planned.spec);
+  refuseLostData(
+    dataDir,
+    planned.spec,
+    planned.spec.masters.map((m) => m.name),
+  );
   await refuseTakenPorts(planned, before);
   const plan = { ...planned, spec: keepSchedulerConfig(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }) };
   if (nodesOf(flags) !== undefined) onlyThese(plan, out);
@@ -208,7 +214,8 @@ function explain(error: unknown, plan: Plan): CliError {
     });
   if (cliError.code === "TE0105") return new CliError("TE0105", `${masterDirectory(plan.dataDir, error.master)}: ${error.failure.message}`);
   const alone = cliError.code === "TE0108" && plan.spec.masters.length === 1;
-  return new CliError(cliError.code, `${error.message}\nlog: ${log}`, alone ? { fix: fixAlone(plan.dataDir) } : {});
+  const fix = alone ? fixAlone(plan.dataDir) : cliError.fix.replace("rejoin NAME", `rejoin ${error.master}`);
+  return new CliError(cliError.code, `${error.message}\nlog: ${log}`, { fix });
 }
 
 /** For a cluster with one master, which has the only copy of the data. */

@@ -14,6 +14,7 @@ import {
   ownProgram,
   processState,
   readClusterFile,
+  refuseLostData,
   type StartOthersAnswer,
   type StartOthersRequest,
   type StopRequest,
@@ -38,7 +39,7 @@ export class MasterStuck extends Error {
 
 /**
  * Starts masters that are down: by `up` while it is attached, as daemons otherwise. Resolves when they answer, and know a leader if enough
- * are up. Rejects with MasterFailed or MasterStuck.
+ * are up. Rejects with StartRefused, MasterFailed or MasterStuck.
  */
 export async function startMasters(
   dataDir: string,
@@ -46,6 +47,7 @@ export async function startMasters(
   names: readonly string[],
 ): Promise<void> {
   if (names.length === 0) return;
+  refuseLostData(dataDir, spec, names);
   const supervisor = livingSupervisor(file);
   if (supervisor) {
     await controlPost(supervisor.socket, "/start", { names });
@@ -141,6 +143,8 @@ export async function restartMasters(
   from: { readonly file: ClusterFile; readonly spec: ClusterSpec },
   names: readonly string[],
 ): Promise<void> {
+  // Before any is stopped: they would all stay down.
+  refuseLostData(dataDir, from.spec, names);
   const supervisor = livingSupervisor(from.file);
   if (supervisor) await controlPost(supervisor.socket, "/expect", { names });
   const masters = livingMasters(from.file).filter((m) => names.includes(m.name));

@@ -4,6 +4,7 @@ import {
   type ClusterSpec,
   containerNodes,
   controlGet,
+  hasLostData,
   isElsewhere,
   isRemovedMaster,
   livingMasters,
@@ -105,6 +106,13 @@ function processesDown(file: ClusterFile): readonly ProcessPlan[] {
   return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
 }
 
+function downMaster({ dataDir }: ClusterView, name: string): { readonly what: string; readonly fix: string } {
+  const isLost = dataDir !== undefined && hasLostData(dataDir, name);
+  return isLost
+    ? { what: `${name} is down, and its data is gone`, fix: `trimast rejoin ${name}` }
+    : { what: `${name} is down`, fix: `trimast start ${name}` };
+}
+
 const MEGABYTE = 1024 * 1024;
 /** Every fault, each with its fix. */
 export function brokenNow(view: ClusterView): readonly { readonly what: string; readonly fix: string }[] {
@@ -116,9 +124,10 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     broken.push({ what, fix: "free some space there; then trimast start --all, if masters are down" });
   }
   for (const m of view.members) {
-    if (m.state === "down") broken.push({ what: `${m.name} is down`, fix: `trimast start ${m.name}` });
+    if (m.state === "down") broken.push(downMaster(view, m.name));
+    // After --force-new-cluster its directory may have the only copy of some writes.
     if (m.state === "removed")
-      broken.push({ what: `${m.name} was removed from the cluster`, fix: "none needed; its data directory may be deleted" });
+      broken.push({ what: `${m.name} was removed from the cluster`, fix: `none needed; to bring it back: trimast rejoin ${m.name}` });
     if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
     if (m.state === "unreachable" && m.process === undefined)
       broken.push({ what: `no connection to ${m.name} at ${m.peerUrl}`, fix: "see the log of its machine" });

@@ -1,0 +1,287 @@
+// A start never founds a cluster by accident, and the command that a refusal names works.
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { open } from "../../src/master/kv.js";
+import { Workshop } from "../kit/command-line.js";
+import { advised, MachineFolders } from "../kit/machine-folders.js";
+import { until } from "../kit/until.js";
+
+let at: Workshop;
+let lan: MachineFolders;
+beforeEach(async () => {
+  at = new Workshop();
+  lan = await MachineFolders.create(at);
+  lan.configure("one.yaml", 1);
+  lan.configure("three.yaml", 1, 2, 3);
+});
+afterEach(async () => {
+  await lan.close();
+  await at.close();
+});
+
+const wipe = (...paths: readonly string[]): void => {
+  for (const path of paths) rmSync(at.path(path), { recursive: true });
+};
+const FORCE = "--force-new-cluster";
+const EXISTING = ["--initial-cluster-state", "existing"] as const;
+
+async function startThree(): Promise<void> {
+  for (const n of [1, 2, 3]) lan.start(n, "three.yaml");
+  await lan.put(1, "kept");
+  for (const n of [1, 2, 3]) await lan.allStarted(n);
+}
+
+describe("a cluster of `up`", () => {
+  const D = ["--data-dir", "d"] as const;
+  const up = (...flags: readonly string[]) => at.run(["up", "--detach", "--no-context", ...flags, ...D]);
+  const kv = (...args: readonly string[]) => at.done("kv", ...args, "--timeout", "60s", ...D);
+  async function found(masters: number): Promise<void> {
+    expect(await up("--masters", `${masters}`, "--roles", "store", "--ports", "auto")).toMatchObject({ code: 0 });
+    await kv("put", "kept", "yes");
+  }
+  async function expectAllHave(key: string): Promise<void> {
+    for (const { clientUrls } of at.clusterFile("d").spec.masters)
+      expect(await until(`${clientUrls} answers`, () => kv("get", key, "--endpoints", clientUrls.join()))).toContain(key);
+  }
+
+  test("refuses a wiped master with no other one running, and rejoin brings it back", async () => {
+    await found(3);
+    await at.done("down", ...D);
+    wipe("d/m2");
+    const refused = await up();
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("TE0119 m2 has run before")]);
+    expect(await lan.refusal(lan.run(2, ["master", "--name", "m2", ...D]))).toContain("TE0119");
+    expect(await lan.refusal(lan.run(2, ["etcd", "--data-dir", "d/m2"]))).toMatch(/TE0119[\s\S]*trimast rejoin m2/);
+    await expect(open({ dataDir: at.path("d/m2") })).rejects.toThrow("has run before");
+    expect(existsSync(at.path("d/m2/wal"))).toBe(false);
+    expect((await at.run(["status", ...D])).stdout).toContain("m2 is down, and its data is gone   fix: trimast rejoin --data-dir d m2");
+
+    await at.done(...advised(refused.stderr, "rejoin"));
+    await expectAllHave("kept");
+    await at.done("down", ...D);
+    expect(await up()).toMatchObject({ code: 0 });
+    await at.done("kill", "m1", ...D);
+    await kv("put", "m2", "votes");
+    expect((await at.run(["rejoin", "m3", ...D])).stderr).toContain("m3 is running");
+    expect(await at.done("reset", "--yes", ...D)).toContain("deleted d");
+  });
+
+  test("goes on from its last master: rejoin asks for the force, which the others do not undo", async () => {
+    await found(3);
+    await expectAllHave("kept");
+    await at.done("down", ...D);
+    wipe("d/m2", "d/m3/wal", "d/m3/backend");
+    expect((await at.run(["start", "--all", ...D])).stderr).toContain("TE0119");
+    const { stderr } = await at.run(["rejoin", "m2", "--timeout", "1s", ...D]);
+    expect(stderr).toMatch(/TE0401[\s\S]*trimast master --name NAME --data-dir d --force-new-cluster/);
+    await at.done("down", ...D);
+    lan.run(1, ["master", "--name", "m1", ...D, FORCE]);
+    await until("m1 leads alone", () => kv("put", "alone", "yes"));
+    await lan.kill(1);
+    expect(await up()).toMatchObject({ code: 0 });
+    expect(await at.done("status", ...D)).not.toContain("deleted");
+    for (const name of ["m2", "m3"]) await at.done("rejoin", name, ...D);
+    await expectAllHave("alone");
+  });
+
+  test("with one master names the restore, which works, and how to begin empty", async () => {
+    await found(1);
+    await at.done("snapshot", "save", "b.db", ...D);
+    await at.done("down", ...D);
+    wipe("d/m1");
+    expect((await up()).stderr).toMatch(/TE0119[\s\S]*trimast snapshot restore FILE --data-dir d/);
+    expect(await at.done("snapshot", "restore", "b.db", ...D)).not.toContain("raised");
+    expect(await up()).toMatchObject({ code: 0 });
+    await expectAllHave("kept");
+    await at.done("down", ...D);
+    wipe("d/m1");
+    expect((await up()).stderr).toContain(`for a new, empty cluster delete ${at.path("d/started")}`);
+    wipe("d/started");
+    expect(await up()).toMatchObject({ code: 0 });
+  });
+
+  test("refuses a master from before a restore, also from an earlier restore of the same backup", async () => {
+    await found(3);
+    await at.done("snapshot", "save", "b.db", ...D);
+    const ids = new Set<string | undefined>();
+    for (const round of ["first", "second"]) {
+      await at.done("down", ...D);
+      for (const name of ["m1", "m2", "m3"]) renameSync(at.path("d", name), at.path(`${round}-${name}`));
+      ids.add(/cluster (\w+)/.exec(await at.done("snapshot", "restore", "b.db", ...D))?.[1]);
+    }
+    expect(ids.size).toBe(2);
+    wipe("d/m3");
+    renameSync(at.path("second-m3"), at.path("d/m3"));
+    const { stderr } = await up();
+    expect(stderr).toMatch(/TE0120 .*m3 holds data of cluster \w+, from before a restore/);
+    expect(await at.done(...advised(stderr, "rejoin"))).toContain("kept in d/m3/before-rejoin-1");
+    expect(readdirSync(at.path("d/m3/before-rejoin-1"))).toEqual(expect.arrayContaining(["backend", "wal"]));
+    await expectAllHave("kept");
+  });
+});
+
+describe("masters with directories of their own", () => {
+  test("a wiped one is refused by its own machine's record, and by its peers if the whole disk is new", async () => {
+    await startThree();
+    await lan.kill(2);
+    wipe("h2/m2");
+    expect(await lan.refusal(lan.start(2, "three.yaml"))).toContain("TE0119 m2 has run before");
+    expect(await lan.refusal(lan.start(2, "three.yaml", ...EXISTING))).toContain("TE0119 m2 has run before");
+    wipe("h2");
+    expect(await lan.refusal(lan.start(2, "three.yaml", ...EXISTING))).toContain("has already been bootstrapped");
+    const refusal = await lan.refusal(lan.start(2, "three.yaml"));
+    expect(refusal).toContain("has already been bootstrapped");
+    await at.done(...advised(refusal, "rejoin"));
+    lan.start(2, "three.yaml");
+    await lan.allStarted(2);
+    await lan.kill(1);
+    expect(await lan.keys(2)).toEqual(["kept"]);
+  });
+
+  test("a first start that is killed founds when it is repeated", async () => {
+    for (const written of ["m1/LOCK", "m1/wal", "m1/backend", "started"]) {
+      const { child } = lan.start(1, "one.yaml");
+      while (!existsSync(at.path("h1", written)) && child.exitCode === null) await setImmediate();
+      await lan.kill(1);
+      lan.start(1, "one.yaml");
+      await lan.put(1, written);
+      await lan.kill(1);
+      wipe("h1");
+    }
+  });
+
+  test("rejoin does not remove a member that runs from another directory, or under its name at another address", async () => {
+    await startThree();
+    const rejoin = (config: string) => at.run(["rejoin", "m2", "--config", config, "--data-dir", "h1"]);
+    expect((await rejoin("three.yaml")).stderr).toContain("m2 is running");
+    at.write("moved.yaml", at.read("three.yaml").replace(lan.peer(2), lan.peer(4)));
+    expect((await rejoin("moved.yaml")).stderr).toContain(`the cluster has a m2 at http://${lan.peer(2)}`);
+    expect(await lan.keys(2)).toEqual(["kept"]);
+  });
+
+  test("new ones do not found a second cluster, and join by the command that is named", async () => {
+    lan.start(1, "one.yaml");
+    await lan.put(1, "kept");
+    const refusals = await Promise.all([2, 3].map((n) => lan.refusal(lan.start(n, "three.yaml"))));
+    for (const [i, refusal] of refusals.entries()) {
+      expect(refusal).toContain("TE0120 m1 at");
+      expect(readdirSync(at.path(`h${i + 2}/m${i + 2}`))).toEqual(["LOCK"]);
+      // The second time finds the member added, and no quorum until it starts.
+      for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");
+      lan.start(i + 2, "three.yaml");
+      expect(await lan.keys(i + 2)).toEqual(["kept"]);
+    }
+  });
+
+  test("two that founded one while the first was away say which directory is in the way", async () => {
+    const second = [2, 3].map((n) => lan.start(n, "three.yaml"));
+    await lan.put(2, "second");
+    lan.start(1, "one.yaml");
+    await lan.put(1, "kept");
+    await until("m2 reports it", () => /another cluster.*h2\/m2 holds a second one.*trimast rejoin m2/.test(second[0]?.output() ?? ""));
+    await lan.kill(2, 3);
+    await at.done("rejoin", "m2", "--config", "three.yaml", "--data-dir", "h2");
+    lan.start(2, "three.yaml");
+    expect(await lan.keys(2)).toEqual(["kept"]);
+  });
+
+  test("one that missed a restore is refused, at its start or when the others come", async () => {
+    await startThree();
+    const before = (await lan.put(1, "/registry/pods/default/a")).header;
+    await at.done("snapshot", "save", "b.db", "--data-dir", "h1");
+    await lan.close();
+    wipe("h1/m1", "h2");
+    const restore = (n: number, dataDir: string, ...flags: readonly string[]) =>
+      at.done("snapshot", "restore", "b.db", "--config", "three.yaml", "--name", `m${n}`, "--data-dir", dataDir, ...flags);
+    for (const n of [1, 2]) expect(await restore(n, `h${n}`)).toContain("revision raised by 1000000000");
+    expect(await restore(1, "plain", "--bump-revision", "0")).toContain(`at revision ${before.revision}:`);
+    const early = lan.start(3, "three.yaml");
+    await lan.ask(3, (api, context) => api.status(context));
+    for (const n of [1, 2]) lan.start(n, "three.yaml");
+    const after = (await lan.put(1, "new")).header;
+    expect([after.memberId, after.revision]).toEqual([before.memberId, before.revision + 1_000_000_001]);
+    expect(after.clusterId).not.toBe(before.clusterId);
+    expect(await lan.refusal(early)).toMatch(/from before a restore.*trimast rejoin m3/);
+    const refusal = await lan.refusal(lan.start(3, "three.yaml"));
+    expect(refusal).toContain("TE0120 this master's data is from before a restore");
+    await at.done(...advised(refusal, "rejoin"));
+    lan.start(3, "three.yaml");
+    expect(await lan.keys(3)).toContain("new");
+  });
+
+  test("a restored directory starts with `trimast etcd`, and not with another configuration or beside new founders", async () => {
+    lan.start(1, "one.yaml");
+    await lan.put(1, "kept");
+    await at.done("snapshot", "save", "b.db", "--data-dir", "h1");
+    await lan.close();
+    await at.done("snapshot", "restore", "b.db", "--config", "one.yaml", "--name", "m1", "--data-dir", "r");
+    const master = (name: string) => lan.run(1, ["master", "--name", name, "--config", "three.yaml", "--data-dir", "r"]);
+    expect(await lan.refusal(master("m1"))).toContain("TE0105");
+    expect(await lan.refusal(master("m2"))).toContain("TE0120");
+    lan.run(1, etcdFlags(1, "r/m1"));
+    expect(await lan.keys(1)).toEqual(["kept"]);
+  });
+});
+
+const etcdFlags = (n: number, dataDir: string): readonly string[] => [
+  ...["etcd", `--name=m${n}`, `--data-dir=${dataDir}`],
+  ...["listen-client-urls", "advertise-client-urls"].map((flag) => `--${flag}=http://${lan.client(n)}`),
+  ...["listen-peer-urls", "initial-advertise-peer-urls"].map((flag) => `--${flag}=http://${lan.peer(n)}`),
+];
+
+describe(FORCE, () => {
+  test("is refused while a majority answers, and acts once", async () => {
+    await startThree();
+    await lan.kill(1);
+    expect(await lan.refusal(lan.start(1, "three.yaml", FORCE))).toContain("TE0121");
+    await lan.kill(3);
+    expect(await lan.refusal(lan.start(1, "three.yaml", FORCE))).toContain("a majority can be reached (m2)");
+    await lan.kill(2);
+    lan.start(1, "three.yaml", FORCE);
+    await lan.put(1, "alone");
+    expect(await lan.refusal(lan.start(2, "three.yaml"))).toContain("TE0120 m1 went on without m2");
+    for (const n of [2, 3]) {
+      await at.done("rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`);
+      lan.start(n, "three.yaml");
+      await lan.allStarted(n);
+    }
+    // As after a power cut: nobody is there to contradict the flag that was left in the unit.
+    await lan.close();
+    const forgotten = lan.start(1, "three.yaml", FORCE);
+    await until("the flag does not act again", () => forgotten.output().includes("has acted already"));
+    await lan.kill(1);
+    for (const n of [1, 2, 3]) lan.start(n, "three.yaml");
+    expect((await lan.ask(1, (api, context) => api.memberList(context, { linearizable: true }))).members).toHaveLength(3);
+    expect(existsSync(at.path("h1/m1/forced"))).toBe(false);
+  });
+
+  test("of `trimast etcd` asks the stored members, and acts when they are gone", async () => {
+    await startThree();
+    await lan.stop(1);
+    cpSync(at.path("h1/m1"), at.path("e1"), { recursive: true });
+    expect(await lan.refusal(lan.run(1, [...etcdFlags(1, "e1"), FORCE]))).toContain("TE0121");
+    await lan.close();
+    for (const key of ["once", "again"]) {
+      lan.run(1, [...etcdFlags(1, "e1"), FORCE]);
+      await lan.put(1, key);
+      await lan.kill(1);
+    }
+  });
+
+  test("on a master that was cut off does not end the majority, or bar it", async () => {
+    await startThree();
+    await lan.kill(1);
+    await lan.put(2, "majority");
+    const others = [2, 3].map((n) => lan.service(n));
+    for (const { child } of others) child.kill("SIGSTOP");
+    lan.start(1, "three.yaml", FORCE);
+    await lan.put(1, "alone");
+    for (const { child } of others) child.kill("SIGCONT");
+    for (const { output } of others) await until("it reports the split", () => output().includes("the cluster may be split"));
+    await lan.put(2, "goes on");
+    await lan.close();
+    for (const n of [2, 3]) lan.start(n, "three.yaml");
+    expect(await lan.keys(3)).toEqual(["goes on", "kept", "majority"]);
+  });
+});
