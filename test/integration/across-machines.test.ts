@@ -125,7 +125,18 @@ describe.skipIf(!possible)("masters on three machines", () => {
     await deploy("third");
   });
 
+  test("a master whose directory was wiped is refused, and rejoins from its own machine only", async () => {
+    rmSync(join(directory, "m2", "m2"), { recursive: true });
+    const started = lan.trimast("m2", ["master", "--config", "new.yaml", "--name", "m2", "--data-dir", "m2"], cwd());
+    await expect(started).rejects.toThrow(/TE0119[\s\S]*trimast rejoin m2 --config new\.yaml --data-dir \S+m2\n/);
+    const rejoinOn = (on: string) => lan.trimast(on, ["rejoin", "m2", "--config", "new.yaml", "--data-dir", on, "--timeout", "30s"], cwd());
+    await expect(rejoinOn("m1")).rejects.toThrow("m2 runs on another machine");
+    await rejoinOn("m2");
+    startMaster("m2", "new.yaml");
+    await allAreUp("m2");
+  });
+
   test("machines that shut down together do not wait for each other", async () => {
-    await Promise.all(["m1", "m4"].map((name) => lan.kill(name, "SIGTERM")));
+    await Promise.all(["m1", "m2", "m4"].map((name) => lan.kill(name, "SIGTERM")));
   });
 });

@@ -87,8 +87,8 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   for (const name of whole) out.print(ok(out.style, `${name} started   ${Math.round(performance.now() - began)} ms`));
   refuseLostData(dataDir, file.spec, missing);
   if (!flags.all) await startThese(dataDir, nodes, out);
+  if (flags.all && hasQuorum((await observe(dataDir)).quorum)) await startWhatIsDown(dataDir, out);
   const view = await observe(dataDir);
-  if (flags.all && hasQuorum(view.quorum)) await startWhatIsDown(dataDir, out);
   for (const line of quorumLines(out.style, view)) out.print(line);
   if (!hasQuorum(view.quorum)) out.print(inDirectory("    next: trimast start --all", dataDir));
   return EXIT.done;
