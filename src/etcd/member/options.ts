@@ -3,10 +3,11 @@ import type { Bytes, ClusterId, MemberId } from "../../base/index.js";
 import type { Host } from "../../host/index.js";
 import type { BeginLoad } from "../../mvcc/types.js";
 import type { Raft, RaftConfig, RaftStart } from "../../raft/types.js";
-import type { CreateWal, OpenWal } from "../../wal/types.js";
+import type { CreateWal, OpenWal, WalOptions } from "../../wal/types.js";
 import type { Member, PasswordHash } from "../api/index.js";
 import type { Identity } from "../auth/index.js";
 import type { Sha256 } from "./backup.js";
+import type { Tuning } from "./limits.js";
 
 export type AutoCompaction =
   | { readonly kind: "off" }
@@ -62,8 +63,9 @@ export interface MemberParts {
   readonly host: Host;
   readonly config: MemberConfig;
   readonly walDirectory: string;
+  readonly walLimits?: WalOptions["limits"];
   readonly openBackend: () => Promise<Backend>;
-  /** Removes a backend that cannot be believed. */
+  /** Renames a damaged backend (`setAside`), so that `openBackend` makes an empty one. It must not delete it. */
   readonly discardBackend: () => Promise<void>;
   readonly openWal: OpenWal;
   readonly createWal: CreateWal;
@@ -83,4 +85,5 @@ export interface MemberParts {
   readonly roundTrip?: (to: MemberId, ms: number) => void;
   /** Told several times a second by how many milliseconds the loop is late. */
   readonly late?: (ms: number) => void;
+  readonly tuning?: Tuning;
 }
