@@ -20,6 +20,7 @@ export interface CheckpointMeta {
   readonly appliedTerm: Term;
   /** Opaque to the backend: membership, cluster version and the like, encoded by the member. */
   readonly state: Bytes;
+  /** Releases up to 0.3.0 must not open this checkpoint, nor any later one. Write-only: it is not returned with the meta. */
   readonly barsOlderReleases?: boolean;
 }
 
