@@ -3,11 +3,11 @@ import type { Random } from "../../../src/base/index.js";
 import { freePorts } from "../../kit/ports.js";
 import { filesIn } from "./files.js";
 import { ask, Ledger, soon } from "./ledger.js";
-import type { Situation, Steps } from "./steps.js";
+import { phaseOf, type Situation, type Steps } from "./steps.js";
 import { Subject, waitFor } from "./subject.js";
 
 /** Few entries stay after a checkpoint, so a member that was away needs a snapshot. */
-const FLAGS = ["--snapshot-catchup-entries", "10", "--election-timeout", "500", "--heartbeat-interval", "50"];
+const FLAGS = ["--snapshot-catchup-entries", "10", "--election-timeout", "500", "--heartbeat-interval", "100"];
 /** A damaged member may end by itself this often, as under a service manager: LevelDB can abort, and damage at run time ends the process. */
 const EXITS_AFTER_DAMAGE_MAX = 3;
 
@@ -25,7 +25,7 @@ export const subjectIn = (campaign: Campaign, place: { readonly folder: string; 
     directory: join(place.folder, place.name),
     clientPort: place.port,
     steps: campaign.steps,
-    onKill: (step) => campaign.fault(`kill in ${step.slice(0, step.indexOf(":"))}`, `${place.name} ${step}`),
+    onKill: (step) => campaign.fault(`kill in ${phaseOf(step)}`, `${place.name} ${step}`),
   });
 
 /** Members that run as `trimast etcd`, and their writers. */
@@ -61,11 +61,11 @@ export class Cluster {
     ]);
   }
 
-  /** Plans a kill in this situation. Returns its step. */
-  aim(member: Subject, situation: Situation): string | undefined {
+  /** Plans a kill in this situation. Returns false if no step of it is known yet. */
+  aim(member: Subject, situation: Situation): boolean {
     const kill = this.campaign.steps.choose(situation, this.campaign.random);
     member.plan(situation, kill);
-    return kill?.step;
+    return kill !== undefined;
   }
 
   /** Waits until the member is whole or has ended. */

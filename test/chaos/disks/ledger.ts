@@ -5,7 +5,7 @@ import { prefixEnd, putOf, rangeOf, text } from "../requests.js";
 import { type Subject, Violation, waitFor } from "./subject.js";
 
 const WRITERS = 2;
-const WRITER_PAUSE_MS = 40;
+const WRITER_PAUSE_MS = 60;
 const CALL_MS_MAX = 2_000;
 /** A burst is more than a member lets wait for a checkpoint, and more than a leader keeps for a follower that is away. */
 const BALLAST = { keys: 24, bytes: 128 * 1024, putsPerBurst: 36, putsAtOnce: 6 };

@@ -1,5 +1,5 @@
 // Loaded into a process under test with NODE_OPTIONS=--require. It names each call of node:fs and LevelDB that touches the data directory
-// ("install: rename backend/CURRENT.tmp"), reports the names on descriptor 3, and kills the process at the step that the plan names.
+// ("install: rename backend/CURRENT.tmp"), reports the names on descriptor 3, and kills the process at a step that the plan names.
 // Phases are inferred from the calls themselves, so the product needs no hooks and new steps are found without a list.
 const fs = require("node:fs");
 const net = require("node:net");
@@ -37,7 +37,7 @@ function reach(operation, path, target) {
   const count = (plan.counts.get(name) ?? 0) + 1;
   plan.counts.set(name, count);
   if (count <= REPORTS_MAX) writeSync(REPORT_FD, `seen ${count} ${name}\n`);
-  return plan.kill?.step === name && plan.kill.occurrence === count ? plan.kill : undefined;
+  return plan.kill?.occurrences[name] === count ? { ...plan.kill, step: name, occurrence: count } : undefined;
 }
 
 function die(kill) {
@@ -64,6 +64,8 @@ function callOrDie(kill, call, args) {
 /** The path in the data directory that an argument names, directly or as a descriptor. */
 function pathOf(argument) {
   if (typeof argument === "number") return paths.get(argument);
+  // A recursive removal names the files in a folder by Buffers.
+  if (Buffer.isBuffer(argument)) return pathOf(argument.toString());
   if (typeof argument !== "string") return undefined;
   const reopened = /^\/proc\/self\/fd\/(\d+)$/.exec(argument);
   if (reopened !== null) return paths.get(Number(reopened[1]));

@@ -11,7 +11,8 @@ export type Scenario = (cluster: Cluster, victim: Subject) => Promise<void>;
 
 /** More than the three unfinished starts at which earlier releases discarded the database. */
 const KILLED_STARTS_MAX = 6;
-const KILLED_SNAPSHOTS_MAX = 3;
+const KILLED_SNAPSHOTS_MAX = 4;
+const KILLED_REPAIRS_MAX = 3;
 /** Bursts that fill a log segment, so that its successor is prepared and an old one is retired. */
 const BURSTS_MAX = 4;
 
@@ -38,15 +39,15 @@ const killedStarts: Scenario = async (cluster, victim) => {
 };
 
 const killedUnderLoad: Scenario = async (cluster, victim) => {
-  const bursts = cluster.aim(victim, "load") === undefined ? 1 : BURSTS_MAX;
+  const bursts = cluster.aim(victim, "load") ? BURSTS_MAX : 1;
   for (let burst = 0; burst < bursts && victim.isRunning; burst++) await cluster.ledger.burst();
-  await cluster.revive(victim, "start", 1);
+  await cluster.revive(victim, "start", 2);
 };
 
 const killedDefragmenting: Scenario = async (cluster, victim) => {
   cluster.aim(victim, "defragment");
   await ask(victim.endpoint, (api) => api.defragment(soon()));
-  await cluster.revive(victim, "start", 1);
+  await cluster.revive(victim, "start", 2);
 };
 
 /** Stops the member, and returns when the leader has cut the entries that it lacks. */
@@ -77,7 +78,7 @@ const damaged: Scenario = async (cluster, victim) => {
   const others = members.filter((member) => member !== victim);
   const victims = members.length >= 5 && campaign.random.chance(1, 2) ? [victim, pick(campaign.random, others)] : [victim];
   for (const member of victims) await damage(cluster, member, pick(campaign.random, CONDITIONS));
-  await Promise.all(victims.map((member) => cluster.revive(member, "repair", campaign.random.below(3))));
+  await Promise.all(victims.map((member) => cluster.revive(member, "repair", campaign.random.below(KILLED_REPAIRS_MAX + 1))));
   for (const member of victims) member.hasSetAside = false;
 };
 

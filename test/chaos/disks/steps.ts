@@ -2,9 +2,8 @@ import type { Random } from "../../../src/base/index.js";
 
 /** Where preload.cjs kills its process. */
 export interface Kill {
-  /** "PHASE: OPERATION PATH", with N for the numbers in the path. */
-  readonly step: string;
-  readonly occurrence: number;
+  /** Steps ("PHASE: OPERATION PATH", with N for numbers), each with the occurrence that is meant. The first one that is reached counts. */
+  readonly occurrences: Readonly<Record<string, number>>;
   readonly when: "before" | "during" | "after";
   /** For `during`: how long the call has run. */
   readonly delayMs: number;
@@ -28,7 +27,9 @@ const MOMENTS = ["before", "after", "during"] as const;
 /** A merge of tables lasts this long; most other calls end within the first milliseconds. */
 const DELAY_MS_MAX = 32;
 /** One that was missed counts as this part of a hit: steps that depend on the state of the files are tried again, but not for ever. */
-const MISS_WEIGHT = 0.34;
+const MISS_WEIGHT = 0.1;
+/** Several steps in one plan make it likely that one is reached. */
+const STEPS_PER_PLAN = 3;
 
 interface Candidate {
   occurrences: number;
@@ -58,17 +59,21 @@ export class Steps {
     if (candidate !== undefined) candidate.hits++;
   }
 
-  /** One of the steps that were hit least, in any situation; undefined until the situation has been seen once. */
+  /** Aims at the steps that were hit least, in any situation; undefined until the situation has been seen once. */
   choose(situation: Situation, random: Random): Kill | undefined {
-    const candidates = [...(this.#candidates.get(situation) ?? [])];
-    const score = ([step, { tries, hits }]: [string, Candidate]): number => (this.#hits.get(step) ?? 0) + MISS_WEIGHT * (tries - hits);
-    const least = Math.min(...candidates.map(score));
-    const rarest = candidates.filter((each) => score(each) === least);
-    if (rarest.length === 0) return undefined;
-    const [step, candidate] = pick(random, rarest);
-    candidate.tries++;
-    const occurrence = candidate.hits === 0 ? 1 : 1 + random.below(candidate.occurrences);
-    return { step, occurrence, when: pick(random, MOMENTS), delayMs: random.below(1 + random.below(DELAY_MS_MAX)) };
+    const scored = [...(this.#candidates.get(situation) ?? [])].map(([step, candidate]) => {
+      const score = (this.#hits.get(step) ?? 0) + MISS_WEIGHT * (candidate.tries - candidate.hits);
+      return { step, candidate, score, lot: random.uint32() };
+    });
+    if (scored.length === 0) return undefined;
+    const occurrences: Record<string, number> = {};
+    const rarest = scored.sort((a, b) => a.score - b.score || a.lot - b.lot);
+    // Never all of a few: the earliest would always win.
+    for (const { step, candidate } of rarest.slice(0, Math.min(STEPS_PER_PLAN, Math.ceil(rarest.length / STEPS_PER_PLAN)))) {
+      candidate.tries++;
+      occurrences[step] = candidate.hits === 0 ? 1 : 1 + random.below(candidate.occurrences);
+    }
+    return { occurrences, when: pick(random, MOMENTS), delayMs: random.below(1 + random.below(DELAY_MS_MAX)) };
   }
 
   get hits(): ReadonlyMap<string, number> {

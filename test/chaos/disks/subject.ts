@@ -80,7 +80,7 @@ export class Subject {
   plan(situation: Situation | undefined, kill?: Kill): void {
     this.#situation = situation;
     this.reached.clear();
-    if (kill !== undefined) this.note(`to be killed ${kill.when} occurrence ${kill.occurrence} of ${kill.step}`);
+    if (kill !== undefined) this.note(`to be killed ${kill.when} one of ${JSON.stringify(kill.occurrences)}`);
     writeFileSync(`${this.directory}.plan.tmp`, JSON.stringify({ number: ++this.#plans, kill }));
     renameSync(`${this.directory}.plan.tmp`, `${this.directory}.plan`);
   }
