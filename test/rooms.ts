@@ -613,6 +613,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "host/node",
       "host/node/tls",
       "host/process",
+      "disposal",
       "raft",
       "wal",
       "backend",

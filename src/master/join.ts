@@ -1,10 +1,9 @@
 import { clusterId, hexId, memberId } from "../base/index.js";
 import { type ClusterSpec, IDENTITY_FILE, type MasterSpec } from "../cluster/index.js";
 import { EtcdError, type Member } from "../etcd/api/index.js";
-import { WrongDirectory } from "../etcd/member/index.js";
+import { readMemberIdentity, WrongDirectory } from "../etcd/member/index.js";
 import type { RemoteTls } from "../etcd/rpc/client/index.js";
 import type { Disk } from "../host/index.js";
-import { readIdentity } from "../wal/index.js";
 import { refuseEarlierLife, refuseStartedMember } from "./birth.js";
 import { refuseEtcdMembers } from "./foreign.js";
 import { type Ids, readIdentityFile, type StoredIds, WAL_DIRECTORY, writeIdentity } from "./identity-file.js";
@@ -29,7 +28,7 @@ export async function identityOf(place: StartPlace, how: { readonly joins: boole
     founder: false,
     isRestored,
   });
-  const known = how.joins || how.dataDecides ? await readIdentity(disk, WAL_DIRECTORY) : undefined;
+  const known = how.joins || how.dataDecides ? await readMemberIdentity(disk, WAL_DIRECTORY) : undefined;
   if (known !== undefined) {
     const ids = { id: memberId(known.memberId), clusterId: clusterId(known.clusterId) };
     return ids.id === founder.id && ids.clusterId === founder.clusterId ? founder : withIds(ids);
@@ -76,9 +75,9 @@ function founderIdentity(cluster: ClusterSpec, spec: MasterSpec): Identity {
   return { id, clusterId: clusterIdOf(members.map((m) => m.id)), members, founder: true, isRestored: false };
 }
 
-/** Each segment of the log says whose it is: the file is made again from it. */
+/** The promise record and each segment of the log say whose they are: the file is made again from them. */
 async function fromLog(disk: Disk): Promise<Ids> {
-  const found = await readIdentity(disk, WAL_DIRECTORY);
+  const found = await readMemberIdentity(disk, WAL_DIRECTORY);
   if (found === undefined)
     throw new Error(`${IDENTITY_FILE} is damaged, and no log says who this member is: move its directory away, remove and add the member`);
   const ids = { id: memberId(found.memberId), clusterId: clusterId(found.clusterId) };

@@ -80,8 +80,6 @@ export async function open(options: OpenOptions): Promise<EmbeddedStore> {
 }
 
 async function stop(master: RunningMaster, lifetime: Lifetime): Promise<void> {
-  // A member that failed leaves its database open, and this process could not open the directory again.
-  if (lifetime.error !== undefined) await master.member.backend.close().catch(() => {});
   lifetime.end(new etcd.EtcdError("stopped"));
   await master.stop();
 }

@@ -32,6 +32,7 @@ import { type Identity, WAL_DIRECTORY } from "./join.js";
 import { Metrics, sumOf } from "./metrics.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
+import { rejoinFix } from "./start-context.js";
 import { StartGuard } from "./start-guard.js";
 
 /** Another living process has the data directory open. */
@@ -134,33 +135,11 @@ async function run(
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
   const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
   const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
-  const guard = await StartGuard.check({ ...options, spec, disk: at.disk, security, log }, options);
-  const config = memberConfig({ ...options, forceNewCluster: guard.forces }, spec, guard.identity);
-  const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
+  const place = { ...options, spec, disk: at.disk, security, log };
+  const guard = await StartGuard.check(place, options);
+  const config = { ...memberConfig({ ...options, forceNewCluster: guard.forces }, spec, guard.identity), rejoinFix: rejoinFix(place) };
   const metrics = new Metrics();
-  const member = await StoreMember.open({
-    host,
-    config,
-    walDirectory: WAL_DIRECTORY,
-    beforeBirth: () => guard.beforeBirth(),
-    openBackend: async () => metrics.timedBackend(await openLevelBackend({ log, disk: at.disk, ...backendAt })),
-    discardBackend: async () => void (await setAside(at.disk, backendAt.directory)),
-    openWal: async (from) => {
-      const opened = await openWal(from);
-      return opened === "absent" ? opened : { ...opened, wal: metrics.timedWal(opened.wal) };
-    },
-    createWal: async (from) => metrics.timedWal(await createWal(from)),
-    createRaft,
-    beginLoad,
-    auth: createAuth(options.cluster.store),
-    mvccRange: { from: MVCC_FROM, to: MVCC_TO },
-    sha256: newSha256,
-    sha1: (data: Bytes) => sha1(data),
-    fatal: options.fatal,
-    removed: () => guard.removed(),
-    roundTrip: (to, ms) => metrics.roundTrip(to, ms),
-    late: (ms) => metrics.loopLag.observe(ms),
-  });
+  const member = await openMember(options, { host, config, guard, metrics });
   await guard.opened(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
   const api = new MasterApi(member);
@@ -195,6 +174,41 @@ async function run(
       await at.lock.release();
     },
   };
+}
+
+interface MemberParts {
+  readonly host: Host;
+  readonly config: MemberConfig;
+  readonly guard: StartGuard;
+  readonly metrics: Metrics;
+}
+
+function openMember(options: MasterOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
+  const { log, disk } = host;
+  const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
+  return StoreMember.open({
+    host,
+    config,
+    walDirectory: WAL_DIRECTORY,
+    beforeBirth: () => guard.beforeBirth(),
+    openBackend: async () => metrics.timedBackend(await openLevelBackend({ log, disk, ...backendAt })),
+    discardBackend: async () => void (await setAside(disk, backendAt.directory)),
+    openWal: async (from) => {
+      const opened = await openWal(from);
+      return opened === "absent" ? opened : { ...opened, wal: metrics.timedWal(opened.wal) };
+    },
+    createWal: async (from) => metrics.timedWal(await createWal(from)),
+    createRaft,
+    beginLoad,
+    auth: createAuth(options.cluster.store),
+    mvccRange: { from: MVCC_FROM, to: MVCC_TO },
+    sha256: newSha256,
+    sha1: (data: Bytes) => sha1(data),
+    fatal: options.fatal,
+    removed: () => guard.removed(),
+    roundTrip: (to, ms) => metrics.roundTrip(to, ms),
+    late: (ms) => metrics.loopLag.observe(ms),
+  });
 }
 
 /** The dashboard's address for a master that `up` did not start. */

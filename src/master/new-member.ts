@@ -3,7 +3,7 @@ import { openLevelBackend, type Replacement } from "../backend/index.js";
 import { check, copyBytes, hexId, type Index, index, NO_MEMBER, type Term, term } from "../base/index.js";
 import { type ClusterSpec, Restoration, STAGING_FOLDER } from "../cluster/index.js";
 import type { EtcdTail } from "../etcd/database/index.js";
-import { ClusterMembers, replayEtcdEntries } from "../etcd/member/index.js";
+import { ClusterMembers, replayEtcdEntries, SPEAKS } from "../etcd/member/index.js";
 import type { Log } from "../host/index.js";
 import { createNodeDisk } from "../host/node/index.js";
 import { beginLoad, encodeNumbers, META_ALARM, META_COMPACT, MVCC_FROM, MVCC_TO, recordRevision } from "../mvcc/index.js";
@@ -101,6 +101,7 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
     const { at, pairs } = await fill(options, source, replacement);
     const origin = [source.checksum(), options.bumpRevision, options.replaces ?? ""];
     const members = new ClusterMembers(restoredClusterId(foundersId, origin), founders);
+    members.clusterVersion = SPEAKS;
     await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
     // Loads all of it as a start does: what a start would refuse is refused here.
     const hashPassword = createPasswords(COST.normal).hash;

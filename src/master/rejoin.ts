@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ClusterId, hexId } from "../base/index.js";
 import { CLUSTER_LIMITS, holdsMemberData, isIgnoredFile, type MasterSpec, readStartRecord, syncDirectory } from "../cluster/index.js";
 import { type EtcdApi, EtcdError, type Member } from "../etcd/api/index.js";
+import { readMemberIdentity } from "../etcd/member/index.js";
 import { createNodeDisk } from "../host/node/index.js";
-import { readIdentity } from "../wal/index.js";
 import { WAL_DIRECTORY, writeIdentity } from "./identity-file.js";
 import { lockedError } from "./master.js";
 
@@ -72,7 +72,7 @@ async function unusedEntry(options: RejoinOptions): Promise<Entry | undefined> {
 async function mayHaveLogOf(dataDir: string, { id }: Member): Promise<boolean> {
   if (!holdsMemberData(dataDir)) return false;
   // A log that cannot be read may be anybody's.
-  const owner = await readIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
+  const owner = await readMemberIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
   return owner === undefined || owner.memberId === id;
 }
 

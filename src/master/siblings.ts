@@ -1,7 +1,7 @@
 import { hexId } from "../base/index.js";
 import { holdsOurLog, masterDirectory, readStartRecord, StartRefused } from "../cluster/index.js";
+import { readMemberIdentity } from "../etcd/member/index.js";
 import { createNodeDisk } from "../host/node/index.js";
-import { readIdentity } from "../wal/index.js";
 import { WAL_DIRECTORY } from "./identity-file.js";
 import { configuredPeers, enclosingCluster, rejoinFix, type StartContext } from "./start-context.js";
 
@@ -20,7 +20,7 @@ export async function siblingLogs(start: StartContext): Promise<readonly Sibling
 
 async function readSibling(directory: string): Promise<SiblingLog | undefined> {
   try {
-    const identity = holdsOurLog(directory) ? await readIdentity(await createNodeDisk(directory), WAL_DIRECTORY) : undefined;
+    const identity = holdsOurLog(directory) ? await readMemberIdentity(await createNodeDisk(directory), WAL_DIRECTORY) : undefined;
     return identity && { directory, clusterId: identity.clusterId };
   } catch {
     // A log that cannot be read is no evidence, and its own master reports it.
@@ -34,7 +34,7 @@ export async function refuseOlderDirectory(start: StartContext): Promise<void> {
   const recorded = readStartRecord(start.dataDir)?.clusterId;
   if (recorded === undefined || recorded === own) return;
   // With a wrong configuration the log is not of `own`, and the member reports that.
-  if ((await readIdentity(start.disk, WAL_DIRECTORY))?.clusterId !== start.identity.clusterId) return;
+  if ((await readMemberIdentity(start.disk, WAL_DIRECTORY))?.clusterId !== start.identity.clusterId) return;
   const sibling = (await siblingLogs(start)).find(({ clusterId }) => hexId(clusterId) === recorded);
   if (sibling === undefined) return;
   const what = `${start.dataDir} holds data of cluster ${own}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${recorded}`;

@@ -180,12 +180,12 @@ property([counter, counter, fc.string({ maxLength: 10 }), counter, bytes, bytes]
   (origin, sequence, user, authRevision, key, value) => {
     const put = { kind: "put", key, value, lease: leaseId(0n), prevKv: false, ignoreValue: false, ignoreLease: false } as const;
     const body = PutRequest.bytes(put);
-    const byHand = encodeCommand(put, headOf(origin), sequence, { user, authRevision, encoded: body });
+    const byHand = encodeCommand(put, headOf(origin, 1), sequence, { user, authRevision, encoded: body });
     expect(Buffer.from(byHand)).toEqual(
       Buffer.from(Command.bytes({ version: 1, origin, sequence, user, authRevision, kind: COMMAND_KINDS.put, body })),
     );
-    expect(sequenceBehind(headOf(origin), byHand)).toBe(sequence);
-    expect(sequenceBehind(headOf(origin + 1), byHand)).toBe(0);
+    expect(sequenceBehind(headOf(origin, 2), byHand)).toBe(sequence);
+    expect(sequenceBehind(headOf(origin + 1, 1), byHand)).toBe(0);
     const { body: whole, ...fields } = Command.from(byHand);
     const { data, bodyFrom, bodyTo, ...read } = decodeEnvelope(byHand);
     expect(read).toEqual(fields);

@@ -43,6 +43,7 @@ export interface Start {
   readonly vote?: number;
   readonly commit?: number;
   readonly entries?: readonly Entry[];
+  readonly floor?: RaftStart["floor"];
 }
 
 export function start(over: Start = {}): RaftStart {
@@ -57,6 +58,7 @@ export function start(over: Start = {}): RaftStart {
     snapshot: { index: index(0), term: term(0), membership: { voters, learners: ids(...(over.learners ?? [])) } },
     entries,
     firstStart: false,
+    floor: over.floor,
   };
 }
 

@@ -63,7 +63,7 @@ export class Applier {
 
   constructor(origin: number, state: State, handlers: ApplierHandlers) {
     this.#origin = origin;
-    this.#head = headOf(origin);
+    this.#head = headOf(origin, 1);
     this.#state = state;
     this.#handlers = handlers;
   }

@@ -87,7 +87,7 @@ function bodyOf(command: LogCommand, encoded: Bytes | undefined): Bytes {
 const FIELD = { version: 0x08, origin: 0x10, sequence: 0x18, user: 0x22, authRevision: 0x28, kind: 0x30, body: 0x3a } as const;
 
 /** What every command of one origin begins with: encoded once, and enough for a member to recognize its own entries. */
-export function headOf(origin: number, version = SPEAKS): Bytes {
+export function headOf(origin: number, version: number): Bytes {
   const head = new Uint8Array(fieldSize(version) + fieldSize(origin));
   putField(head, putField(head, 0, FIELD.version, version), FIELD.origin, origin);
   return head;

@@ -26,7 +26,8 @@ export class LogWriter {
   #messages: Message[] = [];
   #waiting = false;
   #writing = false;
-  #idle: (() => void)[] = [];
+  #idle: { resolve(): void; reject(error: unknown): void }[] = [];
+  #failure: { readonly error: unknown } | undefined;
   syncs = 0;
 
   constructor(wal: Wal, promise: PromiseFile, handlers: LogWriterHandlers) {
@@ -48,10 +49,11 @@ export class LogWriter {
     return this.#writing;
   }
 
-  /** Resolves when nothing is being written or waits. */
+  /** Resolves when nothing is being written or waits; rejects if a write failed. */
   idle(): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure.error);
     if (!this.#writing && !this.#waiting) return Promise.resolve();
-    return new Promise((resolve) => this.#idle.push(resolve));
+    return new Promise((resolve, reject) => this.#idle.push({ resolve, reject }));
   }
 
   #merge(persist: Persist): void {
@@ -86,7 +88,7 @@ export class LogWriter {
     const durable: Promise<unknown> = recorded === undefined ? appended : Promise.all([appended, recorded]);
     durable.then(
       () => this.#done(entries, messages),
-      (error: unknown) => this.#handlers.fatal(error),
+      (error: unknown) => this.#failed(error),
     );
   }
 
@@ -100,12 +102,18 @@ export class LogWriter {
     return term === record.term && vote === record.vote ? undefined : this.#promise.update({ term, vote });
   }
 
+  #failed(error: unknown): void {
+    this.#failure = { error };
+    this.#handlers.fatal(error);
+    for (const { reject } of this.#idle.splice(0)) reject(error);
+  }
+
   #done(entries: readonly Entry[], messages: readonly Message[]): void {
     this.#writing = false;
     const last = entries.at(-1);
     if (last) this.#handlers.persisted(last);
     if (messages.length > 0) this.#handlers.send(messages);
     if (this.#waiting) return this.#flush();
-    for (const resolve of this.#idle.splice(0)) resolve();
+    for (const { resolve } of this.#idle.splice(0)) resolve();
   }
 }

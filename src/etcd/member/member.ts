@@ -83,6 +83,7 @@ export class StoreMember {
   readonly #chores: Chores;
   readonly #removal: Removal;
   readonly #linkObservers = new Set<(isUp: boolean) => void>();
+  #stopping: Promise<void> | undefined;
   #lastHeader: ResponseHeader | undefined;
   #listener: { close(): Promise<void> } | undefined;
 
@@ -442,34 +443,38 @@ export class StoreMember {
     this.#loop.wake();
   }
 
-  /** Stops in order: leadership handed over if possible, state written, links closed. */
-  async stop(options: { readonly transfer: boolean }): Promise<void> {
-    if (this.stopped) return;
-    if (options.transfer) await this.#handOver();
-    this.#loop.stop();
-    this.#chores.stop();
+  /** Stops in order: leadership handed over if possible, state written, links closed. After a failure it only closes what is open. */
+  stop(options: { readonly transfer: boolean }): Promise<void> {
+    this.#stopping ??= this.#stop(options);
+    return this.#stopping;
+  }
+
+  async #stop({ transfer }: { readonly transfer: boolean }): Promise<void> {
+    if (transfer && !this.stopped) await this.#handOver();
+    const hasFailed = this.stopped;
+    this.#halt();
     this.waiters.rejectAll("stopped");
     this.reads.rejectAll("stopped");
     this.#watches.endAll();
-    this.peers.close();
-    await this.#listener?.close();
+    try {
+      await this.#listener?.close();
+      if (!hasFailed) await this.#writeEverything();
+    } finally {
+      await Promise.allSettled([this.#wal.close(), this.#promise.close(), this.backend.close()]);
+    }
+  }
+
+  /** With the log's end on record, the next start recognizes any loss of it. */
+  async #writeEverything(): Promise<void> {
     await this.#receiver.abandon();
     await this.#writer.idle();
     await this.checkpointNow();
     await this.#wal.close();
-    await this.#recordCleanStop();
-    await this.backend.close();
-  }
-
-  /** With the log's end on record, the next start recognizes any loss of it. */
-  async #recordCleanStop(): Promise<void> {
     const { lastIndex } = this.raft.status();
     const lastTerm = this.raft.termAt(lastIndex);
     // An installation that failed has left raft with another log than the disk's.
-    if (lastTerm !== undefined && this.#store.condition !== "replacing") {
-      await this.#promise.update({ cleanEnd: { index: lastIndex, term: lastTerm }, position: this.#wal.position() });
-    }
-    await this.#promise.close();
+    if (lastTerm === undefined || this.#store.condition === "replacing") return;
+    await this.#promise.update({ cleanEnd: { index: lastIndex, term: lastTerm }, position: this.#wal.position() });
   }
 
   async #handOver(): Promise<void> {

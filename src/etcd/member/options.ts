@@ -39,6 +39,8 @@ export interface MemberConfig {
   readonly autoCompaction: AutoCompaction;
   /** How often the leader compares the data of all members. Absent or 0: never. */
   readonly corruptCheckMs?: number;
+  /** How this member is replaced by a new one, for errors that only that mends. Absent: with etcdctl. */
+  readonly rejoinFix?: string;
   /** The quorum is lost for good: go on alone with what this member has. */
   readonly forceNewCluster: boolean;
 }

@@ -2,6 +2,8 @@ import { hexId } from "../../base/index.js";
 import type { Refusal } from "./open.js";
 import type { MemberConfig } from "./options.js";
 
+type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix">;
+
 /** A data directory that this member must not open. The message names its owner and says what to do. */
 export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
@@ -12,18 +14,15 @@ export class CannotRecover extends Error {
   override readonly name = "CannotRecover";
   readonly refusal: Refusal;
 
-  constructor(refusal: Refusal, why: string, config: Pick<MemberConfig, "id" | "name" | "advertisePeerUrls">) {
+  constructor(refusal: Refusal, why: string, config: Advised) {
     super(`${why}. ${adviceFor(refusal, config)}`);
     this.refusal = refusal;
   }
 }
 
-export function adviceFor(
-  refusal: Refusal,
-  { id, name, advertisePeerUrls }: Pick<MemberConfig, "id" | "name" | "advertisePeerUrls">,
-): string {
+export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoinFix }: Advised): string {
   const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
-  const replace = `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
+  const replace = rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
   switch (refusal) {
     case "votesUnknown":
       return `This member cannot tell how it has voted: ${replace}`;

@@ -18,9 +18,8 @@ export class Removal {
   learn(): void {
     if (this.#isKnown) return;
     this.#isKnown = true;
-    // The messages are etcd's.
+    // The message is etcd's. Its advice to delete the directory is not repeated: one peer's word is no proof that another copy exists.
     this.#log.warn("server error", { error: "the member has been permanently removed from the cluster" });
-    this.#log.warn("data-dir used by this member must be removed");
     if (this.#stop !== undefined) this.#clock.after(REMOVED_STOP_MS, this.#stop);
   }
 }

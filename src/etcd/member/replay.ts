@@ -5,6 +5,7 @@ import * as rpc from "../../wire/gen/etcd-rpc.js";
 import { Command, LeaseCheckpointCommand } from "../../wire/gen/trimast-command.js";
 import { type EtcdRequest, type EtcdTail, parseRequest, REQUEST_FIELD } from "../database/index.js";
 import { Applier, NO_TOKENS, type State } from "./applier.js";
+import { checkpointMeta } from "./checkpoints.js";
 import { COMMAND_KINDS } from "./commands.js";
 import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "./limits.js";
 import { loadAuth } from "./load.js";
@@ -50,7 +51,7 @@ export async function replayEtcdEntries(replay: Replay, { entries, alarms }: Etc
     if (data) applier.apply([{ index: index(state.appliedIndex + 1), term: term(state.appliedTerm), kind: "command", data }]);
   }
   for (const { memberId, alarm } of mvcc.alarms()) mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
-  await backend.checkpoint({ appliedIndex: state.appliedIndex, appliedTerm: state.appliedTerm, state: members.encode() });
+  await backend.checkpoint(checkpointMeta(state));
   return mvcc.revision();
 }
 
