@@ -27,7 +27,11 @@ function phaseOf(operation, path) {
   return relative(settings.root, path).startsWith("backend") ? "checkpoint" : "log";
 }
 
-const patternOf = (path) => relative(settings.root, path).replace(/[0-9a-f]{16}|(?<!promise\.|m)\d+/g, "N") || ".";
+/** Numbers become N. LevelDB's files count as one, since folders are removed and synced file by file. */
+function patternOf(path) {
+  const pattern = relative(settings.root, path).replace(/[0-9a-f]{16}|(?<!promise\.|m)\d+/g, "N");
+  return pattern.replace(/gen-N\/.+/, "gen-N/*") || ".";
+}
 
 /** Returns the plan's kill if this is its step. The plan is read each time, so that a running process can be given one. */
 function reach(operation, path, target) {

@@ -11,7 +11,7 @@ import { type Subject, waitFor } from "./subject.js";
 
 export type Command = "restore" | "import";
 const SOURCE = { keys: 200, valueBytes: 2_000 };
-const KILLS_IN_A_ROW_MAX = 3;
+const KILLS_IN_A_ROW_MAX = 5;
 
 /** The arguments that name a backup or a directory of etcd, and the hash of what is in it. */
 interface Source {

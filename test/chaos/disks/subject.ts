@@ -121,7 +121,8 @@ export class Subject {
     }
     this.reached.add(step);
     if (phaseOf(step) === "repair" && step.includes(": rename ")) this.hasSetAside = true;
-    if (this.#situation !== undefined) steps.seen(this.#situation, step, Number(occurrence));
+    // A member without a plan is under load too, and shows the steps that a kill would have cut off.
+    steps.seen(this.#situation ?? "load", step, Number(occurrence));
     return false;
   }
 
