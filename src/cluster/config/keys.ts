@@ -107,12 +107,12 @@ export const STORE = {
     absent: { kind: "off" },
     about: "forgets old revisions by itself; off without this key",
   }),
-  /** Beside checksums on disk, which are always checked. */
+  /** Beside checksums on disk and the comparison of the newest records, which are always on. */
   corruptCheckMs: key({
     key: "corruptCheck",
     type: value.duration,
     default: "0s",
-    about: "time between comparisons of all members' data; what differs from the majority raises the alarm CORRUPT. 0s: never",
+    about: "time between comparisons of all data; a member that differs raises the alarm CORRUPT. 0s: only the newest records are compared",
     etcd: onceExperimental("corrupt-check-time", flag.duration),
   }),
   initialCorruptCheck: key({
