@@ -99,6 +99,8 @@ class Scenario {
     stage.spawn(() => this.#watchInvariants());
     await stage.sleep(FAULTS_UNTIL_MS);
     this.#heal();
+    await stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled());
+    if (this.#isBeyondBudget()) return void this.nemesis.counts.set("beyondBudget", 1);
     await this.#settle("after everything healed");
     await this.#demandService();
     await (this.#random.chance(1, 4) ? this.#demandRenewal() : this.#demandFailover());
@@ -128,6 +130,12 @@ class Scenario {
       node.clock.resume();
       this.#operator.start(node);
     }
+  }
+
+  /** One member is lost for good, and a power cut has torn the log of another: the only whole copy may be gone, so nobody may be elected. */
+  #isBeyondBudget(): boolean {
+    const isInDoubt = this.stage.nodes.some(({ member }) => member?.raft.floor?.()?.isProven === false);
+    return this.stage.leader === undefined && this.#operator.forgetful.size > 0 && isInDoubt;
   }
 
   async #settle(when: string): Promise<void> {

@@ -56,7 +56,7 @@ import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "./peer-c
 import type { HeaderPort, StatePort } from "./ports.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
-import { isDamage } from "./state-store.js";
+import { forClient } from "./state-store.js";
 import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "./versions.js";
 
 /** What the API needs of a member, beside what its parts need. */
@@ -393,13 +393,12 @@ export class MemberApi implements EtcdApi {
     return this.#member.hasState && this.#member.raft.floor()?.isProven !== true ? undefined : "unhealthy";
   }
 
-  /** Damage is this member's trouble: the client is told to try another one. */
   #read<T>(read: (mvcc: Mvcc) => T): T {
     if (!this.#member.hasState) throw new EtcdError("unhealthy");
     try {
       return read(this.#member.mvcc);
     } catch (error) {
-      throw isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error;
+      throw forClient(error);
     }
   }
 

@@ -9,8 +9,9 @@ export class Lessor {
   /** Monotonic times at which leases end, while leading. */
   readonly #expiry = new Map<LeaseId, number>();
   readonly #revoking = new Map<LeaseId, number>();
-  /** Leases whose remaining time this leader has proposed, and not withdrawn since. */
-  readonly #checkpointed = new Set<LeaseId>();
+  /** Leases whose remaining time this leader has proposed and not withdrawn since, with the number of that checkpoint. */
+  readonly #checkpointed = new Map<LeaseId, number>();
+  #checkpoints = 0;
   readonly #checkpointMs: number;
   #leading = false;
   #lastCheckpointMs = 0;
@@ -58,13 +59,19 @@ export class Lessor {
       if (lease === undefined) continue;
       if (isInherited) this.#inherit(lease);
       else if (change.kind === "granted") this.#expiry.set(lease.id, this.#clock.monotonicMs() + lease.ttl * 1_000);
-      else if (lease.remainingTtl === 0) this.#checkpointed.delete(lease.id);
     }
   }
 
   /** The log has a remaining time for this lease, or is about to: the next leader would end the lease by it, whatever is promised here. */
   isCheckpointed({ id, remainingTtl }: LeaseView): boolean {
     return remainingTtl > 0 || this.#checkpointed.has(id);
+  }
+
+  /** `propose` takes the remaining time out of the log. A checkpoint that is proposed meanwhile follows that entry, and stays in force. */
+  async withdrawCheckpoint(id: LeaseId, propose: () => Promise<unknown>): Promise<void> {
+    const withdrawn = this.#checkpointed.get(id);
+    await propose();
+    if (this.#checkpointed.get(id) === withdrawn) this.#checkpointed.delete(id);
   }
 
   /** Seconds granted anew, or 0 when the lease is over. The caller has confirmed that it leads. */
@@ -101,7 +108,8 @@ export class Lessor {
     if (!this.#leading || now - this.#lastCheckpointMs < this.#checkpointMs) return [];
     this.#lastCheckpointMs = now;
     const leases = mvcc.leases().filter((l) => l.ttl * 1_000 > this.#checkpointMs);
-    for (const { id } of leases) this.#checkpointed.add(id);
+    this.#checkpoints++;
+    for (const { id } of leases) this.#checkpointed.set(id, this.#checkpoints);
     return leases.map(({ id }) => ({ id, remainingTtl: Math.max(1, Math.ceil(((this.#expiry.get(id) ?? now) - now) / 1_000)) }));
   }
 

@@ -573,6 +573,8 @@ export class StoreMember {
     this.reads.expire(now, code);
     this.gate.tokens.sweep(now);
     const patienceMs = WATCH_LEADERLESS_ELECTIONS * this.parts.config.electionMs;
-    if (this.#leadership.leaderlessMs(now) > patienceMs) this.#watches.endLeaderless();
+    if (this.#leadership.leaderlessMs(now) <= patienceMs) return;
+    this.#watches.endLeaderless();
+    this.#repair.warnIfBlocked(this.peers.views().flatMap(({ id, up }) => (up ? [] : [this.state.members.get(id)?.name || hexId(id)])));
   }
 }

@@ -6,6 +6,7 @@ import { HASH_RECORDS } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
 import { type RenewalPort, renewHere } from "./renewals.js";
+import { forClient } from "./state-store.js";
 
 /* Questions that only the leader, or only one member, can answer; asked over the peer link. */
 
@@ -59,10 +60,14 @@ export async function remainingHere(member: RenewalPort, id: bigint): Promise<nu
 export async function hashHere(member: HashPort, revision: number): Promise<HashKvResult> {
   if (!member.hasState) throw new EtcdError("unhealthy");
   const run = member.mvcc.beginHash(revision);
-  for (;;) {
-    const result = run.step(HASH_RECORDS);
-    if (result) return result;
-    await new Promise<void>((resolve) => member.parts.host.clock.soon(resolve));
+  try {
+    for (;;) {
+      const result = run.step(HASH_RECORDS);
+      if (result) return result;
+      await new Promise<void>((resolve) => member.parts.host.clock.soon(resolve));
+    }
+  } catch (error) {
+    throw forClient(error);
   }
 }
 

@@ -6,7 +6,7 @@ import { LEASE_WORD_MS } from "./limits.js";
 import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "./ports.js";
 
 export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<LeadershipPort, "isLeader">, Pick<StatePort, "mvcc"> {
-  readonly lessor: Pick<Lessor, "renew" | "remaining" | "isCheckpointed">;
+  readonly lessor: Pick<Lessor, "renew" | "remaining" | "isCheckpointed" | "withdrawCheckpoint">;
   readonly gate: Pick<Gate, "on">;
   /** A majority confirmed moments ago that this member leads. */
   readonly surelyLeads: boolean;
@@ -23,7 +23,9 @@ export async function renewHere(member: RenewalPort, id: LeaseId): Promise<numbe
   // The next leader knows no renewals: the remaining time that the log has would end the lease early there.
   const lease = member.mvcc.lease(id);
   if (lease !== undefined && member.lessor.isCheckpointed(lease)) {
-    await member.proposeAsLeader({ kind: "leaseCheckpoint", leases: [{ id, remainingTtl: 0 }] });
+    await member.lessor.withdrawCheckpoint(id, () =>
+      member.proposeAsLeader({ kind: "leaseCheckpoint", leases: [{ id, remainingTtl: 0 }] }),
+    );
   }
   const ttl = renewNow(member, id, requestedMs);
   if (ttl === undefined) throw new EtcdError("notLeader");

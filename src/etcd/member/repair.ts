@@ -30,6 +30,7 @@ export class Repair {
   readonly #commitAtStart: number;
   #mayHaveSetAside = true;
   #isCleaning = false;
+  #waitsFor = "";
 
   constructor(parts: RepairParts) {
     this.#with = parts;
@@ -50,6 +51,19 @@ export class Repair {
     loop.enqueue({ kind: "stateLost" });
     // Not within the read that failed: that may be a watcher's.
     parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
+  }
+
+  /** Called periodically while no leader is known. With an objection in the election, only the votes of all members elect one. */
+  warnIfBlocked(absent: readonly string[]): void {
+    const waitsFor = this.#with.raft.floor() === undefined ? "" : absent.join();
+    if (waitsFor !== "" && waitsFor !== this.#waitsFor) {
+      const fix = "start them; if they are lost for good, restore a snapshot or go on with one member (--force-new-cluster)";
+      this.#with.parts.host.log.warn("no leader can be elected: entries may be missing here that only absent members have", {
+        waitsFor,
+        fix,
+      });
+    }
+    this.#waitsFor = waitsFor;
   }
 
   /** Called periodically. */

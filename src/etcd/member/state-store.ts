@@ -9,6 +9,9 @@ import type { MemberParts } from "./options.js";
 /** Whole tables can be missing without one value reading wrong: then it is the keyspace that does not fit together. */
 export const isDamage = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
+/** Damage is this member's trouble: a client is told to try another one. */
+export const forClient = (error: unknown): unknown => (isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error);
+
 /** Errors of a read that say nothing about the disk, and pass by themselves. */
 const SHORTAGES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
@@ -26,6 +29,8 @@ export class StateStore implements Backend {
   #backend: Backend;
   #condition: Condition = "sound";
   #isDamaged = false;
+  /** The damaged files were renamed, and the machine has not let us open an empty backend yet. */
+  #isSetAside = false;
   #isClosed = false;
   /** Counts replacements: an index that was built on earlier contents must not read the present ones. */
   #generation = 0;
@@ -72,8 +77,12 @@ export class StateStore implements Backend {
   async setAsideIfDamaged(): Promise<void> {
     if (!this.#isDamaged) return;
     await this.closeIfDamaged();
-    await this.#parts.discardBackend();
-    const empty = await this.#parts.openBackend();
+    if (!this.#isSetAside) await this.#parts.discardBackend();
+    const empty = await this.#parts.openBackend().catch((error: unknown) => {
+      this.#isSetAside = !isDamage(error);
+      throw error;
+    });
+    this.#isSetAside = false;
     if (this.#isClosed) {
       await empty.close();
       throw new EtcdError("stopped");
