@@ -255,7 +255,7 @@ export class Cacher {
   }
   #replace(items: readonly Stored[], { from, to }: Span): void {
     const known = items.filter((item) => this.#isKnown(item));
-    const there = new Set(known.map(({ key }) => key));
+    const there = new Set(items.map(({ key }) => key));
     const gone: string[] = [];
     for (const { key } of this.#objects.below(ROOT, from)) {
       if (key >= to) break;
@@ -326,7 +326,9 @@ export class Cacher {
     // One text for all versions: each would bring its own.
     const key = this.#objects.get(text)?.key ?? text;
     const { value, modRevision: revision } = event.kv;
-    const object = event.type === "put" && this.#isKnown({ key, value }) ? this.#written({ key, value, revision }) : undefined;
+    // The object exists, so its last readable version stays: a deletion would make controllers and nodes act on it.
+    if (event.type === "put" && !this.#isKnown({ key, value })) return;
+    const object = event.type === "put" ? this.#written({ key, value, revision }) : undefined;
     const previous = object ? this.#set(object) : this.#delete(key);
     this.#tell({ key, revision: event.kv.modRevision, object, previous });
     object?.settle();

@@ -160,3 +160,15 @@ describe("a resource that is loaded after the others", () => {
     expect(told(now)).toEqual(["added e"]);
   });
 });
+
+test("an object that is rewritten in an unknown version is not reported as deleted", async () => {
+  cacher = new Cacher(store, clock, SILENT, { unknown: (value) => (value.length > 2 ? "v9" : undefined) });
+  const a = await create("a");
+  await cacher.start();
+  await store.update(`${PREFIX}a`, a, utf8("{ }"));
+  await cacher.waitFor(await create("b"));
+  expect([shown(), told(a)]).toEqual([["a", "b"], ["added b"]]);
+  await store.delete(`${PREFIX}a`, a + 1);
+  await cacher.waitFor(await create("c"));
+  expect(told(a)).toEqual(["added b", "deleted a", "added c"]);
+});
