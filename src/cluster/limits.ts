@@ -61,3 +61,5 @@ export const FRONT_NAME_RETRY_MS = 5_000;
 /** How long a small file is tried to be replaced where others may have it open, and the pause between two attempts. Ours. */
 export const REPLACE_MS_MAX = 1_000;
 export const REPLACE_PAUSE_MS = 20;
+/** The largest `maxRequest`: a request is one entry of the log (`RECORD_BYTES_MAX` there). */
+export const REQUEST_BYTES_SETTING_MAX = 64 * 1024 * 1024;

@@ -1,5 +1,6 @@
 import { CIPHER_SUITES, type TlsVersion } from "../../host/index.js";
 import { parseGoDuration } from "../duration.js";
+import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
 import { type FlagForm, Refusal } from "./key.js";
 
 const form = <T>(kind: FlagForm<T>["kind"], read: FlagForm<T>["read"]): FlagForm<T> => ({ kind, read });
@@ -22,6 +23,14 @@ export const duration = form("duration", parseGoDuration);
 /** 0 is the default size; below it the quota is off. */
 export const quota = form("number", (value) =>
   Number(value) === 0 ? undefined : Number(value) < 0 ? Number.MAX_SAFE_INTEGER : Number(value),
+);
+export const requestBytes = form<number>("number", (value) =>
+  Number(value) > REQUEST_BYTES_SETTING_MAX
+    ? new Refusal(
+        `--max-request-bytes ${value}: the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes`,
+        String(REQUEST_BYTES_SETTING_MAX),
+      )
+    : Number(value),
 );
 
 const DAYS_A_YEAR = 365;

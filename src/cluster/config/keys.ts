@@ -65,10 +65,10 @@ export const STORE = {
   }),
   requestBytesMax: key({
     key: "maxRequest",
-    type: value.bytes,
+    type: value.requestBytes,
     default: 1_572_864,
-    about: "largest client request",
-    etcd: etcd("max-request-bytes", flag.number),
+    about: "largest client request, at most 64Mi",
+    etcd: etcd("max-request-bytes", flag.requestBytes),
   }),
   txnOpsMax: key({
     key: "maxTxnOps",

@@ -3,6 +3,7 @@ import { placeOfUrl } from "../../base/index.js";
 import { CIPHER_SUITES, type TlsVersion } from "../../host/index.js";
 import { ROLES, type Role, refuseRoles } from "../components.js";
 import { parseDuration } from "../duration.js";
+import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
 import { isLoopback } from "../loopback.js";
 import { type JsonSchema, Refusal, type Scalar, type ValueType } from "./key.js";
 
@@ -60,6 +61,17 @@ export const bytes = single({ type: ["string", "integer"], pattern: "^[0-9]+(Ki|
     ? Number(match[1]) * (UNITS_BYTES[match[2] as string] as number)
     : new Refusal(`${value} is not a size such as 1500000, 512Mi or 2Gi`);
 });
+
+export const requestBytes: ValueType<number> = {
+  schema: bytes.schema,
+  read: (written, from) => {
+    const size = bytes.read(written, from);
+    const isTooLarge = typeof size === "number" && size > REQUEST_BYTES_SETTING_MAX;
+    return isTooLarge
+      ? new Refusal(`${written}: write at most ${REQUEST_BYTES_SETTING_MAX / 1024 ** 2}Mi, the largest entry of the log`)
+      : size;
+  },
+};
 
 /** Which of the two depends on another key, which checks it. */
 export const durationOrNumber = single({ type: ["string", "integer"] }, (value) => value);
