@@ -632,6 +632,23 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
+  "master/verify": {
+    may: [
+      "base",
+      "host",
+      "host/node",
+      "disposal",
+      "wal",
+      "backend",
+      "mvcc",
+      "etcd/api",
+      "etcd/member",
+      "etcd/rpc/client",
+      "cluster",
+      "master",
+    ],
+    node: true,
+  },
   testing: {
     may: [
       "recording",
@@ -675,6 +692,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "master",
       "cluster",
       "master/loops",
+      "master/verify",
       "cluster/members",
       "node",
     ],

@@ -72,9 +72,9 @@ export const ERRORS = {
   ),
   TE0108: row(
     EXIT.failed,
-    "the log is damaged",
-    "Something before the last write is not what was written. Nobody may guess what was acknowledged, so the master refuses to start.",
-    "trimast rejoin NAME; or move the member's directory away, remove and add the member. The others have the data",
+    "the master cannot repair its data",
+    "It no longer knows how it has voted, its directory is an old copy, or no other member has what it lost. Starting could lose acknowledged writes, so it refuses. Nothing was deleted; `trimast verify` shows what is damaged.",
+    "with other masters: trimast rejoin NAME, or remove and add the member. Without: restore a snapshot",
   ),
   TE0109: row(EXIT.failed, "an address cannot be listened on", "The system refuses the address.", "trimast config print --show-origin"),
   TE0110: row(
@@ -171,7 +171,7 @@ export const ERRORS = {
   TE0205: row(
     EXIT.usage,
     "this needs a confirmation",
-    "The command destroys data, and there is no terminal to ask on.",
+    "The command destroys data or cannot be undone, and there is no terminal to ask on.",
     "repeat it with --yes",
   ),
   TE0206: row(
@@ -185,6 +185,12 @@ export const ERRORS = {
     "the masters belong to another release",
     "An attached `trimast up` starts masters from the package that it was started from. Until it ends, they stay at that release.",
     "end `trimast up` with ctrl-c, and start it from the new release: trimast up",
+  ),
+  TE0208: row(
+    EXIT.failed,
+    "the upgrade cannot be finished yet",
+    "The cluster's version is raised only while every member runs this release, is connected, and has the same data. Nothing was changed.",
+    "start the members that are named with this release, or remove them; if their data differs: trimast verify",
   ),
   TE0301: row(
     EXIT.locked,
@@ -330,6 +336,8 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof ConfigError) return new CliError("TE0101", error.message, { cause: error });
   if (error instanceof MasterFailed) return new CliError(OF_FAILURE[error.failure.code], error.message, { cause: error });
   if (error instanceof MastersEnded) return new CliError("TE0104", error.message, { cause: error });
+  if (error instanceof NotReadyInTime && error.waiting.length > 0)
+    return new CliError("TE0402", error.message, { fix: "trimast verify; for a large store: trimast start --all", cause: error });
   if (error instanceof NotReadyInTime) return new CliError("TE0402", error.message, { cause: error });
   if (error instanceof ClusterFileTooNew) return new CliError("TE0106", error.message, { cause: error });
   if (error instanceof ClusterFileBroken) return new CliError("TE0302", error.message, { cause: error });

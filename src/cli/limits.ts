@@ -12,3 +12,5 @@ export const SLOW_SYNC_MS = 10;
 export const SYNC_PROBES = 20;
 /** Free disk that a start needs: the first files of three new masters. */
 export const START_BYTES_MIN = 16 * 1024 * 1024;
+/** Before the version is raised, every member hashes its whole store. */
+export const FINISH_UPGRADE_TIMEOUT_MS = 60_000;

@@ -1,3 +1,4 @@
+import { filled } from "../base/index.js";
 import { brokenNow, type ClusterView, hasQuorum, type MemberView, majority } from "../cluster/members/index.js";
 import { inDirectory } from "./hints.js";
 import { useKubeconfig } from "./platform.js";
@@ -18,14 +19,29 @@ export function statusJson(view: ClusterView) {
       clientUrl: m.clientUrl,
       peerUrl: m.peerUrl,
       rssBytes: m.rssBytes,
+      ...filled({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
     })),
+    ...filled({ versions: versionsOf(view) }),
     ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
   };
 }
 
+/** As the master that has applied the most sees them; undefined if none that answers is of 0.4.0 or later. */
+function versionsOf({ members }: ClusterView) {
+  const statuses = members.flatMap(({ status }) => (status?.versions === undefined ? [] : [status]));
+  return statuses.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.versions;
+}
+
+function upgradeLines(style: Style, view: ClusterView): readonly string[] {
+  const versions = versionsOf(view);
+  if (versions === undefined || versions.cluster >= versions.newest || versions.blockers.length > 0) return [];
+  const next = inDirectory("trimast finish-upgrade", view.dataDir);
+  return [ok(style, `all masters run this release, and can still go back to the one before. If they will not: ${next}`)];
+}
+
 export function statusText(style: Style, view: ClusterView): string {
   const rows = [["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "CLIENT"], ...view.members.map((m) => narrow(style, m))];
-  return [table(rows), "", ...nodeLines(style, view), ...quorumLines(style, view)].join("\n");
+  return [table(rows), "", ...nodeLines(style, view), ...quorumLines(style, view), ...upgradeLines(style, view)].join("\n");
 }
 function nodeLines(style: Style, { nodes = [] }: ClusterView): readonly string[] {
   if (nodes.length === 0) return [];
@@ -42,12 +58,14 @@ export function statusWide(style: Style, view: ClusterView): string {
     const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status ? age(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
     return [name, state, role, term, index, applied, ...extra, client, bare(m.peerUrl)];
   });
-  return [table([head, ...rows]), "", ...nodeLines(style, view), ...quorumLines(style, view)].join("\n");
+  return [table([head, ...rows]), "", ...nodeLines(style, view), ...quorumLines(style, view), ...upgradeLines(style, view)].join("\n");
 }
 
 function narrow(style: Style, m: MemberView): string[] {
-  const state = paint(style, m.state === "running" || m.state === "connected" ? "green" : m.state === "paused" ? "yellow" : "red", m.state);
   const s = m.status;
+  const shown = s?.repairing !== undefined ? "repairing" : s?.outOfService !== undefined ? "out of service" : m.state;
+  const isHealthy = shown === "running" || shown === "connected";
+  const state = paint(style, isHealthy ? "green" : shown === "paused" || shown === "repairing" ? "yellow" : "red", shown);
   const text = (n: number | undefined): string => (n === undefined ? "-" : String(n));
   return [m.name, state, s?.role ?? "-", text(s?.term), text(s?.raftIndex), text(s?.appliedIndex), bare(m.clientUrl)];
 }

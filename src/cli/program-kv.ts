@@ -16,15 +16,29 @@ export function addStore(program: Command, out: Out, done: Done): void {
   addLeases(store.command("lease").description("leases"), out, done);
   addSnapshots(program.command("snapshot").description("save, look at and restore backups"), out, done);
   addImport(program, out, done);
+  addUpkeep(program, out, done);
+}
+
+function addUpkeep(program: Command, out: Out, done: Done): void {
+  const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
+  withConnection(program.command("verify"), { dataDir: "a cluster's directory, or one member's (default: .trimast)" })
+    .description("check stopped members' files and compare running members; changes nothing, exit code 0 only if all is sound")
+    .addOption(output())
+    .action(async (flags) => done(await (await import("./verbs/verify.js")).verify(flags, out)));
+  withConnection(program.command("finish-upgrade"), { timeout: "60s" })
+    .description("raise the cluster's version when all members run this release: earlier releases cannot use the data afterwards")
+    .option("-y, --yes", "do not ask")
+    .addOption(output())
+    .action(async (flags) => done(await (await import("./verbs/finish-upgrade.js")).finishUpgrade(flags, out)));
 }
 
 function connected(command: Command): Command {
   return withConnection(command).addOption(new Option("-o, --output <format>", "how").choices(["text", "json", "value"]));
 }
-export function withConnection(command: Command): Command {
-  return choosesCluster(command, "whose endpoints (default: .trimast)")
+export function withConnection(command: Command, { dataDir = "whose endpoints (default: .trimast)", timeout = "5s" } = {}): Command {
+  return choosesCluster(command, dataDir)
     .option("--endpoints <list>", "client addresses (default: those of the data directory, or TRIMAST_ENDPOINTS)")
-    .option("--timeout <duration>", "default: 5s")
+    .option("--timeout <duration>", `default: ${timeout}`)
     .option("--user <name[:password]>", "who asks, where authentication is on (or TRIMAST_USER)")
     .option("--password <password>", "of --user (or TRIMAST_PASSWORD)")
     .option("--password-file <file>", "where it is, instead of in the shell's history; - is standard input")

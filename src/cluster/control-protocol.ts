@@ -29,6 +29,12 @@ export interface MasterStatus {
   readonly alarms: readonly string[];
   /** The cluster's members, as far as this member has applied the log; missing from older masters. */
   readonly members?: readonly ClusterMember[];
+  /** What it has to get back from the others before it is a copy of the data again. This and the next two are missing before 0.4.0. */
+  readonly repairing?: "state" | "log";
+  /** Why it serves no client: "corrupt" if its data differs from the majority's. */
+  readonly outOfService?: string;
+  /** `blockers`: members that run an earlier release, or are not connected to this one. */
+  readonly versions?: { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] };
 }
 
 export interface ClusterMember {
@@ -90,6 +96,8 @@ export interface NamesRequest {
 /** Messages of a master to the process that started it. */
 export type MasterMessage =
   | { readonly kind: "listening" }
+  /** It has no state, and listens when it has one from the others. */
+  | { readonly kind: "waiting" }
   /** Its apiserver answers. */
   | { readonly kind: "serving" }
   | { readonly kind: "leader"; readonly leader: string; readonly term: number }

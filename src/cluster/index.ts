@@ -98,6 +98,7 @@ export {
   logPath,
   masterDirectory,
   ownCertificate,
+  pkiDirectory,
   REMOVED_FILE,
   STAGING_FOLDER,
   supervisorSocketPath,

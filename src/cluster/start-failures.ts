@@ -30,7 +30,14 @@ export class MastersEnded extends Error {
 }
 export class NotReadyInTime extends Error {
   override readonly name = "NotReadyInTime";
-  constructor(ms: number) {
-    super(`no leader within ${ms} ms`);
+  /** Masters that started without a state, and got none. */
+  readonly waiting: readonly string[];
+  constructor(ms: number, waiting: readonly string[] = []) {
+    super(
+      waiting.length === 0
+        ? `no leader within ${ms} ms`
+        : `${waiting.join(", ")}: no stored state, and none came from another master within ${ms} ms`,
+    );
+    this.waiting = waiting;
   }
 }

@@ -63,6 +63,8 @@ interface Run {
   /** As the cluster's file names it. */
   readonly entry: MasterProcess;
   listening: boolean;
+  /** It started without a state. */
+  waited: boolean;
   serving: boolean;
   /** Another one's API is enough for a start. */
   readonly servesLater: boolean;
@@ -196,7 +198,8 @@ export class Supervisor {
         const led = runs.filter((r) => r.leader !== "").length;
         if (runs.every((r) => r.listening && (r.serving || r.servesLater)) && led >= majority) done(resolve);
       };
-      const timer = setTimeout(() => done(() => reject(new NotReadyInTime(timeoutMs))), timeoutMs);
+      const waiting = () => this.running.filter((name) => this.#runs.get(name)?.waited && !this.#runs.get(name)?.listening);
+      const timer = setTimeout(() => done(() => reject(new NotReadyInTime(timeoutMs, waiting()))), timeoutMs);
       this.#waiting.add(look);
       look();
     });
@@ -264,6 +267,7 @@ export class Supervisor {
       process,
       entry: { ...refOf(process.pid), name, socket: process.socket },
       listening: false,
+      waited: false,
       serving: this.#options.cluster.front === undefined,
       servesLater: api !== undefined,
       leader: "",
@@ -283,6 +287,9 @@ export class Supervisor {
         run.listening = true;
         this.#restartMs.delete(name);
         this.#options.onEvent({ kind: "listening", name });
+        break;
+      case "waiting":
+        run.waited = true;
         break;
       case "serving":
         run.serving = true;

@@ -1,4 +1,4 @@
-import { check, hexId, type MemberId, memberId } from "../base/index.js";
+import { check, filled, hexId, type MemberId, memberId } from "../base/index.js";
 import {
   type ControlServer,
   type FaultRequest,
@@ -18,6 +18,8 @@ export interface ControlOptions {
   readonly socket: string;
   readonly name: string;
   readonly member: StoreMember;
+  /** The client port is not open yet, because the member started without a state. */
+  readonly isWaiting?: () => boolean;
   readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
   readonly stop: (request: StopRequest) => void;
 }
@@ -44,7 +46,8 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
 
 export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
 
-export function statusOf({ member, name }: ControlOptions): MasterStatus {
+export function statusOf({ member, name, isWaiting }: ControlOptions): MasterStatus {
+  const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
   const cpu = process.cpuUsage();
   return {
@@ -67,6 +70,8 @@ export function statusOf({ member, name }: ControlOptions): MasterStatus {
     peers: member.peers.views().map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages) })),
     members: member.state.members.list().map(({ name, peerUrls, isLearner }) => ({ name, peerUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
+    ...filled({ repairing, outOfService: member.outOfService }),
+    ...(member.hasState ? { versions: member.versions } : {}),
   };
 }
 

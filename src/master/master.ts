@@ -2,9 +2,16 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { openLevelBackend } from "../backend/index.js";
 import { type Bytes, filled, hexId, type MemberId } from "../base/index.js";
-import { type ClusterSpec, DASHBOARD_URL, keepCertificates, type MasterSpec, refuseUnfinishedRestore } from "../cluster/index.js";
+import {
+  CLUSTER_LIMITS,
+  type ClusterSpec,
+  DASHBOARD_URL,
+  keepCertificates,
+  type MasterSpec,
+  refuseUnfinishedRestore,
+} from "../cluster/index.js";
 import { setAside } from "../disposal/index.js";
-import { type MemberConfig, PUBLISHED_SPEAKS, StoreMember } from "../etcd/member/index.js";
+import { type MemberConfig, StoreMember } from "../etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../etcd/rpc/index.js";
 import type { DiskLock, DiskLockHeld, Host, Log, Net } from "../host/index.js";
@@ -20,6 +27,7 @@ import {
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../mvcc/index.js";
 import { createRaft } from "../raft/index.js";
 import { createWal, openWal } from "../wal/index.js";
+import { adminMethods } from "./admin-methods.js";
 import type { ApiArguments } from "./api-messages.js";
 import { type ApiThread, laterApiThread, startApiThread } from "./api-thread-host.js";
 import { createAuth } from "./auth/index.js";
@@ -30,6 +38,7 @@ import { handleHttp } from "./http.js";
 import { sha1 } from "./ids.js";
 import { type Identity, WAL_DIRECTORY } from "./join.js";
 import { Metrics, sumOf } from "./metrics.js";
+import { publishWhenPossible, refuseBeyondLimits } from "./publish.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
 import { rejoinFix } from "./start-context.js";
@@ -66,6 +75,8 @@ export interface MasterOptions {
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
+  /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
+  readonly waiting?: (member: StoreMember) => Promise<void>;
   /** The member cannot go on; the process must end. */
   readonly fatal: (error: unknown) => void;
   /** The member was removed from its cluster; the process should stop it and end. */
@@ -89,6 +100,7 @@ export async function startMaster(options: MasterOptions): Promise<RunningMaster
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
   refuseUnfinishedRestore(options.dataDir);
+  refuseBeyondLimits(spec, options.cluster.store);
   const disk = await createNodeDisk(options.dataDir);
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
@@ -111,6 +123,9 @@ function apiThread(options: MasterOptions, spec: MasterSpec): ApiThread | undefi
   return thread && (options.mayServe === undefined ? startApiThread(thread) : laterApiThread(thread, options.mayServe));
 }
 
+/** Another member's maxRequest may be larger than this one's, and an entry that no frame can carry would block the log for good. */
+const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX + CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX };
+
 /** A joining member asks for the list of members before it has credentials. */
 const AS_ROOT = { user: "root" } as const;
 const MEMBER_LIST_PATH = "/etcdserverpb.Cluster/MemberList";
@@ -121,7 +136,6 @@ async function run(
   at: { readonly disk: Host["disk"]; readonly lock: DiskLock; readonly thread: ApiThread | undefined },
 ): Promise<RunningMaster> {
   const clock = createNodeClock();
-  const limits = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
   // A joining member knows only the others' peer addresses (--initial-cluster), and asks them for its own id.
   const asked: { memberList?: (request: Bytes) => Promise<Bytes> } = {};
   const log = options.log.with({ member: spec.name });
@@ -133,7 +147,7 @@ async function run(
   const calls = (path: string, request: Bytes): Promise<Bytes> | undefined =>
     path === MEMBER_LIST_PATH ? asked.memberList?.(request) : undefined;
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
-  const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
+  const net = await peerNet({ limits: PEER_LIMITS, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
   const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
   const place = { ...options, spec, disk: at.disk, security, log };
   const guard = await StartGuard.check(place, options);
@@ -143,8 +157,9 @@ async function run(
   await guard.opened(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
   const api = new MasterApi(member);
+  const methods = [...metrics.counted(etcdMethods(api)), ...adminMethods(member, api)];
   const serving = {
-    ...observed(metrics.counted(etcdMethods(api)), { metrics, log, slowMs: spec.serving?.slowRequestMs }),
+    ...observed(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: config.requestBytesMax + GRPC_OVERHEAD_BYTES,
     nowMs: () => clock.monotonicMs(),
     ...servingOf(spec.serving),
@@ -154,7 +169,7 @@ async function run(
   await guard.admit(member);
   const published = publishWhenPossible(member, spec);
   // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
-  if (member.state.appliedIndex === 0) await published;
+  if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
   const clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
   const kube = await at.thread?.begin({ member, methods: etcdMethods(api), nowMs: () => clock.monotonicMs() });
@@ -265,19 +280,6 @@ function memberConfig(options: MasterOptions, spec: MasterSpec, identity: Identi
   };
 }
 
-/** Tells the cluster name, client addresses and what we speak: once per start, as soon as there is a leader. */
-async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
-  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_SPEAKS };
-  while (!member.stopped) {
-    try {
-      await member.propose({ kind: "publish", publish }, {});
-      return;
-    } catch {
-      // There is no leader yet.
-    }
-  }
-}
-
 interface Observer {
   readonly metrics: Metrics;
   readonly log: Log;
@@ -310,6 +312,11 @@ async function peerNet(options: WireNetOptions): Promise<Net> {
   if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
   // It would speak plain text to an address that says https.
   if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peers within TLS need the usual transport");
+  // It does not show whose a connection is.
+  if (options.admit !== undefined)
+    throw new Error(
+      'TRIMAST_PEER_NET=grpc-js cannot keep other users of this machine off the peer port: unset it, or set allowedUsers to "*"',
+    );
   return grpcNet(options.limits);
 }
 

@@ -11,7 +11,7 @@ import {
   type StartOthersRequest,
   StartRefused,
 } from "../cluster/index.js";
-import { CannotRecover, WrongDirectory } from "../etcd/member/index.js";
+import { CannotRecover, type StoreMember, WrongDirectory } from "../etcd/member/index.js";
 import { writeFailureOf } from "../host/folders/index.js";
 import type { Log } from "../host/index.js";
 import { collectByLoad, createNodeLog, optimizeLater } from "../host/node/index.js";
@@ -23,7 +23,12 @@ import { startOthers } from "./start-others.js";
 export type { MasterArguments } from "../cluster/index.js";
 
 /** The body of a master process: a specification in, signals honoured, one exit. Resolves when it serves; rejects when it cannot start. */
-export async function runMaster(args: MasterArguments, log: Log = createNodeLog(logOptions(args))): Promise<RunningMaster> {
+export async function runMaster(
+  args: MasterArguments,
+  log: Log = createNodeLog(logOptions(args)),
+  /** Called when the control socket answers, which may be long before the master serves. */
+  controlled: () => void = () => {},
+): Promise<RunningMaster> {
   // Not before: V8 compiles Node's own modules anew for a thread when its flags have changed, which takes as long as all of ours.
   const loaded = (isAlone: boolean): void => {
     // A store alone is a few hot paths: it gains by each of them.
@@ -38,13 +43,24 @@ export async function runMaster(args: MasterArguments, log: Log = createNodeLog(
   if (args.attached) process.on("disconnect", () => stop({ transfer: false }));
   const removed = (): void => stop({ transfer: true });
   const mayServe = args.apiFd === undefined ? {} : { mayServe: toldToServe() };
-  const master = await startMaster({ ...args, ...mayServe, log, loaded, fatal: (error) => die(log, error), removed });
+  const control = async (member: StoreMember): Promise<void> => {
+    if (args.controlSocket === undefined || running.control !== undefined) return;
+    const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
+    const start = (request: StartOthersRequest) => startOthers(request, { clusterDir: args.clusterDir, frontFd: frontFd() });
+    const isWaiting = (): boolean => running.master === undefined;
+    running.control = await openControl({ socket: args.controlSocket, name: args.name, member, isWaiting, start, stop });
+    controlled();
+  };
+  // The wait lasts as long as the others are down: `status` must be able to tell.
+  const waiting = (member: StoreMember): Promise<void> => {
+    log.info("waiting for the state from the other members: no client is served until then", { member: args.name });
+    tell({ kind: "waiting" });
+    return control(member);
+  };
+  const master = await startMaster({ ...args, ...mayServe, log, loaded, waiting, fatal: (error) => die(log, error), removed });
   running.master = master;
   const { member } = master;
-  if (args.controlSocket !== undefined) {
-    const start = (request: StartOthersRequest) => startOthers(request, { clusterDir: args.clusterDir, frontFd: master.frontFd() });
-    running.control = await openControl({ socket: args.controlSocket, name: args.name, member, start, stop });
-  }
+  await control(member);
   const report = (): void => {
     const { leader, term } = member.status;
     tell({ kind: "leader", leader: nameOf(member, leader), term });

@@ -11,6 +11,7 @@ import { etcdSettings, SUPPORTED, storeFlags } from "../etcd/flags.js";
 import { etcdLog } from "../etcd/log.js";
 import { dataDirOf, type EtcdMaster, etcdMaster } from "../etcd/master.js";
 import { serviceManager, type TellServiceManager, watchdogMs } from "../etcd/service-manager.js";
+import { suggestFinishUpgrade } from "../etcd/upgrade-hint.js";
 import { placeLog } from "../etcd/wal-directory.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
@@ -67,6 +68,7 @@ async function serve(master: EtcdMaster, { log, manager }: Told): Promise<void> 
     );
     whenLed(running.member, () => {
       ready(master, log);
+      suggestFinishUpgrade(running.member, log);
       if (manager !== undefined) keepTold(manager);
     });
   } catch (error) {

@@ -10,7 +10,8 @@ import {
   type TxnRequest,
   type WatchResponse,
 } from "../../etcd/api/index.js";
-import { RemoteError, RemoteEtcd } from "../../etcd/rpc/client/index.js";
+import { RemoteError, RemoteEtcd, type RemoteOptions } from "../../etcd/rpc/client/index.js";
+import { isSecure } from "../../host/index.js";
 import { readText } from "../../host/text/index.js";
 import { type TlsFlags, tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -63,12 +64,14 @@ export function endpointsOf(flags: KvFlags): readonly string[] {
   return file ? file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1)) : ["http://127.0.0.1:2379"];
 }
 
-/** A client of the store that the flags mean. */
-function remote(flags: KvFlags, endpoints: readonly string[]): RemoteEtcd {
+/** How to connect to endpoints with the flags' credentials. The password is read once: it may come from standard input. */
+export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => RemoteOptions {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const tls = tlsFor(flags, endpoints, { dataDir, file: readClusterFile(dataDir) });
   const user = userOf(flags);
-  return new RemoteEtcd({ endpoints, ...(tls === undefined ? {} : { tls }), ...(user === undefined ? {} : { user }) });
+  return (endpoints) => {
+    const tls = tlsFor(flags, endpoints, { dataDir, file: endpoints.some(isSecure) ? readClusterFile(dataDir) : undefined });
+    return { endpoints, ...(tls === undefined ? {} : { tls }), ...(user === undefined ? {} : { user }) };
+  };
 }
 
 /** As etcdctl: `--user name:password`, or the password by itself; TRIMAST_USER and TRIMAST_PASSWORD keep it out of the shell's history. */
@@ -93,7 +96,7 @@ interface Call {
 
 export async function withStore(flags: KvFlags, run: (call: Call) => Promise<ExitCode>): Promise<ExitCode> {
   const endpoints = endpointsOf(flags);
-  const api = remote(flags, endpoints);
+  const api = new RemoteEtcd(remotesFor(flags)(endpoints));
   const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
   try {
     return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
@@ -210,7 +213,7 @@ function opJson(result: OpResult): object {
 
 /** Prints events until Ctrl-C, or until the store ends the watch. */
 export async function watch(key: string, end: string | undefined, flags: KvFlags, out: Out): Promise<ExitCode> {
-  const api = remote(flags, endpointsOf(flags));
+  const api = new RemoteEtcd(remotesFor(flags)(endpointsOf(flags)));
   try {
     return await new Promise<ExitCode>((resolve, reject) => {
       process.once("SIGINT", () => resolve(EXIT.interrupted));

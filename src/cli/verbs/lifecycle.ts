@@ -1,6 +1,5 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline/promises";
 import { escapeControls } from "../../base/index.js";
 import {
   type ClusterFile,
@@ -47,6 +46,7 @@ import {
   restartMasters,
   startMasters,
 } from "../../cluster/members/index.js";
+import { isConfirmed } from "../confirm.js";
 import { removeContext } from "../context/context.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
@@ -261,10 +261,7 @@ function mastersOfRestore(dataDir: string): readonly string[] | undefined {
 async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Promise<boolean> {
   const what = volumes.length === 0 ? dataDir : `${dataDir}, with ${listVolumes(volumes)}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `reset deletes everything in ${what}`, { fix: "trimast reset --yes" });
-  const asking = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await asking.question(`  delete everything in ${escapeControls(what)}? [y/N] `);
-  asking.close();
-  return /^y(es)?$/i.test(answer.trim());
+  return isConfirmed(`delete everything in ${escapeControls(what)}?`);
 }
 
 // ---------------------------------------------------------------- restart

@@ -58,8 +58,12 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   const { runMaster, startFailureOf } = await import("../../master/index.js");
   prepareCertificates(resolve(dataDir), spec, [planned.mine]);
   const controlSocket = controlSocketPath(dataDir, name);
+  const record = (): void =>
+    void updateClusterFile(dataDir, (file) =>
+      withMaster(fileOf(file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
+    );
   try {
-    await runMaster({
+    const args = {
       cluster: spec,
       name,
       dataDir: masterDirectory(resolve(dataDir), name),
@@ -69,7 +73,8 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
       controlSocket,
       clusterDir: resolve(dataDir),
       ...(flags.forceNewCluster ? { forceNewCluster: true } : {}),
-    });
+    };
+    await runMaster(args, undefined, record);
   } catch (error) {
     const failure = startFailureOf(error);
     const cliError = toCliError(error);
@@ -77,9 +82,6 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
       ? new CliError(OF_FAILURE[failure.code], `${name}: ${failure.message}`)
       : withConfigFlag(cliError, flags);
   }
-  updateClusterFile(dataDir, (file) =>
-    withMaster(fileOf(file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
-  );
   return new Promise(() => {});
 }
 export { EXIT };

@@ -109,13 +109,19 @@ export async function startHere(dataDir: string, { file, spec, lent }: StartFrom
 }
 
 async function answering(dataDir: string, file: ClusterFile, names: readonly string[]): Promise<void> {
+  let isFetching = false;
   const done = await pollUntil(START_TIMEOUT_MS, async () => {
     const view = await observeMembers(dataDir, readClusterFile(dataDir) ?? file);
     const mine = view.members.filter((m) => names.includes(m.name));
-    if (!mine.every((m) => m.state === "running")) return undefined;
-    return !hasQuorum(view.quorum) || mine.every((m) => m.status?.leader !== "") ? true : undefined;
+    const areRunning = mine.every((m) => m.state === "running");
+    isFetching = areRunning && mine.some((m) => m.status?.repairing === "state");
+    if (!areRunning) return undefined;
+    const hasState = view.members.some((m) => m.state === "connected" || (m.state === "running" && m.status?.repairing !== "state"));
+    return !hasQuorum(view.quorum) || !hasState || (!isFetching && mine.every((m) => m.status?.leader !== "")) ? true : undefined;
   });
-  if (!done) throw new MasterStuck("start", `${names.join(",")} did not answer within ${START_TIMEOUT_MS} ms`);
+  if (done) return;
+  const what = isFetching ? "runs, but has not got its state from the others" : "did not answer";
+  throw new MasterStuck("start", `${names.join(",")} ${what} within ${START_TIMEOUT_MS} ms`);
 }
 
 /** Stops processes and waits for their end. After a time limit they are killed. */

@@ -21,6 +21,7 @@ import {
 } from "../index.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { clusterMembers, isSame, type Quorum, quorumOf } from "./quorum.js";
+import { storeFaults } from "./store-faults.js";
 
 /** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
  *  another machine, and the master of this one has a connection to it; `unreachable` when not. */
@@ -132,8 +133,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     if (m.state === "unreachable" && m.process === undefined)
       broken.push({ what: `no connection to ${m.name} at ${m.peerUrl}`, fix: "see the log of its machine" });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
-    for (const alarm of m.status?.alarms ?? [])
-      broken.push({ what: `alarm ${alarm}`, fix: isFull ? "ends when there is room" : "compact and defragment, then disarm the alarm" });
+    broken.push(...storeFaults(m, { view, isFull }));
   }
   for (const { component } of processesDown(view.file))
     broken.push({

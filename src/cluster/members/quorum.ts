@@ -6,7 +6,8 @@ export interface Quorum {
   readonly members: number;
   /** The most of them that run and reach one that could lead. */
   readonly up: number;
-  /** How many of those up may still be lost, whichever they are; 0 also when there is no quorum. */
+  /** How many of those up may still be lost, whichever they are; 0 also when there is no quorum. Those that repair themselves or
+   *  are out of service do not count. */
   readonly canLose: number;
   readonly leader: string | null;
   readonly term: number;
@@ -41,7 +42,7 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
   return {
     members: voters.length,
     up: largest(up),
-    canLose: margin(up, (left) => largest(left) >= needed),
+    canLose: margin(up.filter(isWhole), (left) => largest(left) >= needed),
     leader: (leading ?? elsewhere)?.name ?? null,
     term: Math.max(0, ...statuses.map((s) => s.term)),
   };
@@ -54,6 +55,8 @@ export function clusterMembers(members: readonly MemberView[]): readonly Cluster
 }
 
 export const isSame = (m: MemberView, member: ClusterMember): boolean => m.name === member.name || member.peerUrls.includes(m.peerUrl);
+
+const isWhole = ({ view }: Voter): boolean => view?.status?.repairing === undefined && view?.status?.outOfService === undefined;
 
 const isUp = ({ state }: MemberView): boolean => state === "running" || state === "connected";
 

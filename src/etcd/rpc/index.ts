@@ -7,5 +7,6 @@ export { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, grpcJsServ
 export { GRPC_OVERHEAD_BYTES } from "./limits.js";
 export type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "./method.js";
 export { guardExchange, guardListener } from "./pages.js";
+export { unary } from "./services.js";
 export { RpcError, statusOf } from "./status.js";
 export { type WireServerOptions, wireServer } from "./wire-server.js";

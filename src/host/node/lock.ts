@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { createServer, type Server } from "node:net";
+import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import type { DiskLock, DiskLockHeld } from "../index.js";
 import { formatRef, type ProcessRef, parseRef, refOf, stateOf } from "../process/index.js";
@@ -21,10 +21,32 @@ export async function lockDirectory(directory: string, platform: string = proces
   return prefix === undefined ? lockByFile(directory, platform) : lockBySocket(directory, prefix);
 }
 
-async function lockBySocket(directory: string, prefix: string): Promise<DiskLock | DiskLockHeld> {
+/** Whether a process has the lock. Writes nothing, and keeps no process from taking it. */
+export async function isDirectoryLocked(directory: string, platform: string = process.platform): Promise<boolean> {
+  const prefix = NAMELESS[platform];
+  if (prefix === undefined) {
+    const owner = await readOwner(directory);
+    return owner !== undefined && stateOf(owner, platform) !== "gone";
+  }
+  if (!fs.existsSync(directory)) return false;
+  const socket = connect({ path: await socketName(directory, prefix) });
+  return new Promise<boolean>((resolve, reject) => {
+    socket.once("connect", () => resolve(true));
+    socket.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
+      else reject(diskError(error, directory, "look at the lock of"));
+    });
+  }).finally(() => socket.destroy());
+}
+
+async function socketName(directory: string, prefix: string): Promise<string> {
   // Inodes of Windows do not fit into a number.
   const stats = await call<fs.BigIntStats>(directory, "stat", (end) => fs.stat(directory, { bigint: true }, end));
-  const server = await listen(`${prefix}trimast-lock-${stats.dev}-${stats.ino}`, directory);
+  return `${prefix}trimast-lock-${stats.dev}-${stats.ino}`;
+}
+
+async function lockBySocket(directory: string, prefix: string): Promise<DiskLock | DiskLockHeld> {
+  const server = await listen(await socketName(directory, prefix), directory);
   if (server === "taken") {
     const owner = await readOwner(directory);
     // A process that has just taken the lock has not written its name yet.

@@ -1,0 +1,20 @@
+import { AdminService, type FinishUpgradeResponse } from "../../../wire/gen/trimast-admin.js";
+import type { CallContext } from "../../api/index.js";
+import type { RemoteOptions } from "./client.js";
+import { Connection } from "./connection.js";
+
+/** Trimast's own methods on a member's client port. etcd, and releases before 0.4.0, answer UNIMPLEMENTED. */
+export class RemoteAdmin {
+  readonly #connection: Connection;
+  constructor(options: RemoteOptions) {
+    this.#connection = new Connection({ ...options, nowMs: options.nowMs ?? (() => performance.now()) });
+  }
+
+  finishUpgrade(context: CallContext, request: { readonly dryRun: boolean }): Promise<FinishUpgradeResponse> {
+    return this.#connection.unary(AdminService.finishUpgrade, context, request, true);
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+}

@@ -1,0 +1,38 @@
+export type Verdict = "sound" | "unsound" | "unknown";
+
+/** One line of the report. Scripts read these fields, so they only grow. */
+export interface Check {
+  /** A member's name, an endpoint, or "cluster". */
+  readonly subject: string;
+  readonly part: "directory" | "record" | "log" | "state" | "repair" | "start" | "status" | "alarm" | "data" | "configuration" | "keys";
+  readonly verdict: Verdict;
+  readonly detail: string;
+  readonly fix?: string;
+}
+export type Finding = Omit<Check, "subject">;
+
+export const CLUSTER = "cluster";
+
+export const sound = (part: Check["part"], detail: string): Finding => ({ part, verdict: "sound", detail });
+export const unsound = (part: Check["part"], detail: string, fix?: string): Finding => ({
+  part,
+  verdict: "unsound",
+  detail,
+  ...(fix === undefined ? {} : { fix }),
+});
+export const unknown = (part: Check["part"], detail: string, fix: string): Finding => ({ part, verdict: "unknown", detail, fix });
+
+export const about = (subject: string, ...findings: readonly Finding[]): readonly Check[] =>
+  findings.map((finding) => ({ subject, ...finding }));
+
+/** The worst of them. Nothing checked is not sound. */
+export function verdictOf(checks: readonly Check[]): Verdict {
+  if (checks.some((check) => check.verdict === "unsound")) return "unsound";
+  return checks.length > 0 && checks.every((check) => check.verdict === "sound") ? "sound" : "unknown";
+}
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** An errno says nothing about the data. */
+export const unreadable = (part: Check["part"], error: unknown): Finding =>
+  unknown(part, `cannot be read: ${messageOf(error)}`, "remove the cause, or run as the directory's owner; then verify again");

@@ -1,0 +1,2 @@
+export type { Check } from "./checks.js";
+export { type VerifyReport, verifyStore } from "./verify.js";

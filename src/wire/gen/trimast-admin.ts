@@ -1,0 +1,94 @@
+// Made by scripts/generate-codecs.mjs from proto/trimast/admin.proto. Do not edit.
+import { Reader, Writer } from "../protobuf.js";
+
+export interface FinishUpgradeRequest {
+  dryRun: boolean;
+}
+export interface FinishUpgradeRequestInit {
+  readonly dryRun?: boolean | undefined;
+}
+export const FinishUpgradeRequest = {
+  encode(m: FinishUpgradeRequestInit, w: Writer = Writer.create()): Writer {
+    if (m.dryRun) w.uint32(8).bool(m.dryRun);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): FinishUpgradeRequest {
+    const m: FinishUpgradeRequest = { dryRun: false };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 8:
+          m.dryRun = r.bool();
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("FinishUpgradeRequest runs past its end");
+    return m;
+  },
+  bytes(m: FinishUpgradeRequestInit): Uint8Array {
+    return FinishUpgradeRequest.encode(m).finish();
+  },
+  from(bytes: Uint8Array): FinishUpgradeRequest {
+    return FinishUpgradeRequest.decode(Reader.create(bytes));
+  },
+};
+
+export interface FinishUpgradeResponse {
+  clusterVersion: number;
+  newestVersion: number;
+  raised: boolean;
+  blockers: readonly string[];
+}
+export interface FinishUpgradeResponseInit {
+  readonly clusterVersion?: number | undefined;
+  readonly newestVersion?: number | undefined;
+  readonly raised?: boolean | undefined;
+  readonly blockers?: readonly string[] | undefined;
+}
+export const FinishUpgradeResponse = {
+  encode(m: FinishUpgradeResponseInit, w: Writer = Writer.create()): Writer {
+    if (m.clusterVersion) w.uint32(8).uint32(m.clusterVersion);
+    if (m.newestVersion) w.uint32(16).uint32(m.newestVersion);
+    if (m.raised) w.uint32(24).bool(m.raised);
+    if (m.blockers) for (const x of m.blockers) w.uint32(34).string(x);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): FinishUpgradeResponse {
+    const m: FinishUpgradeResponse = { clusterVersion: 0, newestVersion: 0, raised: false, blockers: [] };
+    const blockers: string[] = [];
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 8:
+          m.clusterVersion = r.uint32();
+          break;
+        case 16:
+          m.newestVersion = r.uint32();
+          break;
+        case 24:
+          m.raised = r.bool();
+          break;
+        case 34:
+          blockers.push(r.string());
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("FinishUpgradeResponse runs past its end");
+    m.blockers = blockers;
+    return m;
+  },
+  bytes(m: FinishUpgradeResponseInit): Uint8Array {
+    return FinishUpgradeResponse.encode(m).finish();
+  },
+  from(bytes: Uint8Array): FinishUpgradeResponse {
+    return FinishUpgradeResponse.decode(Reader.create(bytes));
+  },
+};
+
+export const AdminService = {
+  finishUpgrade: { path: "/trimast.admin.v1.Admin/FinishUpgrade", request: FinishUpgradeRequest, response: FinishUpgradeResponse, requestStream: false, responseStream: false },
+} as const;

@@ -1,0 +1,61 @@
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { utf8 } from "../../src/base/index.js";
+import { CLUSTER_LIMITS } from "../../src/cluster/index.js";
+import { putRequest } from "../../src/etcd/api/index.js";
+import { RemoteEtcd } from "../../src/etcd/rpc/client/index.js";
+import { RECORD_BYTES_MAX } from "../../src/wal/limits.js";
+import { Workshop } from "../kit/command-line.js";
+import { TestCluster } from "../kit/masters.js";
+import { freePorts } from "../kit/ports.js";
+import { until } from "../kit/until.js";
+
+let at: Workshop;
+beforeEach(() => {
+  at = new Workshop();
+});
+afterEach(() => at.close());
+
+async function etcd(flags: readonly string[]) {
+  const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const clientFlags = [`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`];
+  return at.run(["etcd", "--data-dir=e", ...clientFlags, `--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`, ...flags]);
+}
+const MANY_URLS = Array.from({ length: 1_000 }, (_, i) => `http://127.0.0.1:${20_000 + i}`).join();
+
+test.each([
+  [
+    "a request larger than an entry of the log",
+    `--max-request-bytes=${RECORD_BYTES_MAX + 1}`,
+    `fix:  --max-request-bytes ${RECORD_BYTES_MAX}`,
+  ],
+  ["a request too small to publish the member", "--max-request-bytes=20", "the member needs at least"],
+  ["a long name", `--name=${"n".repeat(256)}`, "choose one of at most 255"],
+  ["many client URLs", `--advertise-client-urls=${MANY_URLS}`, "advertise at most 16384"],
+])("%s is refused at the start", async (_, flag, message) => {
+  expect((await etcd([flag])).stderr).toContain(message);
+});
+
+test("maxRequest in a file is refused with its place", async () => {
+  expect(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX).toBe(RECORD_BYTES_MAX);
+  const spec = { store: { maxRequest: "65Mi" }, masters: [{ name: "m1", client: "127.0.0.1:1", peer: "127.0.0.1:2" }] };
+  at.write("c.yaml", JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec }));
+  expect((await at.run(["config", "print", "--config", "c.yaml"])).stderr).toMatch(/c\.yaml:1:.*write at most 64Mi/s);
+});
+
+test.skipIf(process.platform !== "linux")("a peer transport that cannot tell users apart is refused", async () => {
+  const up = ["up", "--detach", "--masters", "1", "--ports", "auto", "--roles", "store", "--data-dir", "d"];
+  expect((await at.run(up, { env: { TRIMAST_PEER_NET: "grpc-js" } })).stderr).toContain("cannot keep other users");
+});
+
+test("a request that maxRequest allows reaches the other members", async () => {
+  const bytes = 20 * 1024 * 1024;
+  const cluster = await TestCluster.start(3, { requestBytesMax: 2 * bytes });
+  const api = new RemoteEtcd({ endpoints: cluster.masters.map((m) => m.endpoint) });
+  try {
+    const request = putRequest({ key: utf8("large"), value: Buffer.alloc(bytes) });
+    await until("it is stored", () => api.put({ deadlineMonotonicMs: performance.now() + 20_000 }, request), 30_000);
+  } finally {
+    api.close();
+    await cluster.stop();
+  }
+});

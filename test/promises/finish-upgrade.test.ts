@@ -1,0 +1,162 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { utf8 } from "../../src/base/index.js";
+import { putRequest } from "../../src/etcd/api/index.js";
+import { RemoteEtcd } from "../../src/etcd/rpc/client/index.js";
+import { Workshop } from "../kit/command-line.js";
+import { freePorts } from "../kit/ports.js";
+import { until } from "../kit/until.js";
+import { buildRelease, ROOT } from "./upgrade/old-release.js";
+
+const built = buildRelease("0.3.0", readFileSync(join(ROOT, "test/promises/releases/0.3.0/commit"), "utf8").trim());
+const OLD = "program" in built ? built.program : "";
+const NEW = join(ROOT, "dist/trimast.js");
+const MIB = 1024 * 1024;
+const ALL = [0, 1, 2] as const;
+const soon = () => ({ deadlineMonotonicMs: performance.now() + 20_000 });
+
+let at: Workshop;
+let ports: readonly number[];
+const running = new Map<number, { readonly child: ChildProcess; readonly log: string[] }>();
+beforeEach(async () => {
+  at = new Workshop();
+  ports = await freePorts(6);
+});
+afterEach(async () => {
+  await Promise.all([...running.keys()].map((member) => stop(member, "SIGKILL")));
+  await at.close();
+});
+
+const client = (member: number): string => `http://127.0.0.1:${ports[member]}`;
+const peer = (member: number): string => `http://127.0.0.1:${ports[member + 3]}`;
+const endpoints = () => ["--endpoints", ALL.map(client).join(), "--timeout", "60s"];
+const logOf = (member: number): string => running.get(member)?.log.join("") ?? "";
+
+function launch(member: number, program: string, quotaMib: number): ChildProcess {
+  const flags = {
+    name: `e${member}`,
+    "data-dir": at.path(`e${member}`),
+    "listen-client-urls": client(member),
+    "advertise-client-urls": client(member),
+    "listen-peer-urls": peer(member),
+    "initial-advertise-peer-urls": peer(member),
+    "initial-cluster": ALL.map((one) => `e${one}=${peer(one)}`).join(),
+    "quota-backend-bytes": quotaMib * MIB,
+  };
+  const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+  const child = spawn(process.execPath, [program, "etcd", ...args], { stdio: ["ignore", "ignore", "pipe"] });
+  const log: string[] = [];
+  child.stderr.on("data", (text: Buffer) => log.push(text.toString()));
+  running.set(member, { child, log });
+  return child;
+}
+async function stop(member: number, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
+  const child = running.get(member)?.child;
+  running.delete(member);
+  if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
+  child.kill(signal);
+  await once(child, "exit");
+}
+async function ask<T>(member: number, run: (api: RemoteEtcd) => Promise<T>): Promise<T> {
+  const api = new RemoteEtcd({ endpoints: [client(member)] });
+  return run(api).finally(() => api.close());
+}
+const put = (member: number, key: string, bytes = 1) =>
+  ask(member, (api) => api.put(soon(), putRequest({ key: utf8(key), value: Buffer.alloc(bytes) })));
+const serves = (member: number) => until(`e${member} serves`, () => ask(member, (api) => api.memberList(soon(), { linearizable: true })));
+
+async function restart(members: readonly number[], program: string, quotaMib: number): Promise<void> {
+  for (const member of members) {
+    await stop(member);
+    launch(member, program, quotaMib);
+    await serves(member);
+  }
+}
+async function foundWithOld(quotaMib: number): Promise<void> {
+  for (const member of ALL) launch(member, OLD, quotaMib);
+  await Promise.all(ALL.map(serves));
+}
+const quotaIs = (mib: number) =>
+  until(`the quota is ${mib} MiB`, async () =>
+    (await Promise.all(ALL.map((member) => ask(member, (api) => api.status(soon()))))).every((s) => s.dbSizeQuota === mib * MIB),
+  );
+const disarm = () =>
+  ask(0, async (api) => {
+    const { alarms } = await api.alarm(soon(), { action: "get", memberId: 0n as never, alarm: "none" });
+    for (const alarm of alarms) await api.alarm(soon(), { action: "deactivate", ...alarm });
+  });
+const isSound = () =>
+  until("all is sound", async () => {
+    await disarm();
+    return at.done("verify", ...endpoints());
+  });
+
+describe.skipIf(OLD === "")("a cluster of 0.3.0", () => {
+  test("can go back until finish-upgrade, and quotas never split it", async () => {
+    await foundWithOld(1);
+    await put(0, "a", 0.75 * MIB);
+    expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 not running this release: http/);
+    await restart([0, 1], NEW, 1);
+    expect((await at.run(["finish-upgrade", "--yes", ...endpoints()])).stderr).toMatch(/TE0208 .*not reachable: .*e2/);
+    await restart([2], NEW, 1);
+    await until("the suggestion is logged", () => logOf(2).includes("trimast finish-upgrade"));
+
+    await restart([1], NEW, 2);
+    await expect(put(1, "b", 0.75 * MIB)).rejects.toThrow("database space exceeded");
+    await isSound();
+    await restart([2], OLD, 1);
+    await isSound();
+
+    await restart([0, 2], NEW, 2);
+    await quotaIs(2);
+    await disarm();
+    await put(1, "b", 0.75 * MIB);
+
+    const unconfirmed = await at.run(["finish-upgrade", ...endpoints()]);
+    expect([unconfirmed.code, unconfirmed.stderr]).toEqual([2, expect.stringMatching(/TE0205 .*0\.3\.0/)]);
+    expect(await at.done("finish-upgrade", "--yes", ...endpoints())).toContain("the cluster's version is now 2");
+    expect(JSON.parse(await at.done("finish-upgrade", "-o", "json", ...endpoints()))).toEqual({ clusterVersion: 2, raised: false });
+
+    await restart(ALL, NEW, 3);
+    await quotaIs(3);
+    await put(1, "c", 0.75 * MIB);
+
+    await stop(2);
+    const [code] = await once(launch(2, OLD, 3), "close");
+    expect([code, logOf(2)]).toEqual([1, expect.stringContaining("TE0106")]);
+    await restart([2], NEW, 3);
+    await isSound();
+  }, 240_000);
+
+  test("only root finishes the upgrade where authentication is on", async () => {
+    await foundWithOld(8);
+    await ask(0, async ({ auth }) => {
+      for (const name of ["root", "guest"]) await auth.userAdd(soon(), { name, password: "secret", noPassword: false });
+      await auth.userGrantRole(soon(), { user: "root", role: "root" });
+      await auth.enable(soon());
+    });
+    await Promise.all(ALL.map((member) => stop(member)));
+    for (const member of ALL) launch(member, NEW, 8);
+    await until("all is sound", () => at.done("verify", "--user", "root:secret", ...endpoints()));
+    expect((await at.run(["verify", ...endpoints()])).stdout).toContain("--user root");
+    expect((await at.run(["finish-upgrade", "--yes", "--user", "guest:secret", ...endpoints()])).stderr).toContain("permission denied");
+    expect(await at.done("finish-upgrade", "--yes", "--user", "root:secret", ...endpoints())).toContain("is now 2");
+  }, 240_000);
+
+  test("of `up` is told by status when the upgrade can be finished", async () => {
+    const D = ["--data-dir", "d"] as const;
+    // Makes the workshop end what runs there.
+    await at.run(["status", ...D]);
+    const up = [OLD, "up", "--detach", "--ports", "auto", "--roles", "store", ...D];
+    expect(await once(spawn(process.execPath, up, { cwd: at.directory, stdio: "ignore" }), "exit")).toEqual([0, null]);
+    expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
+    await at.done("restart", "--rolling", ...D);
+    await until("status suggests it", async () => (await at.done("status", ...D)).includes("trimast finish-upgrade --data-dir d"));
+    await at.done("finish-upgrade", "--yes", "--timeout", "60s", ...D);
+    expect(JSON.parse(await at.done("status", "-o", "json", ...D)).versions).toEqual({ cluster: 2, newest: 2, blockers: [] });
+    expect(await at.done("status", ...D)).not.toContain("finish-upgrade");
+  }, 240_000);
+});
