@@ -106,8 +106,10 @@ const fixOf = (error: unknown): string =>
   error instanceof EtcdError && NEEDS_ROOT.has(error.code)
     ? "verify as root of the store: --user root --password-file FILE"
     : "start it, or see its log; then verify again. A member that waits for its state opens no client port";
+/** grpc-js ends its messages so. */
+const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
 const noAnswer = (urls: readonly string[], error: unknown): Finding =>
-  unknown("status", `no status from ${urls.join(", ")}: ${messageOf(error)}`, fixOf(error));
+  unknown("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(messageOf(error))}`, fixOf(error));
 
 /** From the member that has applied the most. The read is not linearizable, so it works without a quorum. */
 async function listMembers(answering: readonly Answering[], { timeoutMs }: Reach): Promise<readonly Member[] | Error> {
