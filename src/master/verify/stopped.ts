@@ -10,6 +10,7 @@ import {
   type MasterSpec,
   refuseLostData,
   refuseUnfinishedRestore,
+  rejoinCommand,
   StartRefused,
 } from "../../cluster/index.js";
 import { listSetAside } from "../../disposal/index.js";
@@ -93,9 +94,10 @@ async function inspect(at: MemberDirectory, copies: BackendCopies): Promise<Stop
 const NO_OWNER = "neither a promise record nor a log says which member this is";
 const NO_OWNER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
 
-function advised({ name, configured }: MemberDirectory, id: MemberId, stored?: Member): Advised {
+function advised({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): Advised {
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
-  return { id, name: configured === undefined ? stored?.name || name : name, advertisePeerUrls };
+  if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
+  return { id, name, advertisePeerUrls, rejoinFix: rejoinCommand(dirname(directory), name) };
 }
 
 const foundersOf = ({ masters, store }: ClusterSpec): readonly Member[] =>
