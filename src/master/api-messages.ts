@@ -1,4 +1,5 @@
 import type { Loop } from "../cluster/index.js";
+import type { Sickness } from "../etcd/member/index.js";
 import type { LogFields, LogLevel } from "../host/index.js";
 import type { ServeApi } from "./api.js";
 
@@ -35,6 +36,8 @@ export interface ApiArguments {
 export type ApiOrder =
   /** The store answers: the paths of its methods, in their order. */
   | { readonly kind: "begin"; readonly paths: readonly string[]; readonly down: readonly string[] }
+  /** The store's health has changed. It is healthy until it says otherwise. */
+  | { readonly kind: "health"; readonly sickness: Sickness | undefined }
   /** Masters to which no link is up; `lost`: one was just closed. */
   | { readonly kind: "links"; readonly down: readonly string[]; readonly lost: boolean }
   | { readonly kind: "stop" };

@@ -58,18 +58,23 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   worker.on("message", (message: ApiNews) => news[message.kind](message as never));
   worker.on("error", fatal);
   worker.on("exit", () => stopped.resolve());
-  let watch: { stop(): void } | undefined;
+  const watches: { stop(): void }[] = [];
   return {
     begin: async ({ member, methods, nowMs }) => {
       serveThread({ port: own, methods, nowMs, statusOf });
       order({ kind: "begin", paths: methods.map((m) => m.path), down: mastersDown(member) });
-      watch = member.onLink((isUp) => order({ kind: "links", down: mastersDown(member), lost: !isUp }));
+      const tellHealth = (): void => order({ kind: "health", sickness: member.health.sickness });
+      tellHealth();
+      watches.push(
+        member.onLink((isUp) => order({ kind: "links", down: mastersDown(member), lost: !isUp })),
+        member.health.onChange(tellHealth),
+      );
       await listening.promise;
       return { ready: ready.promise };
     },
     frontFd: () => frontFd,
     stop: async () => {
-      watch?.stop();
+      for (const watch of watches) watch.stop();
       order({ kind: "stop" });
       // Requests that still wait are cut off: the store is to be closed in time.
       const late = setTimeout(stopped.resolve, STOP_MS_MAX);

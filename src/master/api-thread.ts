@@ -1,6 +1,7 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { RunningApiServer } from "../apiserver/index.js";
 import type { Links } from "../cluster/index.js";
+import type { MemberHealth, Sickness } from "../etcd/member/index.js";
 import { EtcdStub } from "../etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../etcd/thread/index.js";
 import type { Log, LogFields, LogLevel } from "../host/index.js";
@@ -56,6 +57,23 @@ class ToldLinks implements Links {
   }
 }
 
+/** The health of the store's member, as its thread last told of it. */
+class ToldHealth implements MemberHealth {
+  readonly #observers = new Set<() => void>();
+  sickness: Sickness | undefined;
+
+  onChange(run: () => void): { stop(): void } {
+    this.#observers.add(run);
+    return { stop: () => this.#observers.delete(run) };
+  }
+  changed(sickness: Sickness | undefined): void {
+    if (sickness === this.sickness) return;
+    this.sickness = sickness;
+    for (const run of this.#observers) run();
+  }
+}
+
+const health = new ToldHealth();
 let links: ToldLinks | undefined;
 let running: Promise<RunningApiServer> | undefined;
 
@@ -65,6 +83,7 @@ function begin({ paths, down }: Extract<ApiOrder, { readonly kind: "begin" }>): 
   const { name, loops, schedulerConfig, bootstrapSigner = false, dashboard, dashboardFd, ...serving } = args;
   return serveApi({
     ...serving,
+    health,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
     host: { clock, log: forwardedLog(), random: createNodeRandom() },
     frontFd: serving.frontFd,
@@ -97,6 +116,8 @@ orders.on("message", (order: ApiOrder) => {
       return;
     case "links":
       return links?.changed(order);
+    case "health":
+      return health.changed(order.sickness);
     case "stop":
       return void stop();
   }

@@ -22,6 +22,7 @@ import {
   VERSION,
 } from "../cluster/index.js";
 import type { EtcdApi } from "../etcd/api/index.js";
+import type { MemberHealth } from "../etcd/member/index.js";
 import { endpointOf, type Host } from "../host/index.js";
 import { readText } from "../host/text/index.js";
 import { hostPort } from "../http/index.js";
@@ -36,6 +37,8 @@ import { followCertificates } from "./renewed.js";
 
 export interface ServeApi {
   readonly etcd: EtcdApi;
+  /** Of the store's member in this process. Absent where the store is elsewhere. */
+  readonly health?: MemberHealth;
   readonly host: Pick<Host, "clock" | "log" | "random">;
   readonly spec: { readonly url: string; readonly front?: string };
   /** Names and origins that browsers may come with besides our own. */

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { openLevelBackend } from "../backend/index.js";
-import { type Bytes, filled, hexId, type MemberId } from "../base/index.js";
+import { type Bytes, check, filled, hexId, type MemberId } from "../base/index.js";
 import {
   CLUSTER_LIMITS,
   type ClusterSpec,
@@ -11,7 +11,7 @@ import {
   refuseUnfinishedRestore,
 } from "../cluster/index.js";
 import { setAside } from "../disposal/index.js";
-import { type MemberConfig, StoreMember } from "../etcd/member/index.js";
+import { MEMBER_LIMITS, type MemberConfig, StoreMember, timesOf } from "../etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../etcd/rpc/index.js";
 import type { DiskLock, DiskLockHeld, Host, Log, Net } from "../host/index.js";
@@ -123,8 +123,8 @@ function apiThread(options: MasterOptions, spec: MasterSpec): ApiThread | undefi
   return thread && (options.mayServe === undefined ? startApiThread(thread) : laterApiThread(thread, options.mayServe));
 }
 
-/** Another member's maxRequest may be larger than this one's, and an entry that no frame can carry would block the log for good. */
-const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX + CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX };
+const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
+check(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX, "a leader must take what any member may propose");
 
 /** A joining member asks for the list of members before it has credentials. */
 const AS_ROOT = { user: "root" } as const;
@@ -147,7 +147,8 @@ async function run(
   const calls = (path: string, request: Bytes): Promise<Bytes> | undefined =>
     path === MEMBER_LIST_PATH ? asked.memberList?.(request) : undefined;
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
-  const net = await peerNet({ limits: PEER_LIMITS, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
+  const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
+  const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
   const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
   const place = { ...options, spec, disk: at.disk, security, log };
   const guard = await StartGuard.check(place, options);

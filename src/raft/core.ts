@@ -7,7 +7,7 @@ import { RaftLog } from "./log.js";
 import { onStateLost } from "./lost-state.js";
 import { onMembershipApplied, sortedMembership, tryLeave } from "./membership.js";
 import { Outbox } from "./outbox.js";
-import { describeProgress } from "./progress.js";
+import { describeProgress, paceOf } from "./progress.js";
 import { onPropose, proposeHeld, sendForwarded } from "./proposals.js";
 import { askRead, openRound } from "./reads.js";
 import { onTransfer, receive } from "./receive.js";
@@ -113,6 +113,7 @@ function startState(config: RaftConfig, start: RaftStart, faults: Faults): State
     verified: log.committed,
     installing: null,
     isStateLost: start.isStateLost ?? false,
+    isDiskStalled: false,
     floor: start.floor,
     floorWriteDue: false,
     floorRequest: { context: 0, notBefore: 0 },
@@ -165,9 +166,13 @@ function on(s: State, event: RaftEvent): void {
     case "readIndex":
       return askRead(s, event.context);
     case "transferLeadership":
-      return onTransfer(s, event.to);
+      return onTransfer(s, event);
+    case "diskStalled":
+      s.isDiskStalled = event.isStalled;
+      return;
     case "connectionLost":
       onConnectionLost(s, event.peer);
+      withPeer(s, event.peer, (peer) => Object.assign(peer, { pace: paceOf(s.config) }));
       return withPeer(s, event.peer, onPeerUnreachable);
     case "unreachable":
       return withPeer(s, event.peer, onPeerUnreachable);
@@ -210,8 +215,8 @@ function finishLeading(s: State, leading: Leading): void {
   // The handover did not succeed in time.
   if (s.isStateLost && leading.transfer === null) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });
   proposeHeld(s, leading);
-  tryHandOver(s, leading);
   sendAppends(s, leading);
+  tryHandOver(s, leading);
   const roundOpened = openRound(s, leading);
   if (leading.heartbeatDue) sendHeartbeats(s, leading, { timed: true });
   else if (roundOpened) sendHeartbeats(s, leading, { timed: false });

@@ -14,7 +14,7 @@ type VoteRequest = Extract<Message, { kind: "vote" }>;
 type VoteAnswer = Extract<Message, { kind: "voteAnswer" }>;
 
 export function mayCampaign(s: State): boolean {
-  if (!isVoter(s, s.id) || s.isStateLost) return false;
+  if (!isVoter(s, s.id) || s.isStateLost || s.isDiskStalled) return false;
   // The snapshot's log is not durable yet, so a vote request could claim entries that a crash would lose.
   if (s.installing !== null) return false;
   // A committed membership change is not applied here yet: votes would be counted in an outdated membership.
@@ -155,7 +155,7 @@ function becomeLeader(s: State): void {
   check(s.vote === s.id, "a leader without its own vote");
   const opened = index(log.last + 1);
   const peers = new Map<MemberId, Peer>();
-  for (const id of othersOf(s)) peers.set(id, newPeer(id, log.last, Number.NEGATIVE_INFINITY));
+  for (const id of othersOf(s)) peers.set(id, newPeer(s.config, id, log.last, Number.NEGATIVE_INFINITY));
   setLeader(s, s.id);
   s.campaignAt = Number.POSITIVE_INFINITY;
   s.role = {

@@ -9,12 +9,17 @@ export const DEFAULT_RAFT_LIMITS: RaftLimits = {
   inflightAppendsMax: 512,
   /** Bytes sent to one follower and not acknowledged. They stay in memory while it stalls. */
   inflightBytesMax: 16 * 1024 * 1024,
+  /** A sixth of a second at 200 kB/s. */
+  inflightBytesMin: 32 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
   applyBytesMax: 8 * 1024 * 1024,
   /** etcd's --max-request-bytes, plus room for the request's id and user. */
   proposalBytesMax: 2 * 1024 * 1024,
   pendingReadsMax: 65_536,
 };
+
+/** A link's queue may delay a heartbeat by this share of the election timeout. */
+export const QUEUEING_SHARE = 1 / 4;
 
 /** A message with a term beyond this is invalid: at one election a millisecond it takes 100,000 years to get there. */
 export const TERM_MAX = 2 ** 52;

@@ -41,7 +41,7 @@ function lead(s: State, leading: Leading, at: Index): void {
   const members = [...s.membership.voters, ...s.membership.learners];
   for (const id of leading.peers.keys()) if (!members.includes(id)) leading.peers.delete(id);
   // A new member has one election timeout to answer before the quorum check counts it as lost.
-  for (const id of members) if (id !== s.id && !leading.peers.has(id)) leading.peers.set(id, newPeer(id, s.log.last, s.now));
+  for (const id of members) if (id !== s.id && !leading.peers.has(id)) leading.peers.set(id, newPeer(s.config, id, s.log.last, s.now));
   if (leading.transfer !== null && !s.membership.voters.includes(leading.transfer.to)) leading.transfer = null;
   // The new quorum may be smaller, and so already reached.
   advanceCommit(s, leading);

@@ -1,10 +1,13 @@
 import { type Index, index, type MemberId } from "../base/index.js";
-import type { Progress, RaftLimits } from "./types.js";
+import { QUEUEING_SHARE } from "./limits.js";
+import { type Acknowledged, Pace } from "./pace.js";
+import type { Progress, RaftConfig, RaftLimits } from "./types.js";
 
 /** Appends sent to one follower and not acknowledged: the last index of each, oldest first, and their bytes. */
 export class Window {
   #lasts: number[] = [];
   #sizes: number[] = [];
+  #sentAt: number[] = [];
   #head = 0;
   #bytes = 0;
 
@@ -12,27 +15,32 @@ export class Window {
     return this.#lasts.length - this.#head;
   }
 
-  isFull(limits: RaftLimits): boolean {
-    return this.count >= limits.inflightAppendsMax || (this.#bytes >= limits.inflightBytesMax && this.count > 0);
+  isFull(limits: RaftLimits, pace: Pace): boolean {
+    return this.count >= limits.inflightAppendsMax || (this.#bytes >= pace.bytes && this.count > 0);
   }
 
-  add(last: Index, bytes: number): void {
+  add(last: Index, bytes: number, now: number): void {
+    this.#sentAt.push(now);
     this.#lasts.push(last);
     this.#sizes.push(bytes);
     this.#bytes += bytes;
   }
 
   /** Acknowledging `match` acknowledges all earlier appends too. */
-  freeTo(match: Index): void {
+  freeTo(match: Index): Acknowledged | undefined {
+    const bytesInFlight = this.#bytes;
+    let sentAt: number | undefined;
     while (this.#head < this.#lasts.length && (this.#lasts[this.#head] as number) <= match) {
       this.#bytes -= this.#sizes[this.#head] as number;
-      this.#head++;
+      sentAt = this.#sentAt[this.#head++];
     }
     if (this.#head === this.#lasts.length || this.#head >= 256) {
       this.#lasts.splice(0, this.#head);
       this.#sizes.splice(0, this.#head);
+      this.#sentAt.splice(0, this.#head);
       this.#head = 0;
     }
+    return sentAt === undefined ? undefined : { bytes: bytesInFlight - this.#bytes, bytesInFlight, sentAt };
   }
 }
 
@@ -54,6 +62,7 @@ export type PeerProgress =
 export interface Peer {
   readonly id: MemberId;
   progress: PeerProgress;
+  pace: Pace;
   /** The highest `match` that had to be lowered; 0 if none was. */
   retracted: Index;
   /** Tick of the peer's last answer; minus infinity before the first. */
@@ -73,9 +82,23 @@ export interface Peer {
   askAgain: boolean;
 }
 
-export function newPeer(id: MemberId, last: Index, heardAt: number): Peer {
+export const paceOf = ({ limits: { inflightBytesMax: bytesMax, inflightBytesMin = bytesMax }, electionTicks }: RaftConfig): Pace =>
+  new Pace({ bytesMin: Math.min(inflightBytesMin, bytesMax), bytesMax, queueingMax: electionTicks * QUEUEING_SHARE });
+
+export function newPeer(config: RaftConfig, id: MemberId, last: Index, heardAt: number): Peer {
   const progress = probeFrom(index(0), index(last + 1));
-  return { id, progress, retracted: index(0), heardAt, round: 0, toldCommit: index(0), toldInRound: 0, nudge: false, askAgain: false };
+  return {
+    id,
+    progress,
+    pace: paceOf(config),
+    retracted: index(0),
+    heardAt,
+    round: 0,
+    toldCommit: index(0),
+    toldInRound: 0,
+    nudge: false,
+    askAgain: false,
+  };
 }
 
 export function probeFrom(match: Index, next: Index): PeerProgress {

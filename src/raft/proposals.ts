@@ -36,7 +36,7 @@ export function onForwarded(s: State, leading: Leading, proposals: readonly Prop
  * dropped, its client would wait for the whole deadline. Proposals beyond the limits are dropped nevertheless.
  */
 function hold(leading: Leading, proposal: Proposal): void {
-  if (leading.held.length >= HELD_PROPOSALS_MAX || leading.heldBytes + proposal.data.length > HELD_BYTES_MAX) return;
+  if (leading.held.length >= HELD_PROPOSALS_MAX || leading.heldBytes > HELD_BYTES_MAX) return;
   leading.held.push(proposal);
   leading.heldBytes += proposal.data.length;
 }

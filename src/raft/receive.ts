@@ -98,8 +98,8 @@ function answerToLeader(s: State, leading: Leading, m: Answer, peer: Peer | unde
   }
 }
 
-export function onTransfer(s: State, to: MemberId): void {
+export function onTransfer(s: State, { to, isEager = false }: { readonly to: MemberId; readonly isEager?: boolean }): void {
   if (s.role.kind !== "leader" || to === s.id || !s.membership.voters.includes(to)) return;
   if (s.role.transfer?.to === to) return;
-  s.role.transfer = { to, endsAt: s.now + s.config.electionTicks, sent: false };
+  s.role.transfer = { to, endsAt: s.now + s.config.electionTicks, sent: false, isEager };
 }

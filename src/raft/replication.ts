@@ -19,9 +19,17 @@ export function sendAppends(s: State, leading: Leading): void {
   for (const peer of leading.peers.values()) {
     const { progress } = peer;
     if (progress.kind === "probe" && !progress.sent) {
-      if (sendEntries(s, leading, peer, progress.next)) progress.sent = true;
+      if (sendProbe(s, leading, peer, progress.next)) progress.sent = true;
     } else if (progress.kind === "replicate") stream(s, leading, peer);
   }
+}
+
+/** A probe is repeated with each heartbeat until it is answered, so it carries no entry that is larger than the window. */
+function sendProbe(s: State, leading: Leading, peer: Peer, next: Index): boolean {
+  const { log } = s;
+  if (next > log.base && next <= log.last && log.bytes(next, next) > peer.pace.bytes)
+    return sendAppend(s, leading, peer, { next, last: index(next - 1) });
+  return sendEntries(s, leading, peer, next) !== undefined;
 }
 
 function stream(s: State, leading: Leading, peer: Peer): void {
@@ -31,10 +39,10 @@ function stream(s: State, leading: Leading, peer: Peer): void {
   let asks = peer.askAgain;
   // The commit index moved and no entry is left to carry it. Without an empty append, followers would apply only at the next proposal.
   if (peer.toldCommit < s.log.committed && peer.toldCommit < progress.next - 1) asks = true;
-  while (progress.next <= last && !progress.window.isFull(s.config.limits)) {
+  while (progress.next <= last && !progress.window.isFull(s.config.limits, peer.pace)) {
     const sent = sendEntries(s, leading, peer, progress.next);
     if (!sent) return;
-    progress.window.add(sent.last, sent.bytes);
+    progress.window.add(sent.last, sent.bytes, s.now);
     progress.next = index(sent.last + 1);
     asks = false;
   }
@@ -49,7 +57,8 @@ function sendEntries(s: State, leading: Leading, peer: Peer, next: Index): { rea
     needSnapshot(s, peer);
     return undefined;
   }
-  const last = next <= log.last ? log.reach(next, log.last, s.config.limits.appendBytesMax) : index(next - 1);
+  const bytesMax = Math.min(s.config.limits.appendBytesMax, peer.pace.bytes);
+  const last = next <= log.last ? log.reach(next, log.last, bytesMax) : index(next - 1);
   if (!sendAppend(s, leading, peer, { next, last })) return undefined;
   return { last, bytes: last < next ? 0 : log.bytes(next, last) };
 }
@@ -106,12 +115,14 @@ export function onAppendAccepted(s: State, leading: Leading, peer: Peer, match: 
     case "probe":
       if (match >= progress.match) peer.progress = replicateFrom(match);
       break;
-    case "replicate":
-      progress.window.freeTo(match);
+    case "replicate": {
+      const acknowledged = progress.window.freeTo(match);
+      if (acknowledged !== undefined) peer.pace.acknowledged(acknowledged, s.now);
       if (!advanced) return;
       progress.match = match;
       if (progress.next <= match) progress.next = index(match + 1);
       break;
+    }
     case "snapshot":
       if (!advanced) return;
       if (s.log.termAt(match) !== undefined) peer.progress = replicateFrom(match);
@@ -199,7 +210,9 @@ export function advanceCommit(s: State, leading: Leading): void {
 export function tryHandOver(s: State, leading: Leading): void {
   const { transfer } = leading;
   if (transfer === null || transfer.sent) return;
-  if (leading.peers.get(transfer.to)?.progress.match !== s.log.last) return;
+  const progress = leading.peers.get(transfer.to)?.progress;
+  const isSent = transfer.isEager === true && progress?.kind === "replicate" && progress.next > s.log.last;
+  if (progress?.match !== s.log.last && !isSent) return;
   transfer.sent = true;
   leading.leaseVoid = true;
   sendTimeoutNow(s, transfer.to);

@@ -43,6 +43,7 @@ export interface LeaderReads {
 }
 
 export interface Transfer {
+  readonly isEager?: boolean;
   readonly to: MemberId;
   readonly endsAt: number;
   sent: boolean;
@@ -108,6 +109,7 @@ export interface State {
   verified: Index;
   installing: SnapshotMeta | null;
   isStateLost: boolean;
+  isDiskStalled: boolean;
   floor: Floor | undefined;
   /** The floor was raised or cleared in this step. */
   floorWriteDue: boolean;

@@ -137,7 +137,10 @@ export type RaftEvent =
   | { readonly kind: "compact"; readonly index: Index }
   /** Ask for a linearizable read; the answer comes in Effects.reads or Effects.readsRefused with this number. */
   | { readonly kind: "readIndex"; readonly context: number }
-  | { readonly kind: "transferLeadership"; readonly to: MemberId }
+  /** `isEager`: the heir is told right behind its last entry, without waiting for the acknowledgement. */
+  | { readonly kind: "transferLeadership"; readonly to: MemberId; readonly isEager?: boolean }
+  /** While a write of the log does not end, this member does not campaign: it could raise the term, but never ask for a vote. */
+  | { readonly kind: "diskStalled"; readonly isStalled: boolean }
   /** Our connection to `peer` closed. If it was the leader, check-quorum no longer protects it from a new election. */
   | { readonly kind: "connectionLost"; readonly peer: MemberId }
   /** A message to `peer` was dropped. */
@@ -227,6 +230,8 @@ export interface RaftLimits {
   readonly appendBytesMax: number;
   readonly inflightAppendsMax: number;
   readonly inflightBytesMax: number;
+  /** The window begins here, and grows as far as the link carries it (pace.ts). Default: `inflightBytesMax`. */
+  readonly inflightBytesMin?: number;
   /** Proposed and not yet committed at the leader. */
   readonly uncommittedBytesMax: number;
   /** Returned in `apply` and not applied yet. */

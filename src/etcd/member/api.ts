@@ -50,24 +50,24 @@ import { changeMembers, type MembershipPort } from "./cluster.js";
 import { ownLimits } from "./cluster-version.js";
 import type { LogCommand } from "./commands.js";
 import { type Gate, refuse } from "./gate.js";
-import { LEASE_TTL_MAX_SECONDS, REQUEST_TIMEOUT_MS } from "./limits.js";
+import { LEASE_TTL_MAX_SECONDS } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "./peer-calls.js";
 import type { HeaderPort, StatePort } from "./ports.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
+import { LeaderRule, type RequireLeaderPort } from "./require-leader.js";
 import { forClient } from "./state-store.js";
 import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "./versions.js";
 
 /** What the API needs of a member, beside what its parts need. */
-export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, HeaderPort, StatePort {
+export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, RequireLeaderPort, HeaderPort, StatePort {
   readonly parts: MemberParts;
   readonly gate: Gate;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly raft: Pick<Raft, "status" | "floor">;
   readonly backend: Pick<Backend, "defragment" | "snapshot">;
   readonly isLearner: boolean;
-  readonly leaderless: boolean;
   readonly hasState: boolean;
   readonly outOfService: EtcdCode | undefined;
   readonly quotaBytes: number;
@@ -92,6 +92,9 @@ export class MemberApi implements EtcdApi {
   constructor(member: ApiPort) {
     this.#member = member;
     this.auth = new MemberAuth(member);
+    const rule = new LeaderRule(member);
+    rule.guard(this, MemberApi.prototype, ["watch", "rangeStream", "snapshot"]);
+    rule.guard(this.auth, MemberAuth.prototype);
   }
 
   // ---------------------------------------------------------------- key values
@@ -99,7 +102,7 @@ export class MemberApi implements EtcdApi {
   range(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     const fault = validateRange(request) ?? this.#readFault(request.serializable);
     if (fault !== undefined) return Later.failed(new EtcdError(fault));
-    if (this.#gate.on || (!request.serializable && this.#mayRefuse(context))) return this.#checkedRange(context, request);
+    if (this.#gate.on || (!request.serializable && this.#mayRefuse())) return this.#checkedRange(context, request);
     if (request.serializable) return this.#rangeNow(request);
     return this.#member.readable(context).as(() => this.#unguarded(request));
   }
@@ -166,7 +169,6 @@ export class MemberApi implements EtcdApi {
   watch(context: CallContext, sink: WatchSink): WatchStream {
     this.#refuseOnLearner();
     refuse(this.#member.outOfService);
-    if (context.requireLeader) this.#requireLeader();
     return this.#member.openWatch(sink, context);
   }
 
@@ -274,10 +276,11 @@ export class MemberApi implements EtcdApi {
   }
   async memberPromote(context: CallContext, id: MemberId): Promise<WithHeader<MembersResult>> {
     await this.#administrator(context);
+    const isDone = (code: EtcdCode): boolean => code === "notLearner";
     await askLeader(
       this.#member,
       { kind: CallKind.PROMOTE, id },
-      { deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id), read: () => undefined },
+      { deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id), read: () => undefined, isDone },
     );
     await this.#member.readable(context);
     return this.#members();
@@ -406,24 +409,21 @@ export class MemberApi implements EtcdApi {
     refuse(this.#readFault(serializable));
     if (serializable) return;
     this.#refuseOnLearner();
-    if (context.requireLeader) this.#requireLeader();
     await this.#member.readable(context);
   }
 
   #write<T>(command: LogCommand, context: CallContext): Promise<T & { readonly header: ResponseHeader }> {
-    const applied =
-      this.#gate.on || this.#mayRefuse(context) ? this.#checkedWrite(command, context) : this.#member.propose(command, context);
+    const applied = this.#gate.on || this.#mayRefuse() ? this.#checkedWrite(command, context) : this.#member.propose(command, context);
     return changed(applied, this.#written) as Promise<T & { readonly header: ResponseHeader }>;
   }
   /** Where the member does not answer every request. */
-  #mayRefuse(context: CallContext): boolean {
-    return context.requireLeader === true || this.#member.isLearner || this.#member.outOfService !== undefined;
+  #mayRefuse(): boolean {
+    return this.#member.isLearner || this.#member.outOfService !== undefined;
   }
   async #checkedWrite(command: LogCommand, context: CallContext): Promise<Applied> {
     this.#refuseOnLearner();
     // The alarm can be cleared through a member that it concerns.
     if (command.kind !== "alarm" || !this.#member.hasState) refuse(this.#member.outOfService);
-    if (context.requireLeader) this.#requireLeader();
     const proposer = this.#gate.on ? this.#gate.proposer(command, context) : context;
     return this.#member.propose(command, proposer instanceof Promise ? await proposer : proposer);
   }
@@ -456,11 +456,8 @@ export class MemberApi implements EtcdApi {
   #refuseOnLearner(): void {
     if (this.#member.isLearner) throw new EtcdError("notForLearner");
   }
-  #requireLeader(): void {
-    if (this.#member.leaderless) throw new EtcdError("noLeader");
-  }
   #deadline(context: CallContext): number {
-    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.#member.nowMs() + REQUEST_TIMEOUT_MS);
+    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.#member.nowMs() + this.#member.times.requestMs);
   }
   #randomLease(): LeaseId {
     const id = this.#member.parts.host.random.uint64() & 0x7fff_ffff_ffff_ffffn;

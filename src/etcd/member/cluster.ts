@@ -2,10 +2,11 @@ import { type MemberId, memberId, utf8 } from "../../base/index.js";
 import type { Raft } from "../../raft/types.js";
 import { type CallContext, type EtcdCode, EtcdError, type Member } from "../api/index.js";
 import type { Peers } from "../peer/index.js";
-import { LEARNER_READY_RATIO, MEMBER_HEALTHY_MS } from "./limits.js";
+import { LEARNER_READY_RATIO } from "./limits.js";
 import { checkPeerUrls, membershipCommand } from "./membership.js";
 import type { MemberParts } from "./options.js";
 import type { ClockPort, LeadershipPort, ProposePort, ReadPort, StatePort } from "./ports.js";
+import type { Times } from "./times.js";
 
 /** Changes of membership, with etcd's strict checks: never a change after which the started members are no majority. */
 export type MemberChange =
@@ -17,6 +18,7 @@ export type MemberChange =
 export interface MembershipPort extends ClockPort, ProposePort, ReadPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
   readonly parts: Pick<MemberParts, "host" | "config" | "sha1">;
   readonly peers: Pick<Peers, "views">;
+  readonly times: Times;
 }
 
 /** Every checkpoint and every greeting between members carries these URLs. A host name has at most 253 bytes. */
@@ -116,7 +118,7 @@ function healthyVoters(store: MembershipPort): number {
   const views = new Map(store.peers.views().map((v) => [v.id, v]));
   return voters(store).filter((m) => {
     const view = views.get(m.id);
-    return m.id === store.id || (view?.up === true && now - view.upSinceMs >= MEMBER_HEALTHY_MS);
+    return m.id === store.id || (view?.up === true && now - view.upSinceMs >= store.times.memberHealthyMs);
   }).length;
 }
 

@@ -2,12 +2,16 @@ import { hexId, type MemberId, memberId } from "../../base/index.js";
 import { type Answer, type CallInit, CallKind } from "../../wire/gen/trimast-peer.js";
 import { EtcdError, type HashKvResult } from "../api/index.js";
 import type { Peers } from "../peer/index.js";
-import { HASH_ASK_MS, PEERS_ABSENT_MS, REQUEST_TIMEOUT_MS } from "./limits.js";
+import { HASH_ASK_MS } from "./limits.js";
+import type { MemberParts } from "./options.js";
 import { type HashPort, hashHere } from "./peer-calls.js";
 import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "./ports.js";
+import type { Times } from "./times.js";
 
 export interface ComparePort extends HashPort, StatePort, ClockPort, Pick<LeadershipPort, "id"> {
   readonly peers: Pick<Peers, "call">;
+  readonly parts: Pick<MemberParts, "host" | "config">;
+  readonly times: Times;
   readonly stopped: boolean;
 }
 export type CorruptionPort = ComparePort & ProposePort & Pick<LeadershipPort, "isLeader">;
@@ -39,7 +43,7 @@ async function compare(member: ComparePort): Promise<Compared> {
     .map((m) => m.id)
     .filter((id) => id !== member.id);
   const call = { kind: CallKind.HASH_KV, revision: hashRevision };
-  const patience = { awayMs: PEERS_ABSENT_MS, behindMs: REQUEST_TIMEOUT_MS };
+  const patience = { awayMs: member.parts.config.electionMs, behindMs: member.times.requestMs };
   const heard = await Promise.all(
     ids.map((id) => askUntilCaughtUp(member, id, call, patience).then((answer) => answer && { ...answer, id })),
   );

@@ -2,6 +2,7 @@ export { MemberApi } from "./api.js";
 export type { Sha256 } from "./backup.js";
 export { UpgradeRefused } from "./cluster-version.js";
 export type { MemberCounters } from "./counters.js";
+export type { MemberHealth, Sickness } from "./health.js";
 export * as MEMBER_LIMITS from "./limits.js";
 export { StoreMember } from "./member.js";
 export { ClusterMembers } from "./membership.js";
@@ -10,4 +11,5 @@ export type { AuthParts, AutoCompaction, MemberConfig, MemberParts, Tokens } fro
 export { adviceFor, CannotRecover, WrongDirectory } from "./refusals.js";
 export { type Replay, replayEtcdEntries } from "./replay.js";
 export { readMemberIdentity, type Survey, type SurveyParts, surveyMember } from "./survey.js";
+export { timesOf } from "./times.js";
 export { CLUSTER_VERSION, ETCD_VERSION, PUBLISHED_SPEAKS, SPEAKS, STORAGE_VERSION } from "./versions.js";

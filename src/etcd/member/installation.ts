@@ -12,7 +12,7 @@ import type { Loop } from "./loop.js";
 import { ClusterMembers } from "./membership.js";
 import type { MemberParts } from "./options.js";
 import type { PromiseFile } from "./promise.js";
-import type { ReceivedSnapshot } from "./snapshots.js";
+import type { ReceivedSnapshot } from "./snapshot-receiver.js";
 import type { StateStore } from "./state-store.js";
 import type { Turn } from "./turn.js";
 import { REPLICATED_LIMITS_VERSION } from "./versions.js";

@@ -1,11 +1,13 @@
 import type { LeaseId } from "../../base/index.js";
 import type { Clock } from "../../host/index.js";
 import type { LeaseView, Mvcc } from "../../mvcc/types.js";
-import { ELECTION_MS, LEASE_CHECKPOINT_MS, LEASE_RETRY_MS, LEASE_REVOKES_AT_ONCE } from "./limits.js";
+import { LEASE_CHECKPOINT_MS, LEASE_REVOKES_AT_ONCE } from "./limits.js";
+import type { Times } from "./times.js";
 
 /** The clock side of leases: only the leader renews and expires. What is replicated (grants, attached keys, checkpoints) is mvcc's. */
 export class Lessor {
   readonly #clock: Clock;
+  readonly #times: Times;
   /** Monotonic times at which leases end, while leading. */
   readonly #expiry = new Map<LeaseId, number>();
   readonly #revoking = new Map<LeaseId, number>();
@@ -16,7 +18,8 @@ export class Lessor {
   #leading = false;
   #lastCheckpointMs = 0;
 
-  constructor(clock: Clock, checkpointMs = LEASE_CHECKPOINT_MS) {
+  constructor(clock: Clock, times: Times, checkpointMs = LEASE_CHECKPOINT_MS) {
+    this.#times = times;
     this.#checkpointMs = checkpointMs;
     this.#clock = clock;
   }
@@ -31,7 +34,7 @@ export class Lessor {
   }
 
   #inherit({ id, ttl, remainingTtl }: LeaseView): void {
-    const until = this.#clock.monotonicMs() + (remainingTtl > 0 ? remainingTtl : ttl) * 1_000 + ELECTION_MS;
+    const until = this.#clock.monotonicMs() + (remainingTtl > 0 ? remainingTtl : ttl) * 1_000 + this.#times.leaseWordMs;
     this.#expiry.set(id, Math.max(until, this.#expiry.get(id) ?? 0));
   }
 
@@ -95,7 +98,7 @@ export class Lessor {
     const over: LeaseId[] = [];
     for (const [id, until] of this.#expiry) {
       if (until > now || (this.#revoking.get(id) ?? 0) > now) continue;
-      this.#revoking.set(id, now + LEASE_RETRY_MS);
+      this.#revoking.set(id, now + this.#times.leaseRetryMs);
       over.push(id);
       if (over.length >= LEASE_REVOKES_AT_ONCE) break;
     }

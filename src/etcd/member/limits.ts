@@ -1,5 +1,5 @@
 import { check } from "../../base/index.js";
-import { SNAPSHOT_CHUNK_BYTES } from "../peer/index.js";
+import { FRAME_BYTES_MAX, SNAPSHOT_CHUNK_BYTES } from "../peer/index.js";
 
 /** Raft's tick on the host's side. */
 export const TICK_MS = 5;
@@ -15,11 +15,13 @@ export const STAGGER_MS = 15;
 export const JITTER_MS = 10;
 /** A candidate without an answer while no leader is known. */
 export const LEADERLESS_RETRY_MS = 50;
-/** Ticks given to raft at once: after a pause of the process, messages that wait in sockets must be heard before time runs on. */
-export const TICKS_AT_ONCE_MAX = ELECTION_MS / TICK_MS / 2;
+/** A turn that is later than this follows a standstill of the process. */
+export const TURN_LATE_MS = 50;
 
 /** Largest client request. etcd --max-request-bytes. */
 export const REQUEST_BYTES_MAX = 1_572_864;
+/** What a leader appends for others, whose limit may be above its own: the most that the setting allows. */
+export const PROPOSAL_BYTES_MAX = 64 * 1024 * 1024;
 /** etcd --max-txn-ops. */
 export const TXN_OPS_MAX = 128;
 /** Requests that wait for their turn in the log; more are refused with "too many requests". */
@@ -29,19 +31,18 @@ export const PROPOSAL_BATCH_BYTES = 4 * 1024 * 1024;
 export const PROPOSAL_BATCH_ENTRIES = 4_096;
 /** So many requests waiting begin a turn at once: leader and followers then work at the same time instead of in turns. */
 export const PROPOSALS_BEFORE_TURN = 64;
-/** etcd: 5 s for queues and disk, plus two elections. */
-export const REQUEST_TIMEOUT_MS = 5_000 + 2 * ELECTION_MS;
-/** How often waiting requests are looked through for passed deadlines. */
+/** How often waiting requests are looked through for passed deadlines, and the member's health is checked. */
 export const SWEEP_MS = 250;
-/** A read round without an answer is asked again. etcd: 500 ms. */
-export const READ_RETRY_MS = 500;
-/** The same while no leader is known or it just changed. */
+/** Until a read round is asked for again while no leader is known or it just changed. */
 export const READ_REFUSED_RETRY_MS = 10;
 export const READS_WAITING_MAX = 50_000;
 /** Reads with deadlines this close together wait, and time out, together. */
 export const SHARED_DEADLINE_MS = 10;
 /** Requests whose token names an index that is not applied here yet. Any client can forge such a token: beyond these it is rejected at once. */
 export const TOKENS_WAITING_MAX = 1_000;
+
+/** A write of the log that takes longer is logged. As etcd. */
+export const SLOW_SYNC_MS = 1_000;
 
 /** Applied writes go to disk as one batch after this, or when so many bytes wait. A start reads what is younger from the log: at most these
  *  bytes, and a checkpoint costs an idle member more than its writes do. */
@@ -69,16 +70,13 @@ export const REMOVED_STOP_MS = 1_000;
 /** etcd: 4 s. */
 export const CLUSTER_VERSION_CHECK_MS = 4_000;
 
-/** Comparing members' data: between two questions to a member that is behind, and how long one that is away is waited for. */
+/** Comparing members' data: between two questions to a member that is behind. */
 export const HASH_ASK_MS = 100;
-export const PEERS_ABSENT_MS = 1_000;
 
 /** Members compare their counters and newest records this often, and hash at most this much for it. */
 export const SPOT_CHECK_MS = 5_000;
 export const SPOT_CHECK_REVISIONS = 256;
 export const SPOT_CHECK_BYTES = 512 * 1024;
-/** A member that has not applied as far by then is compared in a later round. */
-export const SPOT_CHECK_BEHIND_MS = 1_000;
 /** Rounds in a row with a difference and no majority, before the alarm is raised for all: the member that is away may come back and decide. */
 export const SPOT_CHECK_UNDECIDED_MAX = 3;
 /** How often a member looks whether its repair is complete. */
@@ -97,26 +95,29 @@ export const HASH_RECORDS = 5_000;
 export const LEARNERS_MAX = 1;
 /** etcd --watch-progress-notify-interval. */
 export const PROGRESS_NOTIFY_MS = 600_000;
-/** A watch that asked for a leader is ended when none is known for this many election timeouts. As etcd. */
-export const WATCH_LEADERLESS_ELECTIONS = 3;
 
-/** Lease expiry: how often, how many at once, and how long until an unanswered revoke is tried again. etcd: 500 ms, 16, 3 s. */
+/** A leader whose reads are slow in so many checks of its health asks whether another member is nearer to a majority, by this factor. */
+export const SLOW_CHECKS_MIN = 2;
+export const NEARER_FACTOR = 3;
+/** Election timeouts until it asks again. */
+export const NEARER_SEARCH_ELECTIONS = 5;
+
+/** Snapshots: bytes that any link may carry ahead of the answer, and the slowest link on which a large value is still waited for. */
+export const SNAPSHOT_WINDOW_BYTES_MIN = 32 * 1024;
+export const SNAPSHOT_BYTES_PER_MS_MIN = 50;
+/** Lost chunks are sent again so often without any progress. */
+export const SNAPSHOT_RESENDS_MAX = 2;
+/** A receiver that lives may need this long for one chunk: the last one is answered when the snapshot is installed. */
+export const SNAPSHOT_CHUNK_MS_MAX = 600_000;
+
+/** Lease expiry: how often, and how many at once. etcd: 500 ms, 16. */
 export const LEASE_SCAN_MS = 500;
 export const LEASE_REVOKES_AT_ONCE = 1_000;
-export const LEASE_RETRY_MS = 3_000;
 export const LEASE_CHECKPOINT_MS = 300_000;
-/** A renewal counts from when it is granted, which is after a majority confirmed the leader: later than this, and it is asked for anew. The
- *  next leader gives every lease an election more than its time (`Lessor.promote`), which is what may lie between the two. */
-export const LEASE_WORD_MS = ELECTION_MS / 2;
-/** A leader that a majority confirmed so short ago renews at once. Should another one lead by now, a lease still ends no earlier than was said,
- *  for the reason above; one that was revoked there may be renewed here for this long. etcd allows three heartbeats, and up to 3.5 an election. */
-export const LEASE_FRESH_MS = 100;
 export const LEASE_TTL_MAX_SECONDS = 9_000_000_000;
 /** ceil(1.5 x election timeout): a lease must outlive an election. */
 export const LEASE_TTL_MIN_SECONDS = Math.ceil((1.5 * ELECTION_MS) / 1_000);
 
-/** A member that was not connected for this long is not counted on in a change of membership. etcd: 5 s. */
-export const MEMBER_HEALTHY_MS = 5_000;
 /** A learner may vote when it has this much of the leader's log. */
 export const LEARNER_READY_RATIO = 0.9;
 
@@ -140,7 +141,6 @@ export const TUNING: Tuning = {
 };
 
 check(HEARTBEAT_MS * 5 <= ELECTION_MS, "one lost heartbeat must not start an election");
-check(LEASE_WORD_MS * 2 <= ELECTION_MS, "the way to the client takes time too, and a lease must not end early for it");
-check(LEASE_FRESH_MS <= HEARTBEAT_MS * 3, "etcd grants no more");
+check(PROPOSAL_BYTES_MAX + 3 * PROPOSAL_BATCH_BYTES <= FRAME_BYTES_MAX, "an entry that no frame can carry would block the log for good");
 check(STAGGER_MS > JITTER_MS, "a later rank must not overtake an earlier one by jitter");
 check(CHECKPOINT_BYTES < KEEP_BYTES, "a follower slightly behind must catch up from the log, not from a snapshot");

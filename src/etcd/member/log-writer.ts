@@ -9,6 +9,9 @@ export interface LogWriterHandlers {
   /** Entries up to this one, and everything before, are durable. */
   persisted(last: Entry): void;
   send(messages: readonly Message[]): void;
+  nowMs(): number;
+  /** A write has ended. */
+  written(tookMs: number): void;
   /** The disk failed: the process must stop. */
   fatal(error: unknown): void;
 }
@@ -26,6 +29,7 @@ export class LogWriter {
   #messages: Message[] = [];
   #waiting = false;
   #writing = false;
+  #beganMs = 0;
   #idle: { resolve(): void; reject(error: unknown): void }[] = [];
   #failure: { readonly error: unknown } | undefined;
   syncs = 0;
@@ -47,6 +51,11 @@ export class LogWriter {
 
   get busy(): boolean {
     return this.#writing;
+  }
+
+  /** For how long the present write has been going on; 0 if there is none. */
+  writingMs(): number {
+    return this.#writing ? this.#handlers.nowMs() - this.#beganMs : 0;
   }
 
   /** Resolves when nothing is being written or waits; rejects if a write failed. */
@@ -80,6 +89,7 @@ export class LogWriter {
     this.#mustSync = false;
     this.#waiting = false;
     this.#writing = true;
+    this.#beganMs = this.#handlers.nowMs();
     check(entries.length === 0 || sync, "entries must be synced");
     const recorded = this.#record(hardState);
     if (entries.length === 0 && hardState === null && recorded === undefined) return this.#done(entries, messages);
@@ -109,6 +119,7 @@ export class LogWriter {
   }
 
   #done(entries: readonly Entry[], messages: readonly Message[]): void {
+    this.#handlers.written(this.writingMs());
     this.#writing = false;
     const last = entries.at(-1);
     if (last) this.#handlers.persisted(last);

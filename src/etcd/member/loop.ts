@@ -1,6 +1,7 @@
 import type { Clock, Timer } from "../../host/index.js";
 import type { RaftEvent } from "../../raft/types.js";
-import { TICK_MS, TICKS_AT_ONCE_MAX, TIMER_MS_MIN } from "./limits.js";
+import { TICK_MS, TIMER_MS_MIN, TURN_LATE_MS } from "./limits.js";
+import type { MemberConfig } from "./options.js";
 
 export interface LoopHandlers {
   /** Handles everything that happened since the last turn. */
@@ -24,8 +25,12 @@ export class Loop {
   #lastTickMs: number;
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
+  /** When the next turn was due at the latest. Unlike `#timerAtMs` it outlasts the timer. */
+  #dueMs = Number.POSITIVE_INFINITY;
+  readonly #timeouts: Pick<MemberConfig, "electionMs" | "heartbeatMs">;
 
-  constructor(clock: Clock, handlers: LoopHandlers) {
+  constructor(clock: Clock, timeouts: Pick<MemberConfig, "electionMs" | "heartbeatMs">, handlers: LoopHandlers) {
+    this.#timeouts = timeouts;
     this.#clock = clock;
     this.#handlers = handlers;
     // The first tick is due at once, so a single-member cluster elects itself immediately.
@@ -96,14 +101,21 @@ export class Loop {
     // A timer that fires a rounding error early still counts: otherwise it is armed again for nothing, over and over.
     const passed = Math.floor((now - this.#lastTickMs) / TICK_MS + 1e-6);
     if (passed < 1) return;
-    const ticks = Math.min(passed, TICKS_AT_ONCE_MAX);
+    const ticks = now - this.#dueMs > TURN_LATE_MS ? Math.min(passed, this.#ticksAfterStandstill()) : passed;
     this.#lastTickMs = ticks < passed ? now : this.#lastTickMs + ticks * TICK_MS;
     events.push({ kind: "tick", ticks });
+  }
+
+  /** Messages that wait in sockets must be heard before an election timeout ends, so the time stops a heartbeat short of what was planned. */
+  #ticksAfterStandstill(): number {
+    const { electionMs, heartbeatMs } = this.#timeouts;
+    return Math.ceil(Math.max(electionMs / 2, this.#dueMs - this.#lastTickMs - heartbeatMs) / TICK_MS);
   }
 
   #armTimer(now: number): void {
     const raftAtMs = this.#lastTickMs + Math.max(1, this.#handlers.ticksUntilDeadline()) * TICK_MS;
     const atMs = Math.min(raftAtMs, this.#handlers.deadlineMs(now));
+    this.#dueMs = Math.min(atMs, this.#timerAtMs);
     // A later deadline keeps the armed timer: it fires early, has nothing to do and is armed again. Saves a timer a turn.
     if (this.#timer !== undefined && this.#timerAtMs <= atMs) return;
     this.#timer?.cancel();

@@ -18,10 +18,12 @@ import { otherHistory, refuseOtherData } from "./corruption.js";
 import { type MemberCounters, newCounters } from "./counters.js";
 import { raiseNoSpace } from "./disk-room.js";
 import { Gate } from "./gate.js";
+import { Handover } from "./handover.js";
+import { Health } from "./health.js";
 import { Installation } from "./installation.js";
 import { Leadership } from "./leadership.js";
 import { Lessor } from "./lessor.js";
-import { LEASE_FRESH_MS, REQUEST_TIMEOUT_MS, SWEEP_MS, TUNING, WATCH_LEADERLESS_ELECTIONS } from "./limits.js";
+import { SLOW_SYNC_MS, SWEEP_MS, TUNING } from "./limits.js";
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
 import type { MemberParts } from "./options.js";
@@ -32,11 +34,13 @@ import { Reads } from "./reads.js";
 import { CannotRecover } from "./refusals.js";
 import { Removal } from "./removal.js";
 import { Repair } from "./repair.js";
-import { SnapshotReceiver, SnapshotSender } from "./snapshots.js";
+import { SnapshotReceiver } from "./snapshot-receiver.js";
+import { SnapshotSender } from "./snapshot-sender.js";
 import { answerSpotCheck, SpotCheck } from "./spot-check.js";
 import { PeerStarts } from "./starts.js";
 import { type Opened, openParts } from "./startup.js";
 import type { StateStore } from "./state-store.js";
+import { type Times, timesOf } from "./times.js";
 import { Turn, type TurnParts } from "./turn.js";
 import { addUpkeep } from "./upkeep.js";
 import { SPEAKS } from "./versions.js";
@@ -62,6 +66,8 @@ export class StoreMember {
   readonly waiters: Waiters<Applied>;
   readonly lessor: Lessor;
   readonly gate: Gate;
+  readonly times: Times;
+  readonly health: Health;
   readonly counters: MemberCounters = newCounters();
   readonly #store: StateStore;
   readonly #wal: Wal;
@@ -76,6 +82,7 @@ export class StoreMember {
   readonly #compaction: Compaction;
   readonly #turn: Turn;
   readonly #repair: Repair;
+  readonly #handover: Handover;
   readonly #limits: LimitsKeeper;
   readonly #spotCheck: SpotCheck;
   readonly #sender: SnapshotSender;
@@ -105,8 +112,9 @@ export class StoreMember {
     this.#wal = wal;
     this.#promise = promise;
     this.#starts = new PeerStarts(promise, fatal);
-    this.reads = new Reads(host.random.uint32());
-    this.lessor = new Lessor(clock, tuning.leaseCheckpointMs);
+    this.times = timesOf(config);
+    this.reads = new Reads(this.times.readRetryMs, host.random.uint32());
+    this.lessor = new Lessor(clock, this.times, tuning.leaseCheckpointMs);
     this.gate = new Gate(this);
     this.#chores = new Chores(clock, parts.late);
     this.#removal = new Removal(host, parts.removed);
@@ -115,18 +123,16 @@ export class StoreMember {
     this.#leadership = new Leadership(raft.status(), { nowMs: clock.monotonicMs(), log, counters });
     this.#proposals = new Proposals({ origin, version: () => state.members.version, requestBytesMax: config.requestBytesMax, clock, loop });
     this.waiters = this.#proposals.waiters;
-    this.#writer = new LogWriter(wal, promise, {
-      persisted: (last) => loop.enqueue({ kind: "persisted", term: last.term, index: last.index }),
-      send: (messages) => this.peers.send(messages),
-      fatal,
-    });
+    this.#writer = this.#createWriter(fatal);
+    this.health = new Health(this, this.#writer, log);
+    this.#handover = new Handover(this, this.health, loop);
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
     const base = { parts, raft, state, store, wal, promise, loop, counters, failed, fatal };
     const checkpoints = new Checkpoints({ ...base, keepEntries: config.keepEntries, periodMs: tuning.checkpointMs });
     this.#checkpoints = checkpoints;
     this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords });
-    this.#sender = new SnapshotSender({ backend: store, peers: this.peers, clock, log, chunkBytes: tuning.snapshotChunkBytes, fatal });
+    this.#sender = new SnapshotSender({ ...host, backend: store, peers: this.peers, config, chunkBytes: tuning.snapshotChunkBytes, fatal });
     const shared = { ...base, leadership: this.#leadership, writer: this.#writer, checkpoints };
     const turn = this.#createTurn(shared, origin, opened.hardState);
     this.#turn = turn;
@@ -153,8 +159,20 @@ export class StoreMember {
     return new Turn(parts, hardState);
   }
 
+  #createWriter(fatal: (error: unknown) => void): LogWriter {
+    return new LogWriter(this.#wal, this.#promise, {
+      persisted: (last) => this.#loop.enqueue({ kind: "persisted", term: last.term, index: last.index }),
+      send: (messages) => this.peers.send(messages),
+      nowMs: () => this.nowMs(),
+      written: (tookMs) => {
+        if (tookMs > SLOW_SYNC_MS) this.parts.host.log.warn("slow fdatasync", { tookMs: Math.round(tookMs), expectedMs: SLOW_SYNC_MS });
+      },
+      fatal,
+    });
+  }
+
   #createLoop(fatal: (error: unknown) => void): Loop {
-    return new Loop(this.parts.host.clock, {
+    return new Loop(this.parts.host.clock, this.parts.config, {
       turn: (events, nowMs) => this.#turn.run(events, nowMs),
       ticksUntilDeadline: () => this.raft.ticksUntilDeadline(),
       deadlineMs: (nowMs) => Math.min(nowMs + this.reads.msUntilRetry(nowMs), this.#checkpoints.dueMs),
@@ -171,6 +189,7 @@ export class StoreMember {
       self: config.id,
       clusterId: config.clusterId,
       speaks: SPEAKS,
+      answerMs: this.times.answerMs,
       clusterVersion: () => this.state.members.clusterVersion,
       limits: ownLimits(config),
       start: this.#starts.own,
@@ -250,7 +269,7 @@ export class StoreMember {
   /** A majority confirmed moments ago that no other member leads, and what any client was told before is applied here. */
   get surelyLeads(): boolean {
     const { confirmedMs } = this.reads;
-    if (!this.isLeader || confirmedMs < this.#leadership.roleSinceMs || this.nowMs() - confirmedMs > LEASE_FRESH_MS) return false;
+    if (!this.isLeader || confirmedMs < this.#leadership.roleSinceMs || this.nowMs() - confirmedMs > this.times.leaseFreshMs) return false;
     // Followers that have an entry durably can commit it, apply it and answer while our own disk is still writing.
     return this.raft.status().commit <= this.state.appliedIndex;
   }
@@ -285,6 +304,10 @@ export class StoreMember {
   /** The cluster's version, the newest that this release has, and the members that stand between the two. */
   get versions(): { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] } {
     return { cluster: this.state.members.version, newest: SPEAKS, blockers: upgradeBlockers(this) };
+  }
+  /** `HealthPort` says more. */
+  get isBusy(): boolean {
+    return this.reads.isBusy || this.waiters.size > 0 || this.#receiver.isReceiving;
   }
   get transferring(): boolean {
     return this.#leadership.isTransferring;
@@ -377,7 +400,7 @@ export class StoreMember {
     return this.reads.waitApplied(at, this.#deadline(context));
   }
   #deadline(context: CallContext): number {
-    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.nowMs() + REQUEST_TIMEOUT_MS);
+    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.nowMs() + this.times.requestMs);
   }
 
   openWatch(sink: WatchSink, context: CallContext): MemberWatchStream {
@@ -394,9 +417,9 @@ export class StoreMember {
     return this.#checkpoints.now();
   }
 
-  transferLeadership(to: MemberId): void {
+  transferLeadership(to: MemberId, how?: { readonly isEager: boolean }): void {
     this.#leadership.isTransferring = true;
-    this.#loop.enqueue({ kind: "transferLeadership", to });
+    this.#loop.enqueue({ kind: "transferLeadership", to, ...how });
   }
   /** Makes the learner a voter; only the leader knows how far its log is. */
   promoteHere(id: MemberId): Promise<void> {
@@ -479,7 +502,7 @@ export class StoreMember {
 
   async #handOver(): Promise<void> {
     if (!this.isLeader) return;
-    const heir = this.#heir();
+    const heir = this.#handover.heir();
     if (heir === undefined) return;
     const done = new Promise<void>((resolve) => {
       const watch = this.observe((s) => {
@@ -491,11 +514,6 @@ export class StoreMember {
     });
     this.transferLeadership(heir);
     await done;
-  }
-
-  #heir(): MemberId | undefined {
-    const { voters } = this.raft.membership();
-    return [...this.raft.progress()].find(([id, p]) => voters.includes(id) && p.recentlyActive && p.kind === "replicate")?.[0];
   }
 
   /** Stored first: with each further start the count comes closer to the one that the peer remembers. */
@@ -521,6 +539,7 @@ export class StoreMember {
   // ---------------------------------------------------------------- what its parts report
 
   #receive(messages: readonly Message[]): void {
+    this.health.heard((messages[0] as Message).from);
     for (const message of messages) this.#loop.add({ kind: "receive", message });
     this.#loop.wake();
   }
@@ -552,7 +571,7 @@ export class StoreMember {
   /** This member's data differs from the others'. */
   #stepAside(): void {
     this.#watches.endAll(new EtcdError("corrupt"));
-    const heir = this.#heir();
+    const heir = this.#handover.heir();
     if (heir !== undefined) this.transferLeadership(heir);
   }
 
@@ -565,16 +584,20 @@ export class StoreMember {
     this.#loop.enqueue({ kind: "snapshotSent", peer, outcome });
   }
 
-  /** Ends what has waited beyond its deadline. */
+  /** Ends what has waited beyond its deadline, and what a sick member cannot serve. */
   #sweep(): void {
     const now = this.nowMs();
     const code = this.#leadership.isLeaderKnown ? "timeout" : "timeoutLeaderFail";
     this.#proposals.expire(now, code);
     this.reads.expire(now, code);
     this.gate.tokens.sweep(now);
-    const patienceMs = WATCH_LEADERLESS_ELECTIONS * this.parts.config.electionMs;
-    if (this.#leadership.leaderlessMs(now) <= patienceMs) return;
+    this.health.check();
+    this.#handover.check();
+    if (!this.health.isLeftBehind) return;
     this.#watches.endLeaderless();
+    // Without a leader there may be no better member, and etcd keeps the other watches open. With one, the cluster goes on without us.
+    if (this.health.sickness === "diskStalled" && this.#leadership.isLeaderKnown) this.#watches.endAll(new EtcdError("unhealthy"));
+    if (this.health.sickness !== "noLeader") return;
     this.#repair.warnIfBlocked(this.peers.views().flatMap(({ id, up }) => (up ? [] : [this.state.members.get(id)?.name || hexId(id)])));
   }
 }

@@ -1,7 +1,9 @@
-import { leaseId, type MemberId, memberId } from "../../base/index.js";
-import { type Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../wire/gen/trimast-peer.js";
+import { leaseId, type MemberId, memberId, NO_BYTES, NO_MEMBER } from "../../base/index.js";
+import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../wire/gen/trimast-peer.js";
 import { type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult } from "../api/index.js";
-import type { Peers } from "../peer/index.js";
+import type { CallOutcome, Peers } from "../peer/index.js";
+import { majorityRoundTripMs, type RoundTripPort } from "./handover.js";
+import type { MemberHealth } from "./health.js";
 import { HASH_RECORDS } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
@@ -15,7 +17,8 @@ export interface HashPort extends Pick<StatePort, "mvcc"> {
   readonly hasState: boolean;
   readonly parts: Pick<MemberParts, "host">;
 }
-export interface AnswerPort extends RenewalPort, HashPort {
+export interface AnswerPort extends RenewalPort, HashPort, RoundTripPort {
+  readonly health: MemberHealth;
   promoteHere(id: MemberId): Promise<void>;
   spotCheckHere(call: Call): AnswerInit;
 }
@@ -45,6 +48,12 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
       return {};
     case CallKind.FREE_DISK:
       return { freeDiskBytes: await member.parts.host.disk.freeBytes() };
+    case CallKind.MAJORITY_ROUND_TRIP: {
+      const ms = await majorityRoundTripMs(member);
+      // A member that is behind may be so because of the caller's links.
+      const isFit = Number.isFinite(ms) && (member.health.sickness ?? "behind") === "behind";
+      return isFit ? { roundTripMs: Math.ceil(ms) } : { error: new EtcdError("unhealthy").message };
+    }
     default:
       return { error: "unknown call" };
   }
@@ -75,23 +84,44 @@ export interface AskLeaderPort extends LeadershipPort, ClockPort {
   readonly parts: Pick<MemberParts, "host">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
+  observe(run: () => void): { stop(): void };
+}
+
+/** A leader that was replaced may never answer. */
+function callWhileLeading(member: AskLeaderPort, leader: MemberId, call: CallInit): Promise<CallOutcome> {
+  return new Promise((resolve) => {
+    const settle = (outcome: CallOutcome): void => {
+      watch.stop();
+      resolve(outcome);
+    };
+    const watch = member.observe(() => {
+      if (member.status.leader !== leader && member.status.leader !== NO_MEMBER) settle("unreachable");
+    });
+    void member.peers.call(leader, call).then(settle);
+  });
+}
+
+export interface LeaderQuestion<T> {
+  readonly deadlineMs: number;
+  readonly here: () => Promise<T>;
+  readonly read: (answer: Answer) => T;
+  /** True for the refusal that a repeated call gets if the unanswered one was carried out. */
+  readonly isDone?: (code: EtcdCode) => boolean;
 }
 
 /** Asks the leader, whichever member that is, until the deadline; the question must be one that may be asked twice. */
-export async function askLeader<T>(
-  member: AskLeaderPort,
-  call: CallInit,
-  options: { readonly deadlineMs: number; readonly here: () => Promise<T>; readonly read: (answer: Answer) => T },
-): Promise<T> {
-  for (;;) {
+export async function askLeader<T>(member: AskLeaderPort, call: CallInit, options: LeaderQuestion<T>): Promise<T> {
+  for (let isRepeated = false; ; ) {
     const leader = member.status.leader;
     try {
       if (leader === member.id) return await options.here();
       if (leader !== 0n) {
-        const outcome = await member.peers.call(leader, call);
+        const outcome = await callWhileLeading(member, leader, call);
         if (outcome !== "unreachable") return read(outcome, options.read);
+        isRepeated = true;
       }
     } catch (error) {
+      if (isRepeated && error instanceof EtcdError && options.isDone?.(error.code)) return options.read(Answer.from(NO_BYTES));
       if (!(error instanceof EtcdError && error.code === "notLeader")) throw error;
     }
     if (member.stopped) throw new EtcdError("stopped");

@@ -1,6 +1,6 @@
 import type { Index } from "../../base/index.js";
 import { type EtcdCode, EtcdError, Later } from "../api/index.js";
-import { READ_REFUSED_RETRY_MS, READ_RETRY_MS, READS_WAITING_MAX, SHARED_DEADLINE_MS, TOKENS_WAITING_MAX } from "./limits.js";
+import { READ_REFUSED_RETRY_MS, READS_WAITING_MAX, SHARED_DEADLINE_MS, TOKENS_WAITING_MAX } from "./limits.js";
 
 /** Resolved when a read is linearizable. */
 type Reader = Later<void>;
@@ -11,17 +11,25 @@ interface WaitingRead {
   readonly deadlineMs: number;
 }
 
-/** Linearizable reads: all that arrive while a round is in flight share the next one. */
+/** One question to the leader. Its answer confirms its own reads and those of all earlier rounds. */
+interface Round {
+  readonly context: number;
+  readonly startedMs: number;
+  reads: WaitingRead[];
+  isRefused: boolean;
+}
+
+/** Linearizable reads: all that arrive while a round is in flight share the next one. A slow round is joined by another, not replaced. */
 export class Reads {
   #waiting: WaitingRead[] = [];
   /** Reads in `#waiting`. */
   #count = 0;
-  #inFlight: WaitingRead[] = [];
+  #inFlight: Round[] = [];
+  readonly #retryMs: number;
   #context: number;
   #retryAtMs = Number.POSITIVE_INFINITY;
   /** Confirmed at an index that is not applied yet. */
   #confirmed: { readonly index: Index; readonly reads: WaitingRead[]; readonly startedMs: number }[] = [];
-  #startedMs = Number.NEGATIVE_INFINITY;
   /** When the newest round was started that a majority answered, up to an index that is applied here. */
   confirmedMs = Number.NEGATIVE_INFINITY;
   /** Waiting for an index that another member reported. */
@@ -30,7 +38,8 @@ export class Reads {
   failed = 0;
 
   /** `firstContext` differs for each process: the answer to a round of the last one may still arrive. */
-  constructor(firstContext = 0) {
+  constructor(retryMs: number, firstContext: number) {
+    this.#retryMs = retryMs;
     this.#context = firstContext;
   }
 
@@ -61,6 +70,10 @@ export class Reads {
     return reader;
   }
 
+  get isBusy(): boolean {
+    return this.#inFlight.length > 0 || this.#waiting.length > 0;
+  }
+
   /** Reads are waiting and no round is in flight. */
   get isAsking(): boolean {
     return this.#inFlight.length === 0 && this.#waiting.length > 0;
@@ -71,13 +84,14 @@ export class Reads {
     const retry = this.#inFlight.length > 0 && nowMs >= this.#retryAtMs;
     if (!retry && (this.#inFlight.length > 0 || this.#waiting.length === 0)) return undefined;
     if (retry) this.slow++;
-    // A repeated question gets a new number: an answer to the old one is for fewer reads than now wait.
-    this.#inFlight = this.#inFlight.length === 0 ? this.#waiting : this.#inFlight.concat(this.#waiting);
+    // A refused round gets no answer, so its reads move on: without a leader there are a hundred rounds a second.
+    const refused = this.#inFlight.at(-1)?.isRefused ? this.#inFlight.pop() : undefined;
+    const reads = refused === undefined ? this.#waiting : refused.reads.concat(this.#waiting);
+    this.#inFlight.push({ context: ++this.#context, startedMs: nowMs, reads, isRefused: false });
     this.#waiting = [];
     this.#count = 0;
-    this.#retryAtMs = nowMs + READ_RETRY_MS;
-    this.#startedMs = nowMs;
-    return ++this.#context;
+    this.#retryAtMs = nowMs + this.#retryMs;
+    return this.#context;
   }
 
   /** Milliseconds until nextRound should be called again. */
@@ -86,14 +100,18 @@ export class Reads {
   }
 
   answered(context: number, index: Index, applied: Index): void {
-    if (context !== this.#context || this.#inFlight.length === 0) return;
-    this.#confirmed.push({ index, reads: this.#inFlight, startedMs: this.#startedMs });
-    this.#inFlight = [];
+    const at = this.#inFlight.findIndex((round) => round.context === context);
+    const startedMs = this.#inFlight[at]?.startedMs;
+    if (startedMs === undefined) return;
+    for (const { reads } of this.#inFlight.splice(0, at + 1)) this.#confirmed.push({ index, reads, startedMs });
+    this.#dropSpentRounds();
     this.applied(applied);
   }
 
   refused(context: number, nowMs: number): void {
-    if (context !== this.#context || this.#inFlight.length === 0) return;
+    const round = this.#inFlight.at(-1);
+    if (round?.context !== context) return;
+    round.isRefused = true;
     this.#retryAtMs = Math.min(this.#retryAtMs, nowMs + READ_REFUSED_RETRY_MS);
   }
 
@@ -128,9 +146,15 @@ export class Reads {
     };
     this.#waiting = this.#waiting.filter(keep);
     this.#count = this.#waiting.reduce((sum, read) => sum + read.readers.length, 0);
-    this.#inFlight = this.#inFlight.filter(keep);
+    for (const round of this.#inFlight) round.reads = round.reads.filter(keep);
+    this.#dropSpentRounds();
     this.#behind = this.#behind.filter((b) => keep(b.read));
-    this.#confirmed = this.#confirmed.map((c) => ({ ...c, reads: c.reads.filter(keep) }));
+    this.#confirmed = this.#confirmed.map((c) => ({ ...c, reads: c.reads.filter(keep) })).filter((c) => c.reads.length > 0);
+  }
+
+  /** No read waits for these, or for a round before them. */
+  #dropSpentRounds(): void {
+    while (this.#inFlight[0]?.reads.length === 0) this.#inFlight.shift();
   }
 
   rejectAll(code: EtcdCode): void {

@@ -3,7 +3,7 @@ import { type AnswerInit, type Call, CallKind } from "../../wire/gen/trimast-pee
 import { EtcdError } from "../api/index.js";
 import type { State } from "./applier.js";
 import { askUntilCaughtUp, type CorruptionPort, compareAll, EVERYBODY, type Verdict } from "./corruption.js";
-import { SPOT_CHECK_BEHIND_MS, SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "./limits.js";
+import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "./limits.js";
 
 /** Counters that are equal on all members at one index. Nearly every entry that is applied differently changes one of them for good. */
 function summaryOf({ mvcc, auth, members }: State): number {
@@ -84,7 +84,7 @@ export class SpotCheck {
     const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
     const [hash, summary] = [mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }), summaryOf(state)];
     const verdictOf = async (id: MemberId): Promise<Verdict> => {
-      const answer = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: SPOT_CHECK_BEHIND_MS });
+      const answer = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
       if (answer === undefined) return "unknown";
       const isSame = answer.hash === hash && answer.revision >= revision && (answer.index !== call.index || answer.summary === summary);
       return isSame ? "same" : "different";

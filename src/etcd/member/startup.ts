@@ -8,7 +8,7 @@ import { applySilently, type State } from "./applier.js";
 import { checkpointMeta } from "./checkpoints.js";
 import { ownLimits } from "./cluster-version.js";
 import { writeFounders } from "./founders.js";
-import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, STAGGER_MS, TICK_MS } from "./limits.js";
+import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "./limits.js";
 import { loadState, type StateHooks } from "./load.js";
 import { ClusterMembers } from "./membership.js";
 import { BIRTH, NOTHING, planOpen, type Resume } from "./open.js";
@@ -261,7 +261,7 @@ function keptBefore(checkpoint: LogPosition, entries: readonly Entry[], countMax
 }
 
 function raftConfig({ config, host }: MemberParts): RaftConfig {
-  const { id, electionMs, heartbeatMs, leaseReads, requestBytesMax } = config;
+  const { id, electionMs, heartbeatMs, leaseReads } = config;
   const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
   return {
     id,
@@ -272,6 +272,6 @@ function raftConfig({ config, host }: MemberParts): RaftConfig {
     staggerTicks: ticks(STAGGER_MS),
     jitterTicks: ticks(JITTER_MS),
     leaseReads,
-    limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: requestBytesMax },
+    limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: PROPOSAL_BYTES_MAX },
   };
 }

@@ -1,9 +1,9 @@
-import { CallKind } from "../../wire/gen/trimast-peer.js";
 import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
 import type { Chores } from "./chores.js";
 import type { LimitsKeeper } from "./cluster-version.js";
 import { type CorruptionPort, findOtherData } from "./corruption.js";
 import { DiskRoom } from "./disk-room.js";
+import { roundTripMs } from "./handover.js";
 import type { Lessor } from "./lessor.js";
 import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "./limits.js";
 import type { MemberParts } from "./options.js";
@@ -48,12 +48,11 @@ export function addUpkeep(chores: Chores, member: UpkeepPort, { limits, spotChec
   chores.every(FREE_DISK_CHECK_MS, () => void room.check());
 }
 
-/** A call that asks for nothing: every member answers it, with an error. */
 async function measureWays(member: UpkeepPort): Promise<void> {
   for (const { id } of member.state.members.list()) {
     if (id === member.id) continue;
-    const began = member.nowMs();
-    if ((await member.peers.call(id, { kind: CallKind.NONE })) !== "unreachable") member.parts.roundTrip?.(id, member.nowMs() - began);
+    const ms = await roundTripMs(member, id);
+    if (Number.isFinite(ms)) member.parts.roundTrip?.(id, ms);
   }
 }
 

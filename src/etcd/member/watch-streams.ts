@@ -56,7 +56,7 @@ export class WatchStreams {
     this.#isBehind = true;
   }
 
-  /** No leader has been known for long: ends the streams of clients that require one. */
+  /** Ends the streams of clients that require a leader. */
   endLeaderless(): void {
     for (const stream of [...this.#streams]) if (stream.requireLeader) stream.end(new EtcdError("noLeader"));
   }

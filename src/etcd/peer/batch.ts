@@ -3,6 +3,7 @@ import type { EntryKind, Message } from "../../raft/types.js";
 import type { RaftMessageInit } from "../../wire/gen/trimast-peer.js";
 import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../wire/index.js";
 import { fieldsOf, kindNumber } from "./codec.js";
+import { BATCH_BYTES } from "./limits.js";
 
 /** A frame with a batch of raft messages, encoded by hand: every entry passes here once a follower. The same bytes as the generated codec
  *  gives (a test compares). */
@@ -114,6 +115,22 @@ function putMessage(out: Bytes, from: number, { fields: m, block }: Piece): numb
   at += block.length;
   at = putId(out, at, MESSAGE.fromId, m.fromId);
   return putId(out, at, MESSAGE.toId, m.toId);
+}
+
+/** Splits one peer's messages, in their order. */
+export function batchesOf(messages: readonly Message[]): readonly (readonly Message[])[] {
+  if (messages.length === 1) return [messages];
+  const batches: Message[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const message of messages) {
+    if (bytes >= BATCH_BYTES) {
+      batches.push([]);
+      bytes = 0;
+    }
+    batches.at(-1)?.push(message);
+    if ("entries" in message) for (const { data } of message.entries) bytes += data.length;
+  }
+  return batches;
 }
 
 /** `blocks`: of the frames of one turn, which mostly carry the same entries. */

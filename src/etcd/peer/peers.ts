@@ -17,17 +17,9 @@ import {
   type SnapshotChunkInit,
   type Start,
 } from "../../wire/gen/trimast-peer.js";
-import { batchFrame, EntryBlocks } from "./batch.js";
+import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
-import {
-  CALL_TIMEOUT_MS,
-  CALLS_PENDING_MAX,
-  DELAYED_FRAMES_MAX,
-  FAREWELL_MS,
-  HELLO_TIMEOUT_MS,
-  REDIAL_MS_MAX,
-  REDIAL_MS_MIN,
-} from "./limits.js";
+import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
 
 /** Version of the frames in peer.proto. */
 export const PEER_PROTOCOL = 1;
@@ -57,6 +49,8 @@ export interface PeersOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
   readonly speaks: number;
+  /** How long a dial, a hello and a call wait for their answers. */
+  readonly answerMs: number;
   /** The cluster's version: a member that speaks less is refused. */
   readonly clusterVersion: () => number;
   /** This member's own settings, and which start of its directory this is. */
@@ -213,7 +207,7 @@ export class Peers {
     }));
   }
 
-  /** One frame a peer, whatever the number of messages. */
+  /** One frame a peer, unless that would be a large one. */
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
     const byPeer = new Map<MemberId, Message[]>();
@@ -226,7 +220,8 @@ export class Peers {
     for (const [to, list] of byPeer) {
       const peer = this.#peers.get(to);
       for (const { kind } of peer ? list : []) peer?.messages.set(kind, (peer.messages.get(kind) ?? 0) + 1);
-      if (!peer || !this.#sendBytes(peer, batchFrame(list, blocks))) this.#options.handlers.unreachable(to);
+      if (!peer || !batchesOf(list).every((batch) => this.#sendBytes(peer, batchFrame(batch, blocks))))
+        this.#options.handlers.unreachable(to);
     }
   }
 
@@ -236,7 +231,7 @@ export class Peers {
     if (!peer || peer.calls.size >= CALLS_PENDING_MAX) return Promise.resolve("unreachable");
     const number = this.#nextCall++;
     return new Promise((resolve) => {
-      const timer = this.#options.clock.after(CALL_TIMEOUT_MS, () => this.#settle(peer, number, "unreachable"));
+      const timer = this.#options.clock.after(this.#options.answerMs, () => this.#settle(peer, number, "unreachable"));
       peer.calls.set(number, { resolve, timer });
       if (!this.#sendFrame(peer, { call: { ...call, number } })) this.#settle(peer, number, "unreachable");
     });
@@ -362,14 +357,21 @@ export class Peers {
   #dial(peer: Peer): void {
     const url = peer.urls[peer.dials++ % Math.max(1, peer.urls.length)];
     if (url === undefined) return this.#scheduleRedial(peer);
-    const { clock, net, peerUrls } = this.#options;
+    const { clock, net, peerUrls, answerMs } = this.#options;
+    const waitForAnswer = (): void => {
+      peer.state = { kind: "dialling", link, timer: clock.after(answerMs, () => link.close()) };
+    };
     const link: Link = net.dial(url, {
-      onOpen: () => void link.send(this.#hello({ toId: peer.id, peerUrls })),
+      onOpen: () => {
+        link.send(this.#hello({ toId: peer.id, peerUrls }));
+        if (peer.state.kind !== "dialling" || peer.state.link !== link) return;
+        peer.state.timer?.cancel();
+        waitForAnswer();
+      },
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
       onClose: (reason) => this.#outgoingClosed(peer, link, reason),
     });
-    const timer = clock.after(HELLO_TIMEOUT_MS, () => link.close());
-    peer.state = { kind: "dialling", link, timer };
+    waitForAnswer();
   }
 
   #onOutgoing(peer: Peer, link: Link, bytes: Bytes): void {

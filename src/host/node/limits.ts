@@ -8,11 +8,11 @@ export const HELLO_TIMEOUT_MS = 10_000;
 /** Idle time after which the kernel sends TCP keep-alive probes to the peer. */
 export const TCP_KEEP_ALIVE_MS = 15_000;
 /**
- * How often a member pings each peer that it dialled, and after how many pings without any answer it closes the link. The kernel alone would
+ * How often a member pings each peer that it dialled, and after how long without any answer it closes the link. The kernel alone would
  * retransmit for 15 minutes, and after a long cut it waits up to two minutes before the next attempt.
  */
 export const PEER_PING_MS = 1_000;
-export const PEER_SILENT_PINGS_MAX = 5;
+export const PEER_SILENCE_MS = 5_000;
 /** Share of a core for reading the system's connection tables while clients connect without end, and what may be spent at once before. */
 export const OWNER_SHARE = 0.2;
 export const OWNER_BURST_MS = 1_000;

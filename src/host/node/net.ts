@@ -5,6 +5,8 @@ import type { Link, LinkHandlers, Net } from "../index.js";
 export interface NetLimits {
   readonly linkQueueBytesMax: number;
   readonly frameBytesMax: number;
+  /** A link on which nothing arrives for so long is closed. Default: PEER_SILENCE_MS. */
+  readonly silenceMs?: number;
 }
 
 const STREAM_PATH = "/trimast.peer.v1.Peer/Stream";

@@ -5,14 +5,7 @@ import { UNHEARD } from "../../wire/http/index.js";
 import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
 import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
 import { type EtcdCaller, etcdVersionAt, refuseHttp1 } from "./foreign-peer.js";
-import {
-  HELLO_BYTES_MAX,
-  HELLO_TIMEOUT_MS,
-  PEER_CONNECTIONS_MAX,
-  PEER_PING_MS,
-  PEER_SILENT_PINGS_MAX,
-  TCP_KEEP_ALIVE_MS,
-} from "./limits.js";
+import { HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_CONNECTIONS_MAX, PEER_PING_MS, PEER_SILENCE_MS, TCP_KEEP_ALIVE_MS } from "./limits.js";
 import { openAtEachAddress } from "./name-addresses.js";
 import type { NetLimits } from "./net.js";
 import type { AdmitSocket } from "./socket-owner.js";
@@ -131,7 +124,7 @@ function dial(address: string, handlers: LinkHandlers, { limits, security }: Wir
   socket.once("secureConnect", () => {
     isWaiting = true;
   });
-  const heard = giveUpSilent(socket, () => session.connection.isSettled && session.connection.ping(PING_PAYLOAD));
+  const heard = giveUpSilent(socket, limits, () => session.connection.isSettled && session.connection.ping(PING_PAYLOAD));
   socket.on("data", (chunk: Buffer) => {
     heard();
     isWaiting = false;
@@ -164,10 +157,10 @@ const PING_PAYLOAD = new Uint8Array(8);
  * Pings the peer, and closes the socket when nothing arrives for several pings: the peer or the network between is gone. Returns a function
  * to call for every received chunk. Pings are counted instead of time, so that a stall of this process does not look like silence.
  */
-function giveUpSilent(socket: Socket, ping: () => unknown): () => void {
+function giveUpSilent(socket: Socket, { silenceMs = PEER_SILENCE_MS }: NetLimits, ping: () => unknown): () => void {
   let silent = 0;
   const timer = setInterval(() => {
-    if (silent++ >= PEER_SILENT_PINGS_MAX) socket.destroy(new Error("the peer is silent"));
+    if (silent++ >= silenceMs / PEER_PING_MS) socket.destroy(new Error("the peer is silent"));
     else ping();
   }, PEER_PING_MS);
   socket.once("close", () => clearInterval(timer));

@@ -5,7 +5,7 @@ import { Limits, MemberState, type LimitsInit, type MemberStateInit } from "./tr
 
 export const RaftMessageKind = { NONE: 0, VOTE: 1, VOTE_ANSWER: 2, APPEND: 3, APPEND_ACCEPTED: 4, APPEND_REJECTED: 5, HEARTBEAT: 6, HEARTBEAT_ANSWER: 7, READ_INDEX: 8, READ_INDEX_ANSWER: 9, READ_INDEX_REFUSED: 10, PROPOSE: 11, TIMEOUT_NOW: 12 } as const;
 
-export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7 } as const;
+export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8 } as const;
 
 export interface Frame {
   hello: Hello | undefined;
@@ -475,6 +475,7 @@ export interface Answer {
   freeDiskBytes: number;
   index: number;
   summary: number;
+  roundTripMs: number;
 }
 export interface AnswerInit {
   readonly number?: number | undefined;
@@ -487,6 +488,7 @@ export interface AnswerInit {
   readonly freeDiskBytes?: number | undefined;
   readonly index?: number | undefined;
   readonly summary?: number | undefined;
+  readonly roundTripMs?: number | undefined;
 }
 export const Answer = {
   encode(m: AnswerInit, w: Writer = Writer.create()): Writer {
@@ -500,10 +502,11 @@ export const Answer = {
     if (m.freeDiskBytes) writeCounter(w.uint32(64), m.freeDiskBytes);
     if (m.index) writeCounter(w.uint32(72), m.index);
     if (m.summary) w.uint32(80).uint32(m.summary);
+    if (m.roundTripMs) w.uint32(88).uint32(m.roundTripMs);
     return w;
   },
   decode(r: Reader, end: number = r.len): Answer {
-    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0 };
+    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0 };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -536,6 +539,9 @@ export const Answer = {
           break;
         case 80:
           m.summary = r.uint32();
+          break;
+        case 88:
+          m.roundTripMs = r.uint32();
           break;
         default:
           r.skipType(tag & 7);

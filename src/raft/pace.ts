@@ -1,0 +1,46 @@
+/** Times are in the caller's unit. */
+export interface PaceLimits {
+  readonly bytesMin: number;
+  readonly bytesMax: number;
+  /** How much longer than the fastest one an acknowledgement may take. */
+  readonly queueingMax: number;
+}
+
+export interface Acknowledged {
+  readonly bytes: number;
+  /** Unacknowledged before this acknowledgement. */
+  readonly bytesInFlight: number;
+  readonly sentAt: number;
+}
+
+/**
+ * How many bytes may be on their way to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a
+ * dead leader. The allowance grows while acknowledgements come about as fast as they ever did, and halves when they do not.
+ */
+export class Pace {
+  readonly #limits: PaceLimits;
+  #bytes: number;
+  #fastest = Number.POSITIVE_INFINITY;
+  #shrunkAt = Number.NEGATIVE_INFINITY;
+
+  constructor(limits: PaceLimits) {
+    this.#limits = limits;
+    this.#bytes = limits.bytesMin;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  acknowledged({ bytes, bytesInFlight, sentAt }: Acknowledged, now: number): void {
+    const { bytesMin, bytesMax, queueingMax } = this.#limits;
+    const delay = now - sentAt;
+    this.#fastest = Math.min(this.#fastest, delay);
+    // What was sent before the last cut says nothing about the present allowance.
+    if (sentAt < this.#shrunkAt) return;
+    if (delay > this.#fastest + queueingMax) {
+      this.#bytes = Math.max(bytesMin, Math.min(this.#bytes, bytesInFlight) / 2);
+      this.#shrunkAt = now;
+    } else if (bytesInFlight * 2 >= this.#bytes) this.#bytes = Math.min(bytesMax, this.#bytes + bytes / 2);
+  }
+}
