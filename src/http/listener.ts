@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { type Clock, descriptorOf } from "../host/index.js";
-import { Http2Sockets, KnownCertificates, serveHttp1 } from "../wire/socket/index.js";
+import { Http2Sockets, KnownCertificates, OpenSockets, serveHttp1 } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { withKnown } from "./certificate.js";
 import { http1Server } from "./http1.js";
@@ -40,7 +40,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   const keepAlive = { intervalMs: limits.silenceMs, timeoutMs: limits.pingMs };
   const http2 = new Http2Sockets({ nowMs: () => clock.monotonicMs(), keepAlive, bytesMax: limits.connectionsBytesMax });
   const http1 = http1Server(options);
-  const sockets = new Set<Socket>();
+  const sockets = new OpenSockets(limits.connectionsMax);
   let known = new KnownCertificates();
   let knownFromMs = 0;
   const server = tls.createServer({
@@ -55,11 +55,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
     keepAlive: true,
     keepAliveInitialDelay: limits.silenceMs,
   });
-  server.maxConnections = limits.connectionsMax;
-  server.on("connection", (socket: Socket) => {
-    sockets.add(socket);
-    socket.on("close", () => sockets.delete(socket));
-  });
+  server.on("connection", (socket: Socket) => sockets.admit(socket, descriptorOf(socket)));
   server.on("secureConnection", (socket: TLSSocket) => {
     socket.on("error", () => socket.destroy());
     if (clock.monotonicMs() >= knownFromMs) withKnown(socket, known);

@@ -1,5 +1,6 @@
-import { createServer, type Socket } from "node:net";
-import { serveHttp1 } from "../wire/socket/index.js";
+import { createServer } from "node:net";
+import { descriptorOf } from "../host/index.js";
+import { OpenSockets, serveHttp1 } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { http1Server } from "./http1.js";
 import type { ListenerOptions } from "./listener.js";
@@ -21,14 +22,12 @@ function listenWith(options: PlainOptions, at: TakenAddress): Promise<PlainListe
   const { limits } = options;
   const http1 = http1Server(options);
   http1.maxRequestsPerSocket = 1;
-  const sockets = new Set<Socket>();
+  const sockets = new OpenSockets(limits.connectionsMax);
   const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: limits.silenceMs }, (socket) => {
-    sockets.add(socket);
-    socket.on("close", () => sockets.delete(socket));
+    if (!sockets.admit(socket, descriptorOf(socket))) return;
     socket.on("error", () => socket.destroy());
     serveHttp1(http1, socket);
   });
-  server.maxConnections = limits.connectionsMax;
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen(at, () => {

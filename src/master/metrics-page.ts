@@ -65,7 +65,7 @@ const SERVER: readonly Row[] = [
 
 const STORE: readonly Row[] = [
   gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of the store, history included.", ({ member }) => member.mvcc.sizeBytes()),
-  gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes that a compaction now would keep.", ({ member }) => member.mvcc.sizeInUseBytes()),
+  gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes that a defragmentation would keep.", ({ member }) => member.mvcc.sizeBytes()),
   gauge("etcd_debugging_mvcc_keys_total", "Keys in the store.", ({ member }) => member.mvcc.keyCount()),
   gauge("etcd_debugging_mvcc_current_revision", "The store's revision.", ({ member }) => member.mvcc.revision()),
   gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", ({ member }) => member.mvcc.compactRevision()),

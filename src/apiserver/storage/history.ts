@@ -24,7 +24,7 @@ interface News {
 export class History {
   readonly #lines = new Map<string, Line>();
   /** The newest changes of all, in a ring. */
-  readonly #news: News[] = [];
+  readonly #news: (News | undefined)[] = [];
   #next = 0;
   #count = 0;
   #bytes = 0;
@@ -59,6 +59,10 @@ export class History {
     this.#count--;
     this.#bytes -= sizeOf(oldest);
     markNews(oldest, false);
+    // The ring would keep large objects alive beyond the limit; small ones are not worth the search.
+    if (sizeOf(oldest) <= HISTORY_BYTES_MAX / NEWS_CHANGES_MAX) return;
+    const at = this.#news.findIndex((news) => news?.change === oldest);
+    if (at >= 0) this.#news[at] = undefined;
   }
   #setNews(news: News): void {
     markNews(news.change, true);
@@ -146,4 +150,5 @@ function markNews(change: CacheChange, isNews: boolean): void {
   if (change.object) change.object.isNews = isNews;
   if (change.previous) change.previous.isNews = isNews;
 }
-const sizeOf = (c: CacheChange): number => (c.object?.size ?? 0) + c.key.length;
+/** A replaced or deleted object is kept alive by its change alone. Adding both sizes would count most versions twice. */
+const sizeOf = (c: CacheChange): number => Math.max(c.object?.size ?? 0, c.previous?.size ?? 0) + c.key.length;

@@ -187,10 +187,12 @@ async function atRevision(x: Exchange, scan: Scan & { readonly revision: number 
 const PAGE_KEYS = 500;
 async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }): Promise<Listed> {
   const items: CachedObject[] = [];
-  let from = scan.from;
+  let { from, revision } = scan;
   for (;;) {
     const wanted = scan.limit > 0 && scan.filter.all ? scan.limit - items.length : PAGE_KEYS;
-    const got = await storePage(x, scan, from, wanted);
+    const got = await storePage(x, { prefix: scan.prefix, revision }, from, wanted);
+    // The first page decides the revision of the others.
+    revision ||= got.revision;
     const found = got.items.map((stored) => cachedOr(x, stored));
     const asked = scan.filter.all ? undefined : convertedAhead(x.found.row, found);
     if (asked !== undefined) await asked;
@@ -199,11 +201,11 @@ async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }
       items.push(item);
       if (scan.limit > 0 && items.length === scan.limit) {
         const more = i < found.length - 1 || got.more;
-        return page(items, more ? `${item.key}\0` : undefined, scan.revision || got.revision, scan, got.count - (i + 1));
+        return page(items, more ? `${item.key}\0` : undefined, revision, scan, got.count - (i + 1));
       }
     }
     const last = found.at(-1);
-    if (!got.more || !last) return page(items, undefined, scan.revision || got.revision, scan, 0);
+    if (!got.more || !last) return page(items, undefined, revision, scan, 0);
     from = `${last.key}\0`;
   }
 }

@@ -312,7 +312,8 @@ export class MemberApi implements EtcdApi {
       header: m.header(),
       version: ETCD_VERSION,
       dbSize: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
-      dbSizeInUse: Math.max(m.mvcc.sizeInUseBytes(), MIN_DB_BYTES),
+      // In etcd the difference is what a defragmentation frees. History is in use, and a compaction lowers `dbSize` by itself.
+      dbSizeInUse: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
       dbSizeQuota: m.quotaBytes,
       leader: m.status.leader,
       raftIndex: m.raft.status().commit,

@@ -1,7 +1,7 @@
 import { createServer as createHttp, type RequestListener } from "node:http";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { addressOf, type Endpoint } from "../../host/index.js";
-import { hasUnanswered, serveAsOrdinary, serveHttp1 } from "../../wire/socket/index.js";
+import { addressOf, descriptorOf, type Endpoint } from "../../host/index.js";
+import { hasUnanswered, OpenSockets, serveAsOrdinary, serveHttp1 } from "../../wire/socket/index.js";
 import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
 import { CONNECTIONS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
@@ -47,7 +47,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       if (hasUnanswered(request, socket)) socket.destroy();
       else if (!upgrade({ request, socket, head })) serveAsOrdinary(http, { request, socket, head });
     });
-  const sockets = new Set<Socket>();
+  const sockets = new OpenSockets(CONNECTIONS_MAX);
   /** Those that have not said yet what they speak, their handshake included. */
   const undecided = new Map<string, Socket>();
   const past = { receivedBytes: 0, sentBytes: 0 };
@@ -67,10 +67,9 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
   };
   const secured = secure?.(listen);
   const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: TCP_KEEP_ALIVE_MS }, (socket) => {
+    if (!sockets.admit(socket, descriptorOf(socket))) return;
     const key = keyOf(socket);
-    sockets.add(socket);
     socket.on("close", () => {
-      sockets.delete(socket);
       if (undecided.get(key) === socket) undecided.delete(key);
       past.receivedBytes += socket.bytesRead;
       past.sentBytes += socket.bytesWritten;
@@ -84,7 +83,6 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     else if (options.plainToo) firstByte(socket, (byte) => (byte === HANDSHAKE ? secured.take(socket) : listen(socket)));
     else secured.take(socket);
   });
-  server.maxConnections = CONNECTIONS_MAX;
   await listenAt(server, endpoint);
   const address = server.address();
   return {

@@ -178,6 +178,7 @@ function duplex(
   };
   const handlers: RpcStreamHandlers = method.open(contextOf(call, serving), {
     write: (message: Bytes) => open && call.write(Buffer.from(message)),
+    throttle: (backlogBytes) => void (backlogBytes > 0 ? call.pause() : call.resume()),
     end: () => {
       if (finish(0)) call.end();
     },

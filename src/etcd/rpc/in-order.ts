@@ -1,14 +1,15 @@
 import type { Bytes } from "../../base/index.js";
 import { GRPC, Later, type Listener, type Soon } from "../api/index.js";
+import { BACKLOG_MESSAGE_OVERHEAD_BYTES, BACKLOG_MESSAGES_MAX } from "./limits.js";
 import type { RpcStream, RpcStreamHandlers } from "./method.js";
 import { RpcError } from "./status.js";
 
 interface Questions {
-  /** How many may wait for their answers on one stream. */
+  /** How many may be in progress on one stream. With more, the stream is not read: etcd reads no faster than it answers. */
   readonly pendingMax: number;
   /** What they are called in the error of one too many. */
   readonly what: string;
-  /** Starts at once, whatever waits before it. */
+  /** Starts without waiting for earlier answers. */
   answer(message: Bytes): Soon<Bytes>;
 }
 
@@ -41,6 +42,13 @@ class Line implements RpcStreamHandlers {
   #first: Owed | undefined;
   #last: Owed | undefined;
   #pending = 0;
+  /** Messages that have not been started, from `#backlogAt` on. */
+  #backlog: Bytes[] = [];
+  #backlogAt = 0;
+  #backlogBytes = 0;
+  #isStarting = false;
+  /** The client does not read its answers. */
+  #isBlocked = false;
   #state: "open" | "ended" | "closed" = "open";
 
   constructor(stream: RpcStream, questions: Questions) {
@@ -50,9 +58,32 @@ class Line implements RpcStreamHandlers {
 
   message(message: Bytes): void {
     if (this.#state !== "open") return;
-    const { pendingMax, what } = this.#questions;
-    if (this.#pending >= pendingMax) return this.#fail(new RpcError(GRPC.resourceExhausted, `too many ${what} wait on this stream`));
-    this.#begin(message, this.#append());
+    if (this.#backlog.length === 0 && this.#hasRoom) return this.#begin(message, this.#append());
+    if (this.#backlog.length >= BACKLOG_MESSAGES_MAX)
+      return this.#fail(new RpcError(GRPC.resourceExhausted, `too many ${this.#questions.what} wait on this stream`));
+    // A copy: a view would keep the socket's whole chunk alive.
+    this.#backlog.push(Buffer.from(message));
+    this.#backlogBytes += message.length + BACKLOG_MESSAGE_OVERHEAD_BYTES;
+    this.#stream.throttle?.(this.#backlogBytes);
+  }
+  get #hasRoom(): boolean {
+    return this.#pending < this.#questions.pendingMax && !this.#isBlocked && this.#state !== "closed";
+  }
+  /** Starts what was set aside, and ends the stream after its last answer. */
+  #proceed(): void {
+    // An answer that is ready immediately leads back here.
+    if (this.#isStarting) return;
+    if (this.#backlog.length > 0) {
+      this.#isStarting = true;
+      while (this.#backlogAt < this.#backlog.length && this.#hasRoom) this.#begin(this.#backlog[this.#backlogAt++] as Bytes, this.#append());
+      this.#isStarting = false;
+      if (this.#backlogAt < this.#backlog.length) return;
+      this.#backlog = [];
+      this.#backlogAt = 0;
+      this.#backlogBytes = 0;
+      this.#stream.throttle?.(0);
+    }
+    if (this.#state === "ended" && this.#first === undefined) this.#end();
   }
   #append(): Owed {
     const owed = new Owed(this);
@@ -82,20 +113,20 @@ class Line implements RpcStreamHandlers {
     for (let next: Owed | undefined = owed; next !== undefined; next = this.#first) {
       const { outcome } = next;
       if (this.#state === "closed") return;
-      if (outcome instanceof Uint8Array) this.#stream.write(outcome);
+      if (outcome instanceof Uint8Array) this.#isBlocked = !this.#stream.write(outcome);
       else if (outcome.kind === "failed") return this.#fail(outcome.error);
-      else return;
+      else break;
       this.#first = next.next;
       if (this.#first === undefined) this.#last = undefined;
       this.#pending--;
     }
-    if (this.#state === "ended") this.#end();
+    this.#proceed();
   }
 
   ended(): void {
     if (this.#state !== "open") return;
     this.#state = "ended";
-    if (this.#first === undefined) this.#end();
+    this.#proceed();
   }
   #end(): void {
     this.#state = "closed";
@@ -108,7 +139,10 @@ class Line implements RpcStreamHandlers {
   closed(): void {
     this.#state = "closed";
   }
-  drained(): void {}
+  drained(): void {
+    this.#isBlocked = false;
+    this.#proceed();
+  }
 }
 
 /** The handlers of a stream on which every message gets one answer, in the order of the messages. The first error ends the stream. */

@@ -1,7 +1,11 @@
 /** Above --max-request-bytes, for the envelope: etcd's grpcOverheadBytes. */
 export const GRPC_OVERHEAD_BYTES = 512 * 1024;
-/** Renewals asked for on one stream and not answered yet. */
+/** Renewals in progress on one stream; with more, the stream is not read. */
 export const KEEP_ALIVES_PENDING_MAX = 10_000;
+/** Messages that still arrive on a stream that is not read: more than fit in its window. Only the gateway, which has none, gets here. */
+export const BACKLOG_MESSAGES_MAX = 256 * 1024;
+/** Memory of such a message besides its bytes. */
+export const BACKLOG_MESSAGE_OVERHEAD_BYTES = 100;
 /** First bytes of a connection must say within this what it speaks. */
 export const SNIFF_TIMEOUT_MS = 10_000;
 /** Client connections at once. */

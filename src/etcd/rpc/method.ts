@@ -22,6 +22,8 @@ export interface RpcStream {
   write(message: Bytes): boolean;
   /** The same for messages that have their heads already, one behind the other. */
   writeFramed?(messages: Bytes): boolean;
+  /** Reports the size of the messages that were set aside. Until it is 0 again, the transport stops reading, if it can. */
+  throttle?(backlogBytes: number): void;
   end(): void;
   fail(error: unknown): void;
 }

@@ -33,12 +33,14 @@ export interface GrpcCall {
   write(message: Bytes): boolean;
   /** Like `write`, for several messages that already have their headers. */
   writeFramed(messages: Bytes): boolean;
-  /** Ends a unary call: sends one message and an OK status. */
+  /** Ends a unary call: sends one message, which must not change any more, and an OK status. */
   finish(message: Bytes): void;
   end(status: CallStatus): void;
   readonly isOpen: boolean;
   /** Reports how many bytes the handler buffers until the client has sent everything. They count against its connection. */
   hold(bytes: number): void;
+  /** Reports the size of the messages that the handler has set aside. Until it is 0 again, the client's window is not enlarged. */
+  throttle(backlogBytes: number): void;
   /** Called once when the call ends, however it ended. */
   onOver: (() => void) | undefined;
 }
@@ -220,6 +222,14 @@ class ServerCall implements GrpcCall, Part {
     this.#byHandler += bytes;
   }
 
+  throttle(backlogBytes: number): void {
+    if (this.#over) return;
+    this.#byHandler = backlogBytes;
+    if (backlogBytes > 0) return this.#session.connection.pause(this.#stream);
+    this.#count(this.#reader?.heldBytes ?? 0);
+    this.#session.connection.resume(this.#stream);
+  }
+
   #count(bytes: number): void {
     this.#session.heldBytes += bytes - this.#counted;
     this.#counted = bytes;
@@ -281,7 +291,13 @@ class ServerCall implements GrpcCall, Part {
 
   finish(message: Bytes): void {
     if (this.#over) return;
-    this.write(message);
+    if (message.length <= HTTP2_LIMITS.OUT_PAUSE_BYTES) this.write(message);
+    else {
+      // Data in one part waits without being copied.
+      this.accept();
+      for (const part of [Buffer.from(messageHead(message.length)), message])
+        this.#session.connection.sendData(this.#stream, NO_BYTES, part, false);
+    }
     this.#close(OK_TRAILERS);
   }
 

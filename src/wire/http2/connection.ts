@@ -493,9 +493,12 @@ export class Http2Connection<App = unknown> {
   #onReset(streamId: number, input: Buffer, from: number, end: number): void {
     if (end - from !== 4) throw new ConnectionError(ERROR.frameSize, "RST_STREAM");
     if (streamId === NO_STREAM || this.#isIdle(streamId)) throw new ConnectionError(ERROR.protocol, "RST_STREAM on an idle stream");
-    this.#countReset();
     const stream = this.#streams.get(streamId);
-    if (stream) this.#drop(stream, input.readUInt32BE(from));
+    // The reset crossed the end of our response.
+    if (stream === undefined) return this.#countEcho();
+    // Cancelling is how clients end a watch or a single keep-alive. Only work that is abandoned before any response is a rapid reset.
+    if (!stream.headersSent) this.#countReset();
+    this.#drop(stream, input.readUInt32BE(from));
   }
 
   #onSettings(flags: number, streamId: number, input: Buffer, from: number, end: number): void {
@@ -774,6 +777,7 @@ export class Http2Connection<App = unknown> {
 
   #writeHeaders(stream: Http2Stream<App>, headers: HeaderBlock, endStream: boolean): void {
     this.#pings?.spoke();
+    stream.headersSent = true;
     const fields = headers instanceof Uint8Array ? headers : this.#encoder.encode(headers);
     // After this we do not use the table, so any smaller size is confirmed as 0.
     const block = this.#tableUpdateDue ? Buffer.concat([TABLE_OF_NOTHING, fields]) : fields;

@@ -24,7 +24,7 @@ export const OUT_PAUSE_BYTES = 1024 * 1024;
 export const OUT_CUT_BYTES = 256 * 1024 * 1024;
 /** Frames per period without useful work (PING, SETTINGS, PRIORITY, empty DATA, WINDOW_UPDATE, RST_STREAM); more are a flood. */
 export const IDLE_FRAMES_MAX = 10_000;
-/** Streams that the peer may reset per period: CVE-2023-44487. */
+/** Streams that the peer may reset per period before their response has begun: CVE-2023-44487. */
 export const RESETS_MAX = 1_000;
 export const FLOOD_PERIOD_MS = 10_000;
 /** Incomplete messages, and messages whose stream has not ended, over all streams of a connection. */

@@ -21,6 +21,7 @@ export class Http2Stream<App = unknown> {
   remoteClosed = false;
   localClosed = false;
   headersSeen = false;
+  headersSent = false;
   pending: Pending[] | undefined;
   pendingBytes = 0;
   app: App | undefined;

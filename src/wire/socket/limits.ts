@@ -14,3 +14,5 @@ export const LATE_PERIODS_MAX = 2;
 export const MUCH_BYTES = 4 * 1024;
 /** Clients' certificates whose chains are remembered. */
 export const CERTIFICATES_KEPT = 1_000;
+/** Descriptors below RLIMIT_NOFILE that clients never get: for the log, the database and other members. etcd reserves as many. */
+export const DESCRIPTORS_RESERVED = 150;

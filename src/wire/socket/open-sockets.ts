@@ -1,0 +1,73 @@
+import { readFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import { DESCRIPTORS_RESERVED } from "./limits.js";
+
+/** The connections of one listener, within its own limit and that of the process. */
+export class OpenSockets implements Iterable<Socket> {
+  readonly #max: number;
+  readonly #all = new Set<Socket>();
+  /** Those that may not have sent anything yet, oldest first. */
+  readonly #silent = new Set<Socket>();
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  /**
+   * Returns false, and closes the socket, if there is no room for it. The system gives out the lowest free descriptor, so a high one proves
+   * that all lower ones are taken, by whichever listener or thread: nothing has to be counted.
+   */
+  admit(socket: Socket, descriptor: number | undefined): boolean {
+    const isReserved = descriptor !== undefined && descriptor >= firstReservedDescriptor();
+    const hasRoom = (!isReserved && this.#all.size < this.#max) || this.#closeOldestSilent();
+    // A reserved descriptor is never kept, but the client's next attempt finds the one that was just freed.
+    if (isReserved || !hasRoom) {
+      socket.destroy();
+      return false;
+    }
+    this.#all.add(socket);
+    this.#silent.add(socket);
+    socket.on("close", () => this.#forget(socket));
+    return true;
+  }
+
+  has(socket: Socket): boolean {
+    return this.#all.has(socket);
+  }
+  [Symbol.iterator](): Iterator<Socket> {
+    return this.#all.values();
+  }
+
+  #closeOldestSilent(): boolean {
+    for (const socket of this.#silent) {
+      this.#silent.delete(socket);
+      if (socket.bytesRead > 0) continue;
+      this.#forget(socket);
+      socket.destroy();
+      return true;
+    }
+    return false;
+  }
+  #forget(socket: Socket): void {
+    this.#all.delete(socket);
+    this.#silent.delete(socket);
+  }
+}
+
+let firstReserved: number | undefined;
+function firstReservedDescriptor(): number {
+  if (firstReserved === undefined) {
+    const limit = openFilesMax();
+    firstReserved = limit - Math.min(DESCRIPTORS_RESERVED, limit / 2);
+  }
+  return firstReserved;
+}
+
+/** RLIMIT_NOFILE, which only Linux shows cheaply. */
+function openFilesMax(): number {
+  try {
+    return Number(/Max open files\s+(\d+)/.exec(readFileSync("/proc/self/limits", "utf8"))?.[1] ?? Number.POSITIVE_INFINITY);
+  } catch {
+    return Number.POSITIVE_INFINITY;
+  }
+}
