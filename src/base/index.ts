@@ -29,6 +29,7 @@ export { NumberMap } from "./number-map.js";
 export type { Random } from "./random.js";
 export { seededRandom } from "./random.js";
 export { Slots } from "./slots.js";
+export { runAll, runIfShort, type Steps, WorkMeter } from "./steps.js";
 export { escapeControls, NotText, textOf } from "./text.js";
 export { trimEndOf, trimOf } from "./trim.js";
 export { placeOfUrl } from "./url.js";

@@ -8,6 +8,7 @@ export type { Host } from "./host.js";
 export type { Identifiers } from "./identifiers.js";
 export type { Log, LogFields, LogLevel } from "./log.js";
 export type { Link, LinkHandlers, Net } from "./net.js";
+export { JobQueue, RoundRobin } from "./round-robin.js";
 export { inTurn, onceThere, type Soon, stage } from "./soon.js";
 export { CIPHER_SUITES, opensslCiphers } from "./suites.js";
 export { TLS_VERSIONS, type TlsAuto, type TlsCluster, type TlsFiles, type TlsSettings, type TlsSide, type TlsVersion } from "./tls.js";

@@ -11,6 +11,12 @@ export const LEASE_OVERHEAD_BYTES = 64;
 /** Encoded values cached for reads that would otherwise use the backend, bytes. */
 export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
 
+/** Work in one step of a read. A unit is a visit to a key in the index, or a comparison: a step takes a few milliseconds. */
+export const READ_STEP_WORK = 40_000;
+/** Work of reading a record, and the bytes that cost one unit more. A page of 500 small values is still one step. */
+export const RECORD_WORK = 64;
+export const BYTES_PER_WORK = 128;
+
 /** Keys in a leaf or children in a branch of the key tree: an insert moves half of one on average. */
 export const TREE_NODE_ENTRIES_MAX = 256;
 

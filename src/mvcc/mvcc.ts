@@ -1,11 +1,13 @@
-import { type Bytes, check, fromLatin1, type LeaseId, type Revision, unreachable } from "../base/index.js";
+import { type Bytes, check, fromLatin1, type LeaseId, type Revision, runAll, type Steps, unreachable, WorkMeter } from "../base/index.js";
 import { type EtcdCode, EtcdError, type RangeRequest, type RangeResult, type TxnRequest, type TxnResult } from "../etcd/api/index.js";
 import { Compactor } from "./compaction.js";
 import { hashRevisions, KnownHashes } from "./hash.js";
 import type { LeaseChange } from "./leases.js";
-import { LEASE_TTL_SECONDS_MAX } from "./limits.js";
+import { LEASE_TTL_SECONDS_MAX, READ_STEP_WORK } from "./limits.js";
 import { StateLoader } from "./load.js";
-import { range } from "./range.js";
+import { longRange } from "./long-range.js";
+import { ReadOnlyTxn } from "./long-txn.js";
+import { range, revisionToRead, shortRange } from "./range.js";
 import { idBytes, META_ALARM } from "./space-keys.js";
 import { type Alarm, Store } from "./store.js";
 import { executeDelete, executePlan, executePut, isReadOnly, LEASE_COST, planFault, planTxn, putCost, putFault, txnCost } from "./txn.js";
@@ -214,14 +216,21 @@ class StateMachine implements Mvcc {
     this.#store.totals.ranges++;
     return range(this.#store, request);
   }
+  shortRange(request: RangeRequest): RangeResult | undefined {
+    this.#store.totals.ranges++;
+    return shortRange(this.#store, request);
+  }
+  rangeSteps(request: RangeRequest): Steps<RangeResult> {
+    return longRange(this.#store, request, revisionToRead(this.#store, request), new WorkMeter(READ_STEP_WORK));
+  }
   readTxn(request: TxnRequest): TxnResult {
+    return runAll(this.readTxnSteps(request));
+  }
+  readTxnSteps(request: TxnRequest): Steps<TxnResult> {
     const invalid = validateTxn(request, this.#store.options);
     if (invalid !== undefined) throw new EtcdError(invalid);
     check(isReadOnly(request), "a transaction that writes was not sent through the log");
-    const plan = planTxn(this.#store, request);
-    const fault = planFault(this.#store, plan);
-    if (fault !== undefined) throw new EtcdError(fault);
-    return executePlan(this.#store, plan);
+    return new ReadOnlyTxn(this.#store, new WorkMeter(READ_STEP_WORK)).run(request);
   }
   revision(): Revision {
     return this.#store.current;

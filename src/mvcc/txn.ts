@@ -112,7 +112,7 @@ function holds(store: Store, compare: Compare): boolean {
 }
 
 /** A missing key compares as zero everywhere, except by value. */
-function missingOrder({ target }: Compare): number {
+export function missingOrder({ target }: Compare): number {
   if (target.kind === "lease") return target.lease > 0n ? -1 : target.lease < 0n ? 1 : 0;
   return target.kind === "value" || target.kind === "mismatch" ? 0 : Math.sign(0 - target.number);
 }
@@ -139,7 +139,7 @@ function orderOf(store: Store, slot: number, { target }: Compare): number {
   }
 }
 
-function decide(result: CompareResult, order: number): boolean {
+export function decide(result: CompareResult, order: number): boolean {
   switch (result) {
     case "equal":
       return order === 0;

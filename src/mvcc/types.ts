@@ -1,5 +1,5 @@
 import type { SpaceKey } from "../backend/types.js";
-import type { Bytes, LeaseId, Revision } from "../base/index.js";
+import type { Bytes, LeaseId, Revision, Steps } from "../base/index.js";
 import type {
   AlarmKind,
   CompactRequest,
@@ -71,8 +71,17 @@ export interface Mvcc {
 
   /** Serves from the present state. Throws EtcdError compacted / futureRevision / emptyKey / invalidSortOption. */
   range(request: RangeRequest): RangeResult;
+  /** The same if it is one step of work; otherwise undefined, and the caller uses `rangeSteps`. */
+  shortRange(request: RangeRequest): RangeResult | undefined;
+  /**
+   * Reads at the revision of this call. The first step must follow immediately; commands may be applied between the others. A step throws
+   * EtcdError compacted once that revision is compacted.
+   */
+  rangeSteps(request: RangeRequest): Steps<RangeResult>;
   /** A transaction without writes, read in place. */
   readTxn(request: TxnRequest): TxnResult;
+  /** The same in steps, like `rangeSteps`. */
+  readTxnSteps(request: TxnRequest): Steps<TxnResult>;
 
   revision(): Revision;
   /** -1 before the first compaction, as etcd counts. */

@@ -42,6 +42,7 @@ export class Later<T> implements Promise<T> {
       } catch (error) {
         return this.reject(error);
       }
+      if (answer instanceof Promise) return this.#follow(answer);
     }
     if (this.#listener !== undefined) return this.#listener.done(answer as T);
     this.#state = ANSWERED;
@@ -53,6 +54,16 @@ export class Later<T> implements Promise<T> {
     this.#early = error;
   }
 
+  /** A change has to wait for something after all. */
+  #follow(answer: Promise<T>): void {
+    this.#state = WAITING;
+    this.#change = undefined;
+    answer.then(
+      (value) => this.resolve(value),
+      (error: unknown) => this.reject(error),
+    );
+  }
+
   /** Called at once when the answer is there already. */
   tell(listener: Listener<T>): void {
     this.#listener = listener;
@@ -60,18 +71,22 @@ export class Later<T> implements Promise<T> {
     else if (this.#state === FAILED) listener.failed(this.#early);
   }
 
-  /** The same answer as `change` makes it: this object from now on. Call it before `tell`. What `change` throws is the answer's error. */
-  as<B>(change: (value: T) => B): Later<B> {
+  /**
+   * The same answer as `change` makes it: this object from now on. Call it before `tell`. What `change` throws is the answer's error. It may
+   * return a native promise, but no Later.
+   */
+  as<B>(change: (value: T) => B | Promise<B>): Later<B> {
     check(this.#listener === undefined, "an answer is changed before it is told");
-    const before = this.#change as ((value: unknown) => T) | undefined;
+    const before = this.#change as ((value: unknown) => T | Promise<T>) | undefined;
     // A request can be refused, or answered, inside the very call that makes it.
     if (this.#state === ANSWERED) this.#changeEarly(change);
-    else if (this.#state === WAITING) this.#change = before === undefined ? change : (value: unknown) => change(before(value));
+    else if (this.#state === WAITING) this.#change = before === undefined ? change : (value: unknown) => after(before(value), change);
     return this as unknown as Later<B>;
   }
   #changeEarly(change: (value: T) => unknown): void {
     try {
       this.#early = change(this.#early as T);
+      if (this.#early instanceof Promise) this.#follow(this.#early);
     } catch (error) {
       this.reject(error);
     }
@@ -99,6 +114,9 @@ export class Later<T> implements Promise<T> {
   }
 }
 
+const after = <A>(value: A | Promise<A>, change: (value: A) => unknown): unknown =>
+  value instanceof Promise ? value.then(change) : change(value);
+
 /** The answer as `change` makes it, without another promise where it can be had. */
-export const changed = <A, B>(answer: Promise<A>, change: (value: A) => B): Promise<B> =>
+export const changed = <A, B>(answer: Promise<A>, change: (value: A) => B | Promise<B>): Promise<B> =>
   answer instanceof Later ? answer.as(change) : answer.then(change);

@@ -1,5 +1,6 @@
 import type { Backend } from "../../backend/types.js";
-import { type LeaseId, leaseId, type MemberId, memberId, type Revision } from "../../base/index.js";
+import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort, type Steps } from "../../base/index.js";
+import type { Soon } from "../../host/index.js";
 import { validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../mvcc/index.js";
 import type { Mvcc } from "../../mvcc/types.js";
 import type { Raft, RaftStatus } from "../../raft/types.js";
@@ -51,6 +52,7 @@ import { ownLimits } from "./cluster-version.js";
 import type { LogCommand } from "./commands.js";
 import { type Gate, refuse } from "./gate.js";
 import { LEASE_TTL_MAX_SECONDS } from "./limits.js";
+import { LongReads } from "./long-reads.js";
 import type { MemberParts } from "./options.js";
 import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "./peer-calls.js";
 import type { HeaderPort, StatePort } from "./ports.js";
@@ -87,10 +89,12 @@ const OLDER = "no older etcd reads this data directory: save a snapshot, and res
 /** A member as the store's one interface: checks at the gate, a place in the log or a read round, then the state machine. */
 export class MemberApi implements EtcdApi {
   readonly #member: ApiPort;
+  readonly #longReads: LongReads;
   readonly auth: MemberAuth;
 
   constructor(member: ApiPort) {
     this.#member = member;
+    this.#longReads = new LongReads(member);
     this.auth = new MemberAuth(member);
     const rule = new LeaderRule(member);
     rule.guard(this, MemberApi.prototype, ["watch", "rangeStream", "snapshot"]);
@@ -103,36 +107,47 @@ export class MemberApi implements EtcdApi {
     const fault = validateRange(request) ?? this.#readFault(request.serializable);
     if (fault !== undefined) return Later.failed(new EtcdError(fault));
     if (this.#gate.on || (!request.serializable && this.#mayRefuse())) return this.#checkedRange(context, request);
-    if (request.serializable) return this.#rangeNow(request);
-    return this.#member.readable(context).as(() => this.#unguarded(request));
+    if (request.serializable) return this.#rangeNow(context, request);
+    return this.#member.readable(context).as(() => this.#unguarded(context, request));
   }
-  #rangeNow(request: RangeRequest): Promise<WithHeader<RangeResult>> {
+  #rangeNow(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     try {
-      return Later.of(this.#range(request));
+      const answer = this.#range(context, request, undefined);
+      return answer instanceof Promise ? answer : Later.of(answer);
     } catch (error) {
       return Later.failed(error);
     }
   }
   async #checkedRange(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     await this.#readGate(context, request.serializable);
-    if (this.#gate.on) await this.#checkRead(context, (access) => rangeFault(access, request));
-    return this.#range(request);
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
+    return this.#range(context, request, identity);
   }
-  #unguarded(request: RangeRequest): WithHeader<RangeResult> {
+  #unguarded(context: CallContext, request: RangeRequest): Soon<WithHeader<RangeResult>> {
     // Authentication was switched on while the read waited: at this error clients log in and repeat the request.
     if (this.#gate.on) throw new EtcdError("authOldRevision");
-    return this.#range(request);
+    return this.#range(context, request, undefined);
   }
-  #range(request: RangeRequest): WithHeader<RangeResult> {
-    const { kind, kvs, more, count } = this.#read((mvcc) => mvcc.range(request));
+  #range(context: CallContext, request: RangeRequest, identity: Identity | undefined): Soon<WithHeader<RangeResult>> {
+    const short = this.#read((mvcc) => mvcc.shortRange(request));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.rangeSteps(request));
+    const { kind, kvs, more, count } = short;
     return { kind, kvs, more, count, header: this.#member.header() };
+  }
+  /** The result is withheld if permissions changed meanwhile: the read may have begun after that. */
+  async #longRead<T>(context: CallContext, identity: Identity | undefined, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+    const wasOn = this.#gate.on;
+    const result = await this.#longReads.run(context, begin);
+    if (this.#gate.on && !wasOn) throw new EtcdError("authOldRevision");
+    this.#gate.stillAt(identity);
+    return result;
   }
 
   async *rangeStream(context: CallContext, request: RangeRequest): AsyncGenerator<WithHeader<RangeResult> | RangeResult> {
     refuse(validateRangeStream(request));
     await this.#readGate(context, request.serializable);
     const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
-    yield* rangeChunks(this.#member, request);
+    yield* rangeChunks(this.#member, request, (chunk) => this.#range(context, chunk, identity));
     this.#gate.stillAt(identity);
   }
 
@@ -153,8 +168,10 @@ export class MemberApi implements EtcdApi {
   }
   async #readTxn(context: CallContext, request: TxnRequest): Promise<WithHeader<TxnResult>> {
     await this.#readGate(context, serializableOnly(request));
-    if (this.#gate.on) await this.#checkRead(context, (access) => txnFault(access, request));
-    return { ...this.#read((mvcc) => mvcc.readTxn(request)), header: this.#member.header() };
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => txnFault(access, request)) : undefined;
+    const short = this.#read((mvcc) => runIfShort(mvcc.readTxnSteps(request)));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.readTxnSteps(request));
+    return { ...short, header: this.#member.header() };
   }
 
   async compact(context: CallContext, request: CompactRequest): Promise<OnlyHeader> {

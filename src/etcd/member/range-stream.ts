@@ -1,23 +1,28 @@
 import { NO_BYTES } from "../../base/index.js";
+import type { Soon } from "../../host/index.js";
 import type { KeyValue, RangeRequest, RangeResult, WithHeader } from "../api/index.js";
 import type { MemberParts } from "./options.js";
-import type { HeaderPort, StatePort } from "./ports.js";
+import type { HeaderPort } from "./ports.js";
 
 /** etcd 3.7: the first chunk has 10 keys, later ones double or halve towards the request limit. */
 const FIRST_KEYS = 10;
 const CHUNK_KEYS_MAX = 10_000;
 const KEY_COST = 64;
 
-export interface RangeStreamPort extends HeaderPort, Pick<StatePort, "mvcc"> {
+export interface RangeStreamPort extends HeaderPort {
   readonly parts: Pick<MemberParts, "host" | "config">;
 }
 
 /** A range in pieces at one revision: the first piece pins it. Only the last has header, more and count. */
-export async function* rangeChunks(member: RangeStreamPort, request: RangeRequest): AsyncGenerator<WithHeader<RangeResult> | RangeResult> {
+export async function* rangeChunks(
+  member: RangeStreamPort,
+  request: RangeRequest,
+  read: (chunk: RangeRequest) => Soon<RangeResult>,
+): AsyncGenerator<WithHeader<RangeResult> | RangeResult> {
   const header = member.header();
   const revision = request.revision > 0 ? request.revision : header.revision;
   if (request.countOnly) {
-    yield { ...member.mvcc.range({ ...request, revision }), header };
+    yield { ...(await read({ ...request, revision })), header };
     return;
   }
   const bytesMax = member.parts.config.requestBytesMax;
@@ -27,7 +32,7 @@ export async function* rangeChunks(member: RangeStreamPort, request: RangeReques
   let count: number | undefined;
   for (;;) {
     const limit = Math.min(step, left);
-    const piece = member.mvcc.range({ ...request, key, revision, limit });
+    const piece = await read({ ...request, key, revision, limit });
     count ??= piece.count;
     left -= piece.kvs.length;
     const last = piece.kvs.at(-1);

@@ -1,7 +1,18 @@
 import { type Bytes, leaseId, memberId } from "../../base/index.js";
 import * as pb from "../../wire/gen/etcd-rpc.js";
 import type { Reader } from "../../wire/index.js";
-import { type CallContext, changed, type EtcdApi, EtcdError, Later, type Soon, TXN_DEPTH_MAX, type TxnRequest } from "../api/index.js";
+import {
+  type CallContext,
+  changed,
+  type EtcdApi,
+  EtcdError,
+  Later,
+  type Soon,
+  TXN_DEPTH_MAX,
+  type TxnRequest,
+  type TxnResult,
+  type WithHeader,
+} from "../api/index.js";
 import {
   fromAlarmKind,
   fromDeleteResult,
@@ -9,6 +20,8 @@ import {
   fromMember,
   fromRangeResult,
   fromTxnResult,
+  isLargeRead,
+  largeReadBytes,
   nestsTooDeeply,
   putResponseBytes,
   rangeResponseBytes,
@@ -24,6 +37,7 @@ import {
 } from "../codec/index.js";
 import type { RpcMethod } from "./method.js";
 import { decodeWith } from "./status.js";
+import { ENCODING_TURNS } from "./turns.js";
 
 interface Codec<Q, A> {
   readonly path: string;
@@ -49,10 +63,10 @@ function unaryBytes<Q, A>(
   path: string,
   read: (bytes: Bytes) => Q,
   run: (context: CallContext, request: Q) => Soon<A>,
-  response: Codec<Q, A>["response"],
+  response: { bytes(answer: A): Bytes | Promise<Bytes> },
   { logged = false, cancellable = false, rereadable = false }: UnaryOptions = {},
 ): RpcMethod {
-  const encode = (answer: A): Bytes => response.bytes(answer);
+  const encode = (answer: A): Bytes | Promise<Bytes> => response.bytes(answer);
   return {
     kind: "unary",
     path,
@@ -90,6 +104,9 @@ function readTxn(bytes: Bytes): TxnRequest {
   return toTxn(message);
 }
 
+const txnResponseBytes = (a: WithHeader<TxnResult>): Bytes =>
+  pb.TxnResponse.bytes({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) });
+
 export function kvMethods(api: EtcdApi): RpcMethod[] {
   const S = pb.KVService;
   return [
@@ -97,7 +114,7 @@ export function kvMethods(api: EtcdApi): RpcMethod[] {
       S.range.path,
       (bytes) => simpleRange(bytes) ?? toRange(decodeWith(S.range.request, bytes)),
       (c, request) => api.range(c, request),
-      { bytes: rangeResponseBytes },
+      { bytes: (a) => (isLargeRead(a) ? ENCODING_TURNS.finish(largeReadBytes(a)) : rangeResponseBytes(a)) },
       { rereadable: true },
     ),
     streamed(S.rangeStream, async function* (c, m) {
@@ -124,8 +141,8 @@ export function kvMethods(api: EtcdApi): RpcMethod[] {
     unaryBytes(
       S.txn.path,
       readTxn,
-      (c, request) => changed(api.txn(c, request), (a) => ({ ...fromTxnResult(a, a.header.revision), header: fromHeader(a.header) })),
-      S.txn.response,
+      (c, request) => api.txn(c, request),
+      { bytes: (a) => (isLargeRead(a) ? ENCODING_TURNS.finish(largeReadBytes(a)) : txnResponseBytes(a)) },
       { logged: true },
     ),
     unary(S.compact, async (c, m) => ({ header: fromHeader((await api.compact(c, toCompact(m))).header) }), { logged: true }),

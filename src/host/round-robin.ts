@@ -1,0 +1,93 @@
+import type { Steps } from "../base/index.js";
+import type { Clock } from "./clock.js";
+
+/** All jobs together get this much of one loop turn; a single step may take longer. A write needs several turns. Source: ours. */
+const SHARE_MS_MAX = 4;
+/** The same as a count, for clocks that stand still within a turn, as the simulator's does. */
+const SHARE_STEPS_MAX = 32;
+
+/** Runs the steps of many long jobs in turn. With `Turns`, each job would take its own share of every loop turn. */
+export class RoundRobin {
+  readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
+  readonly #jobs = new Set<() => boolean>();
+  #isScheduled = false;
+
+  constructor(clock: Pick<Clock, "monotonicMs" | "soon">) {
+    this.#clock = clock;
+  }
+
+  /** Calls `step`, which must not throw, until it returns false. Adding it again while it is queued changes nothing. */
+  add(step: () => boolean): void {
+    this.#jobs.add(step);
+    this.#schedule();
+  }
+
+  /** Resolves with the result of the work, or rejects with what it throws. */
+  finish<T>(steps: Iterator<void, T, void>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.add(() => {
+        try {
+          const next = steps.next();
+          if (next.done) resolve(next.value);
+          return next.done !== true;
+        } catch (error) {
+          reject(error);
+          return false;
+        }
+      });
+    });
+  }
+
+  /** The same for work of a single step. */
+  once<T>(work: () => T): Promise<T> {
+    return this.finish({ next: () => ({ done: true, value: work() }) });
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#jobs.size === 0) return;
+    this.#isScheduled = true;
+    this.#clock.soon(this.#run);
+  }
+  readonly #run = (): void => {
+    const endMs = this.#clock.monotonicMs() + SHARE_MS_MAX;
+    let left = SHARE_STEPS_MAX;
+    // A job that is added again goes to the end, where this loop finds it.
+    for (const step of this.#jobs) {
+      this.#jobs.delete(step);
+      if (step()) this.#jobs.add(step);
+      if (--left === 0 || this.#clock.monotonicMs() >= endMs) break;
+    }
+    this.#isScheduled = false;
+    this.#schedule();
+  };
+}
+
+/** Admits a few jobs at a time to a `RoundRobin`, for work whose memory grows while it runs. The others wait in order. */
+export class JobQueue {
+  readonly #turns: RoundRobin;
+  readonly #limits: { readonly runningMax: number; readonly waitingMax: number };
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+
+  constructor(clock: Pick<Clock, "monotonicMs" | "soon">, limits: { readonly runningMax: number; readonly waitingMax: number }) {
+    this.#turns = new RoundRobin(clock);
+    this.#limits = limits;
+  }
+
+  /** The caller must refuse further jobs. */
+  get isFull(): boolean {
+    return this.#waiting.length >= this.#limits.waitingMax;
+  }
+
+  async finish<T>(steps: Steps<T>): Promise<T> {
+    if (this.#running < this.#limits.runningMax) this.#running++;
+    else await new Promise<void>((admit) => this.#waiting.push(admit));
+    try {
+      return await this.#turns.finish(steps);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running--;
+      else next();
+    }
+  }
+}
