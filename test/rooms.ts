@@ -11,7 +11,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   base: { may: [], pure: true },
   "base/ip": { may: [], pure: true },
   // Apart from base, which must not load the yaml library.
-  "base/yaml": { may: [], pure: true },
+  "base/yaml": { may: ["base"], pure: true },
   host: { may: ["base"] },
   // Whose folder it is.
   "host/folders": { may: [], node: true },

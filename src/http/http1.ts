@@ -3,9 +3,10 @@ import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { type Bytes, concatBytes } from "../base/index.js";
-import { hasUnanswered } from "../wire/socket/index.js";
+import { hasUnanswered, holdUntilSent, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
 import { certificateOf } from "./certificate.js";
 import { Disconnect } from "./disconnect.js";
+import { gzippedPieces, PieceWriter } from "./pieces.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
 import type {
   BodyErrors,
@@ -74,7 +75,7 @@ function refuse(error: ParseError, socket: Duplex, answer: http.ServerResponse |
 }
 
 function serve(serving: Serving, request: http.IncomingMessage, response: http.ServerResponse): void {
-  serving.handle(incomingRequest(serving, request, goneWith(response))).then(
+  serving.handle(incomingRequest(serving, request, response)).then(
     (answer) => send(request, response, answer, serving.limits.gzipBytesMin).catch(() => response.destroy()),
     () => response.destroy(),
   );
@@ -84,7 +85,7 @@ function serve(serving: Serving, request: http.IncomingMessage, response: http.S
 function serveUpgrade(serving: Serving, request: http.IncomingMessage, upgrade: Upgrade): void {
   const { socket } = upgrade;
   socket.on("error", () => {});
-  serving.handle(incomingRequest(serving, request, goneWith(socket), upgrade)).then(
+  serving.handle(incomingRequest(serving, request, upgrade)).then(
     (answer) => {
       if (answer.kind === "stream" && answer.code === 101) {
         socket.write(switching(answer), "latin1");
@@ -115,8 +116,11 @@ function goneWith(response: http.ServerResponse | Duplex): Disconnect {
   return gone;
 }
 
-function incomingRequest(rules: BodyRules, request: http.IncomingMessage, gone: Disconnect, upgrade?: Upgrade): IncomingRequest {
+function incomingRequest(rules: BodyRules, request: http.IncomingMessage, to: http.ServerResponse | Upgrade): IncomingRequest {
   const { headers } = request;
+  const response = to instanceof http.ServerResponse ? to : undefined;
+  const upgrade = to instanceof http.ServerResponse ? undefined : to;
+  const gone = goneWith(to instanceof http.ServerResponse ? to : to.socket);
   return {
     method: request.method ?? "GET",
     url: request.url ?? "/",
@@ -125,7 +129,8 @@ function incomingRequest(rules: BodyRules, request: http.IncomingMessage, gone: 
       return Array.isArray(value) ? value.join(", ") : value;
     },
     headerNames: () => Object.keys(headers),
-    body: () => bodyOf(request, rules),
+    body: () => bodyOf(request, response, rules),
+    takesPieces: response !== undefined,
     certificate: certificateOf(request.socket),
     serverName: (request.socket as TLSSocket).servername || undefined,
     remoteAddress: request.socket.remoteAddress ?? "",
@@ -139,20 +144,25 @@ function incomingRequest(rules: BodyRules, request: http.IncomingMessage, gone: 
 }
 
 /** Whole, and not beyond the limit: a longer one is refused as soon as it is known to be. */
-function bodyOf(request: http.IncomingMessage, { limits: { bodyBytesMax }, errors }: BodyRules): Promise<Bytes> {
-  if (Number(request.headers["content-length"] ?? 0) > bodyBytesMax) return Promise.reject(errors.tooLarge());
-  // The error was reported already, and there will be no other event.
-  if (request.destroyed) return Promise.reject(errors.wentAway());
+function bodyOf(request: http.IncomingMessage, response: http.ServerResponse | undefined, rules: BodyRules): Promise<Bytes> {
+  const { limits, errors } = rules;
+  if (Number(request.headers["content-length"] ?? 0) > limits.bodyBytesMax) return Promise.reject(errors.tooLarge());
   return new Promise((resolve, reject) => {
-    const chunks: Bytes[] = [];
-    let length = 0;
-    request.on("data", (chunk: Buffer) => {
-      length += chunk.length;
-      if (length > bodyBytesMax) reject(errors.tooLarge());
-      else chunks.push(chunk);
-    });
-    request.on("end", () => resolve(chunks.length === 1 ? (chunks[0] as Bytes) : concatBytes(chunks)));
-    for (const event of ["error", "close"]) request.on(event, () => reject(errors.wentAway()));
+    const read = (): void => {
+      // The error was reported already, and there will be no other event.
+      if (request.destroyed) return reject(errors.wentAway());
+      const chunks: Bytes[] = [];
+      let length = 0;
+      request.on("data", (chunk: Buffer) => {
+        length += chunk.length;
+        if (length > limits.bodyBytesMax) reject(errors.tooLarge());
+        else chunks.push(chunk);
+      });
+      request.on("end", () => resolve(chunks.length === 1 ? (chunks[0] as Bytes) : concatBytes(chunks)));
+      for (const event of ["error", "close"]) request.on(event, () => reject(errors.wentAway()));
+    };
+    if (response === undefined) read();
+    else whenRoomForBody(response, limits.bodyBytesMax, read);
   });
 }
 
@@ -178,28 +188,51 @@ async function send(
     return;
   }
   const gzip = wantsGzip(answer, request.headers["accept-encoding"]?.toString(), gzipBytesMin);
-  const body = gzip ? [await gzipped(answer.body)] : answer.body;
   if (gzip) fields.push(...GZIP_FIELDS);
-  response.writeHead(answer.code, headersOf([...fields, ["content-length", String(lengthOf(body))]]));
+  const { pieces } = answer;
+  if (pieces !== undefined) {
+    holdUntilSent(response, pieces.heldBytes);
+    response.writeHead(answer.code, headersOf(fields));
+    return sendPieces(response, request.method === "HEAD" ? [] : gzip ? gzippedPieces(pieces) : pieces);
+  }
+  const body = gzip ? [await gzipped(answer.body)] : answer.body;
+  const length = lengthOf(body);
+  holdUntilSent(response, length);
+  response.writeHead(answer.code, headersOf([...fields, ["content-length", String(length)]]));
   if (request.method === "HEAD") {
     response.end();
     return;
   }
-  for (const bytes of body.slice(0, -1)) if (!response.write(bytes)) await drained(response);
+  for (const bytes of body.slice(0, -1)) if (!response.write(bytes)) await untilDrained(response);
   response.end(body.at(-1));
 }
-const drained = (response: http.ServerResponse): Promise<void> =>
-  new Promise((resolve) => {
-    response.once("drain", resolve);
-    response.once("close", resolve);
+
+function sendPieces(response: http.ServerResponse, pieces: Iterable<Bytes>): void {
+  if (response.destroyed) return;
+  const writer = new PieceWriter(pieces, {
+    write: (bytes) => {
+      if (response.write(bytes)) return true;
+      noteUnsent(response.req.socket);
+      return false;
+    },
+    end: () => void response.end(),
+    abort: () => void response.destroy(),
   });
+  response.on("drain", () => writer.drained());
+  response.on("close", () => writer.closed());
+}
 
 function stream(response: http.ServerResponse | Duplex, answer: StreamResponse): void {
   const out = response as http.ServerResponse;
   let over = false;
   let handlers: StreamHandlers | undefined;
   const sink: ByteSink = {
-    write: (bytes) => !over && out.write(bytes),
+    write: (bytes) => {
+      if (over) return false;
+      if (out.write(bytes)) return true;
+      noteUnsent(response instanceof http.ServerResponse ? response.req.socket : response);
+      return false;
+    },
     end: () => {
       over = true;
       out.end();

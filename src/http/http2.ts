@@ -5,9 +5,20 @@ import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession }
 import type { Drained, Http2Socket, Session, SessionEvents, ShownCertificate } from "../wire/socket/index.js";
 import { certificateOf } from "./certificate.js";
 import { Disconnect } from "./disconnect.js";
+import { gzippedPieces, PieceWriter } from "./pieces.js";
 import { RequestBody } from "./request-body.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
-import type { BodyErrors, ByteSink, Handle, HttpResponse, IncomingRequest, ListenerLimits, RawRequest, StreamHandlers } from "./types.js";
+import type {
+  BodyErrors,
+  ByteSink,
+  Handle,
+  HttpResponse,
+  IncomingRequest,
+  ListenerLimits,
+  Pieces,
+  RawRequest,
+  StreamHandlers,
+} from "./types.js";
 
 interface At {
   readonly handle: Handle;
@@ -106,6 +117,9 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained {
   get remoteAddress(): string {
     return this.#facts.remoteAddress;
   }
+  get takesPieces(): boolean {
+    return true;
+  }
   get signal(): AbortSignal {
     return this.#gone.signal;
   }
@@ -161,8 +175,9 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained {
       if (this.#left && !this.#ended) this.#handlers.closed();
       return;
     }
-    if (!wantsGzip(answer, this.header("accept-encoding"), this.#facts.limits.gzipBytesMin))
-      return this.#bytes(answer.code, fields, answer.body);
+    const gzip = wantsGzip(answer, this.header("accept-encoding"), this.#facts.limits.gzipBytesMin);
+    if (answer.pieces !== undefined) return this.#pieces(answer.code, fields, { pieces: answer.pieces, gzip });
+    if (!gzip) return this.#bytes(answer.code, fields, answer.body);
     return gzipped(answer.body).then((body) => this.#bytes(answer.code, [...fields, ...GZIP_FIELDS], [body]));
   }
 
@@ -173,6 +188,23 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained {
     if (bodiless) return;
     for (let i = 0; i < body.length - 1; i++) this.#exchange.write(body[i] as Bytes);
     this.#exchange.end(body.at(-1) as Bytes);
+  }
+
+  #pieces(code: number, fields: readonly Field[], { pieces, gzip }: { readonly pieces: Pieces; readonly gzip: boolean }): void {
+    const exchange = this.#exchange;
+    exchange.respond(code, gzip ? [...fields, ...GZIP_FIELDS] : fields, this.method === "HEAD");
+    if (!exchange.isOpen) return;
+    exchange.hold(pieces.heldBytes);
+    this.#handlers = new PieceWriter(gzip ? gzippedPieces(pieces) : pieces, {
+      write: (bytes) => {
+        if (!exchange.write(bytes)) return false;
+        if (!this.#out.isBusy) return true;
+        this.#out.waitForDrain(this);
+        return false;
+      },
+      end: () => exchange.end(),
+      abort: () => exchange.reset(),
+    });
   }
 
   #sink(): ByteSink {

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { type Clock, descriptorOf } from "../host/index.js";
-import { Http2Sockets, KnownCertificates, OpenSockets, serveHttp1 } from "../wire/socket/index.js";
+import { countHttp1, Http2Sockets, KnownCertificates, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { withKnown } from "./certificate.js";
 import { http1Server } from "./http1.js";
@@ -59,8 +59,9 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   server.on("secureConnection", (socket: TLSSocket) => {
     socket.on("error", () => socket.destroy());
     if (clock.monotonicMs() >= knownFromMs) withKnown(socket, known);
-    if (socket.alpnProtocol === "h2") http2.take(socket, http2Session({ ...options, socket }));
-    else serveHttp1(http1, socket);
+    if (socket.alpnProtocol === "h2") return http2.take(socket, http2Session({ ...options, socket }));
+    countHttp1(socket, sharedMemory(limits.connectionsBytesMax));
+    serveHttp1(http1, socket);
   });
   // Node reports a handshake timeout but leaves the socket open; destroy it.
   server.on("tlsClientError", (_error, socket) => socket.destroy());

@@ -29,7 +29,9 @@ export const lengthOf = (body: readonly Bytes[]): number => body.reduce((sum, by
 const isGzip = (encoding: string): boolean => encoding.trim() === "gzip";
 /** Large responses are compressed if the client accepts gzip. Like Go servers, ignores weights in Accept-Encoding. */
 export const wantsGzip = (answer: BytesResponse, accepts: string | undefined, bytesMin: number): boolean =>
-  lengthOf(answer.body) >= bytesMin && !answer.headers.has("content-encoding") && (accepts ?? "").split(",").some(isGzip);
+  (answer.pieces !== undefined || lengthOf(answer.body) >= bytesMin) &&
+  !answer.headers.has("content-encoding") &&
+  (accepts ?? "").split(",").some(isGzip);
 export const GZIP_FIELDS: readonly Field[] = [
   ["content-encoding", "gzip"],
   ["vary", "Accept-Encoding"],

@@ -15,6 +15,8 @@ export interface IncomingRequest {
   /** The client's certificate, valid or not. */
   readonly certificate: ShownCertificate | undefined;
   readonly remoteAddress: string;
+  /** The response may have `pieces`. */
+  readonly takesPieces?: boolean;
   /** The name that the client checks our certificate against. */
   readonly serverName?: string | undefined;
   /** Aborts when the client disconnects. */
@@ -45,6 +47,13 @@ export interface BytesResponse {
   readonly code: number;
   readonly headers: Headers;
   readonly body: readonly Bytes[];
+  /** Replaces `body`, which is empty then, if the request takes pieces. */
+  readonly pieces?: Pieces;
+}
+/** A large body that is produced as the client reads it. Each piece is little work, and may be empty. It can be iterated more than once. */
+export interface Pieces extends Iterable<Bytes> {
+  /** Memory that it keeps until it is sent. */
+  readonly heldBytes: number;
 }
 /** Headers go out at once; `start` writes for as long as it likes. */
 export interface StreamResponse<Sink = ByteSink> {

@@ -370,6 +370,11 @@ describe("floods", () => {
     },
     { name: "HEADERS on a closed stream", say: (i) => (i === 0 ? closedOne : head(1)), limit: HTTP2_LIMITS.IDLE_FRAMES_MAX },
     {
+      name: "resets of a closed stream",
+      say: (i) => (i === 0 ? closedOne : frame(TYPE.rst, 0, 1, uint32(8))),
+      limit: HTTP2_LIMITS.IDLE_FRAMES_MAX,
+    },
+    {
       name: "rapid reset",
       say: (i) => Buffer.concat([open(1 + 2 * i), frame(TYPE.rst, 0, 1 + 2 * i, uint32(8))]),
       limit: HTTP2_LIMITS.RESETS_MAX,
@@ -402,6 +407,17 @@ describe("floods", () => {
       peer.connection.sendData(peer.stream(id), NOTHING, Buffer.alloc(100), false);
       peer.connection.sendHeaders(peer.stream(id), encodeHeaders([["grpc-status", "0"]]), true);
       peer.receive(frame(TYPE.ping, 0, 0, Buffer.alloc(8)), frame(TYPE.window, 0, 0, uint32(100)));
+    }
+    expect(peer.connection.isClosed).toBe(false);
+  });
+
+  test("streams that are cancelled after their response has begun are no flood: Go's KeepAliveOnce ends each of its streams so", () => {
+    const peer = new Recorder().greeted();
+    for (let i = 0; i < 3 * HTTP2_LIMITS.RESETS_MAX; i++) {
+      const id = 1 + 2 * i;
+      peer.receive(open(id));
+      peer.connection.sendHeaders(peer.stream(id), encodeHeaders([[":status", "200"]]), false);
+      peer.receive(frame(TYPE.rst, 0, id, uint32(8)), frame(TYPE.rst, 0, id, uint32(8)));
     }
     expect(peer.connection.isClosed).toBe(false);
   });

@@ -140,7 +140,7 @@ export class Trail {
     const isFailure = response.code >= FAILURE_MIN;
     // At level Metadata most bodies, large lists among them, are not needed: they are not parsed.
     if (!isKept && !isFailure) return;
-    const body = response.value ?? readAsJson(String(response.headers.get("content-type") ?? ""), response.body);
+    const body = response.value ?? readAsJson(String(response.headers.get("content-type") ?? ""), [...(response.pieces ?? response.body)]);
     if (isKept && body !== undefined) this.#event["responseObject"] = this.#shown(body);
     if (!isFailure || !isObject(body)) return;
     const { status = "Failure", message = "", reason = "", details } = body;

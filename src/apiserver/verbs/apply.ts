@@ -16,6 +16,7 @@ import {
   applyDefaults,
   DecodeError,
   type KindSchema,
+  type ParsedYaml,
   parseJsonText,
   parseYaml,
   toNormalForm,
@@ -29,6 +30,7 @@ import { withOwnersOf, writeOf } from "./ownership.js";
 import { isLarge, noteBodySize, pause } from "./pieces.js";
 import type { outputOf } from "./respond.js";
 import { checkName, checkNamespace, saved, write } from "./write.js";
+import { parseYamlInTurn } from "./yaml-body.js";
 
 interface Given {
   readonly value: JsonObject;
@@ -43,7 +45,8 @@ export async function applyVerb(
 ): Promise<ApiResponse> {
   const { body, options, output } = how;
   noteBodySize(x.request, body.length);
-  const given = parseApplied(utf8Text(body));
+  const text = utf8Text(body);
+  const given = asObject(parsedAsJson(text) ?? (await parsedAsYaml(x, text)));
   if (isLarge(x)) await pause(x);
   const on = x.info.subresource === "" ? "either" : "object";
   return saved(x, await write(x, options, { on, merge: (live) => applied(x, live, given, options) }), output);
@@ -51,27 +54,34 @@ export async function applyVerb(
 
 /** The body as it was sent. Throws the 400 for what is no object. */
 export function parseApplied(text: string): Given {
-  const { value, repeated } = parseText(text);
+  try {
+    return asObject(parsedAsJson(text) ?? parseYaml(text));
+  } catch (error) {
+    throw yamlFailure(error);
+  }
+}
+function asObject({ value, repeated }: ParsedYaml): Given {
   if (value === null) return { value: {}, repeated };
   if (isObject(value)) return { value, repeated };
   const word = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value === "string" ? "string" : "number";
   const why = `json: cannot unmarshal ${word} into Go value of type map[string]interface {}`;
   throw badRequest(`error decoding YAML: error unmarshaling JSON: while decoding JSON: ${why}`);
 }
-function parseText(text: string): { readonly value: Json; readonly repeated: readonly string[] } {
-  const json = text.trimStart().startsWith("{") ? asJson(text) : undefined;
-  if (json !== undefined) return { value: json, repeated: [] };
+async function parsedAsYaml(x: Exchange, text: string): Promise<ParsedYaml> {
   try {
-    return parseYaml(text);
+    return await parseYamlInTurn(x, text);
   } catch (error) {
-    throw error instanceof DecodeError ? badRequest(`error decoding YAML: error converting YAML to JSON: ${error.message}`) : error;
+    throw yamlFailure(error);
   }
 }
+const yamlFailure = (error: unknown): unknown =>
+  error instanceof DecodeError ? badRequest(`error decoding YAML: error converting YAML to JSON: ${error.message}`) : error;
 /** Most clients send JSON, which reads much faster; what repeats a key or is no JSON after all is read as YAML. */
-function asJson(text: string): Json | undefined {
+function parsedAsJson(text: string): ParsedYaml | undefined {
+  if (!text.trimStart().startsWith("{")) return undefined;
   try {
     const { value, repeated } = parseJsonText(text);
-    return repeated.size > 0 ? undefined : withoutExact(value);
+    return repeated.size > 0 ? undefined : { value: withoutExact(value), repeated: [] };
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

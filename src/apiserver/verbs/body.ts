@@ -17,6 +17,7 @@ import {
   type FieldValidation,
   type KindSchema,
   kindSchema,
+  parsedYamlBody,
   readBody,
   valueBody,
 } from "../../kube/schema/index.js";
@@ -24,6 +25,7 @@ import { noteEmptied } from "./emptied.js";
 import type { Exchange } from "./exchange.js";
 import { bodyFormat, type Format } from "./negotiation.js";
 import { isLarge, noteBodySize, pause } from "./pieces.js";
+import { parseYamlInTurn } from "./yaml-body.js";
 
 /** The body as an object of `kind` with its defaults; warnings or a 400 for what is not in the schema. */
 export async function bodyObject(
@@ -48,10 +50,16 @@ export async function bodyObject(
 async function ofBytes(x: Exchange, kind: KindSchema, how: How): Promise<DecodedBody> {
   const bytes = await x.request.body();
   noteBodySize(x.request, bytes.length);
-  const decoded = decode(bytes, kind, how);
-  if (isLarge(x)) await pause(x);
-  return decoded;
+  try {
+    const body = how.format === "yaml" ? await yamlBodyOf(x, bytes) : readBody(bytes, how.format);
+    const decoded = decodeAs(body, kind, how);
+    if (isLarge(x)) await pause(x);
+    return decoded;
+  } catch (error) {
+    throw error instanceof DecodeError ? undecodable(error, bytes, kind) : error;
+  }
 }
+export const yamlBodyOf = async (x: Exchange, bytes: Bytes): Promise<Body> => parsedYamlBody(await parseYamlInTurn(x, bytes));
 
 type Versions = (apiVersion: string) => KindSchema | undefined;
 const versionsOf =
@@ -93,15 +101,10 @@ function decodeAs(body: Body, kind: KindSchema, how: How): DecodedBody {
   const { object, problems, emptied } = decoded;
   return { object, problems, emptied, otherVersion };
 }
-function decode(bytes: Bytes, kind: KindSchema, how: How): DecodedBody {
+function undecodable(error: DecodeError, bytes: Bytes, kind: KindSchema): StatusError {
   const { kind: name, version } = kind.gvk;
-  try {
-    return decodeAs(readBody(bytes, how.format), kind, how);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    if (error.kind === "type") throw badRequest(`${name} in version "${version}" cannot be handled as a ${name}: ${error.message}`);
-    throw badRequest(`the object provided is unrecognized (must be of type ${name}): ${error.message} (${head(bytes)})`);
-  }
+  if (error.kind === "type") return badRequest(`${name} in version "${version}" cannot be handled as a ${name}: ${error.message}`);
+  return badRequest(`the object provided is unrecognized (must be of type ${name}): ${error.message} (${head(bytes)})`);
 }
 /** An empty managedFields list resets the owners, but normalization removes empty lists, so restore it here. */
 export function keepEmptyOwners(value: Json | undefined, object: KubeObject): void {

@@ -1,16 +1,17 @@
-import { type Bytes, concatBytes, utf8 } from "../../base/index.js";
 import { Turns } from "../../host/index.js";
-import { apiVersionOf, expired, failure, type KubeObject } from "../../kube/meta/index.js";
+import { apiVersionOf, expired, failure, type Json, type KubeObject } from "../../kube/meta/index.js";
 import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
+import { printerOf } from "../printers/index.js";
 import { convertedAhead, fromStored, prefixOf, showsStored, storedObjects } from "../registry/index.js";
 import { CachedObject, decodeAhead, RevisionCompacted, RevisionInFuture, type Snapshot, type Stored } from "../storage/index.js";
 import { isConverted, readAhead } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
-import { LARGE_BODY_BYTES, SELECTED_AT_ONCE } from "./limits.js";
+import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.js";
+import { type LazyList, listPieces } from "./list-pieces.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
-import { encodeValue, type ListMeta, outputOf, shaped, warningHeaders } from "./respond.js";
+import { encodeValue, type ListMeta, outputOf, partial, shaped, tableRow, warningHeaders } from "./respond.js";
 import { badRevision, tooLarge } from "./revisions.js";
 import { type Filter, filterOf } from "./selection.js";
 
@@ -21,8 +22,6 @@ interface Listed {
   readonly continue: string;
   readonly remaining: number | undefined;
 }
-
-const STREAM_CHUNK_BYTES = 64 * 1024;
 
 export async function listVerb(x: Exchange): Promise<ApiResponse> {
   const output = outputOf(x);
@@ -42,63 +41,76 @@ export async function listResponse(x: Exchange, listed: Listed, output: Output):
     ["content-type", MEDIA_TYPES[output.format]],
     ...warningHeaders(x.warnings),
   ]);
-  const plain = output.format === "json" && output.as === "object" && !wantsPretty(x.request.header("user-agent"), x.info.query);
-  const { decode } = storedObjects(row);
-  if (plain && showsStored(row, version)) {
-    const others = listed.items.filter((item) => !item.isEncoded(decode));
-    if (others.length > 0) await decodeAhead(others, decode, x.api.clock);
-    const body = joined(x, listed.items, meta);
-    if (body) return { kind: "bytes", code: 200, headers, body };
-  }
   if (output.as === "PartialObjectMetadata") {
     throw failure("NotAcceptable", `you requested PartialObjectMetadata, but the requested object is a list (*core.${row.listKind})`);
   }
-  await decodeAhead(listed.items, decode, x.api.clock);
-  const objects = await fromStored(
-    row,
-    version,
-    listed.items.map((i) => i.object(decode)),
-  );
-  const value = output.as === "object" ? wholeList(x, objects, meta) : shaped(x, objects, output, meta, true);
-  return { kind: "bytes", code: 200, headers, body: [await encodeValue(x, value, output)] };
+  const plain = output.format === "json" && output.as === "object" && !wantsPretty(x.request.header("user-agent"), x.info.query);
+  const { items } = listed;
+  const isJoined = plain && showsStored(row, version);
+  const { decode } = storedObjects(row);
+  await decodeAhead(isJoined ? items.filter((item) => !item.isEncoded(decode)) : items, decode, x.api.clock);
+  const bytes = items.reduce((sum, item) => sum + item.size, 0);
+  const isLarge = x.request.takesPieces === true && bytes > WHOLE_LIST_BYTES_MAX;
+  const shown = isJoined ? joinedList(x, items, meta) : await shownList(x, items, output, meta);
+  if (isLarge) {
+    // Converted objects are this list's own; all others are the cache's.
+    const heldBytes = showsStored(row, version) ? items.length * ITEM_REFERENCE_BYTES : bytes;
+    return { kind: "bytes", code: 200, headers, body: [], pieces: { ...listPieces(x, shown, output), heldBytes } };
+  }
+  const body = isJoined ? [...listPieces(x, shown, output)] : [await encodeValue(x, wholeOf(shown, output), output)];
+  return { kind: "bytes", code: 200, headers, body };
 }
 
-const listHead = (x: Exchange) => ({
-  kind: x.found.row.listKind,
-  apiVersion: apiVersionOf({ group: x.found.row.group, version: x.found.version.name }),
+const ITEM_REFERENCE_BYTES = 16;
+
+const wholeOf = ({ frame, length, element }: LazyList, output: Output): KubeObject => ({
+  ...frame,
+  [output.as === "Table" ? "rows" : "items"]: Array.from({ length }, (_, i) => element(i)),
 });
 
+function listFrame(x: Exchange, meta: ListMeta): KubeObject {
+  const apiVersion = apiVersionOf({ group: x.found.row.group, version: x.found.version.name });
+  return { kind: x.found.row.listKind, apiVersion, metadata: meta, items: [] } as unknown as KubeObject;
+}
 /** Items of built-in kinds carry no kind and apiVersion of their own. */
-function wholeList(x: Exchange, objects: readonly KubeObject[], meta: ListMeta): KubeObject {
-  const items = x.found.row.custom ? objects : objects.map(({ kind: _k, apiVersion: _a, ...rest }) => rest);
-  return { ...listHead(x), metadata: meta, items } as unknown as KubeObject;
+function asItem(x: Exchange, object: KubeObject): Json {
+  if (x.found.row.custom) return object as Json;
+  const { kind: _k, apiVersion: _a, ...rest } = object;
+  return rest as Json;
 }
 
-/** The list as a concatenation of what the cache holds encoded; undefined when an item must be decoded first. */
-function joined(x: Exchange, items: readonly CachedObject[], meta: ListMeta): readonly Bytes[] | undefined {
-  const head = JSON.stringify({ ...listHead(x), metadata: meta });
+/** The list as a concatenation of what the cache holds encoded. */
+function joinedList(x: Exchange, items: readonly CachedObject[], meta: ListMeta): LazyList {
   const { decode } = storedObjects(x.found.row);
-  const body: Bytes[] = [];
-  let chunk: Bytes[] = [];
-  /** The end of the chunk, as long as it is text. */
-  let text = `${head.slice(0, -1)},"items":[`;
-  let bytes = 0;
-  for (const [i, item] of items.entries()) {
-    const own = item.storedItem(decode);
-    if (!own) return undefined;
-    if (i > 0) text += ",";
-    if (typeof own === "string") text += own;
-    else {
-      chunk.push(utf8(text), ...own);
-      text = "";
-    }
-    bytes += item.size;
-    if (bytes < STREAM_CHUNK_BYTES) continue;
-    body.push(concatBytes([...chunk, utf8(text)]));
-    [chunk, text, bytes] = [[], "", 0];
+  const at = (i: number) => items[i] as CachedObject;
+  return {
+    frame: listFrame(x, meta),
+    length: items.length,
+    identity: at,
+    element: (i) => asItem(x, at(i).object(decode)),
+    encoded: (i) => at(i).storedItem(decode),
+  };
+}
+
+async function shownList(x: Exchange, items: readonly CachedObject[], output: Output, meta: ListMeta): Promise<LazyList> {
+  const { row, version } = x.found;
+  const { decode } = storedObjects(row);
+  const order = output.as === "Table" ? printerOf(row, version)?.order : undefined;
+  let objects: readonly KubeObject[] | undefined;
+  if (!showsStored(row, version) || order !== undefined) {
+    objects = await fromStored(
+      row,
+      version,
+      items.map((item) => item.object(decode)),
+    );
+    if (order !== undefined) objects = objects.toSorted(order);
   }
-  body.push(concatBytes([...chunk, utf8(`${text}]}\n`)]));
-  return body;
+  const object = (i: number): KubeObject => objects?.[i] ?? (items[i] as CachedObject).object(decode);
+  const shared = { length: items.length, identity: (i: number): object => objects?.[i] ?? (items[i] as CachedObject) };
+  if (output.as === "object") return { ...shared, frame: listFrame(x, meta), element: (i) => asItem(x, object(i)) };
+  const frame = shaped(x, [], output, meta, true);
+  const element = output.as === "Table" ? tableRow(x, frame.apiVersion) : (o: KubeObject) => partial(o, frame.apiVersion) as Json;
+  return { ...shared, frame, element: (i) => element(object(i)) };
 }
 
 export async function list(x: Exchange, options: ListOptions): Promise<Listed> {

@@ -5,6 +5,7 @@ import type { ApiResponse } from "../chain/index.js";
 import { type Deleted, deleteObject, fromStored, storedObjects } from "../registry/index.js";
 import type { DeleteOptions } from "../resources/index.js";
 import { admitMutating, validating } from "./admit.js";
+import { yamlBodyOf } from "./body.js";
 import { type Exchange, targetOf, writerOf } from "./exchange.js";
 import { list, listResponse } from "./list.js";
 import { bodyFormat } from "./negotiation.js";
@@ -20,7 +21,7 @@ async function deleteOptions(x: Exchange): Promise<DeleteOptions> {
     kindSchema({ group: "", version: "v1", kind: OPTIONS }) ?? kindSchema({ group: "meta.k8s.io", version: "v1", kind: OPTIONS });
   if (!kind) throw badRequest("DeleteOptions are not known");
   try {
-    const body = readBody(bytes, format);
+    const body = format === "yaml" ? await yamlBodyOf(x, bytes) : readBody(bytes, format);
     if (body.kind !== "" && body.kind !== OPTIONS) throw otherKind(body.kind, body.apiVersion);
     const { object } = body.decode(kind, { fieldValidation: "ignore" });
     return checkDeleteOptions(object as unknown as DeleteOptions);

@@ -86,7 +86,7 @@ export async function encodeValue(x: Exchange, value: KubeObject | Json, output:
       return encodeProtobuf(value as KubeObject, kindOf(value as KubeObject));
   }
 }
-function jsonOf(x: Exchange, value: KubeObject | Json): string {
+export function jsonOf(x: Exchange, value: KubeObject | Json): string {
   if (wantsPretty(x.request.header("user-agent"), x.info.query)) return jsonText(value, true);
   const text = `${encodeJson(value)}\n`;
   return x.found.row.custom ? text.replace(/[<>&\u2028\u2029]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`) : text;
@@ -123,13 +123,9 @@ export const partial = (o: KubeObject, apiVersion: string): KubeObject => ({
 
 /** `columns` false: a watch's later events. */
 export function table(x: Exchange, objects: readonly KubeObject[], apiVersion: string, meta: ListMeta, columns = true): KubeObject {
-  const printer = x.info.subresource === "scale" ? SCALE : printerOf(x.found.row, x.found.version);
-  if (!printer) throw failure("NotAcceptable", "the kind has no columns");
+  const printer = printerFor(x);
   const shown = printer.order ? [...objects].sort(printer.order) : objects;
-  const rows = shown.map((o) => {
-    const conditions = printer.conditions?.(o) ?? [];
-    return { cells: [...printer.cells(o, x.nowMs)], ...(conditions.length > 0 ? { conditions } : {}), object: included(x, o, apiVersion) };
-  });
+  const rows = shown.map(tableRow(x, apiVersion));
   const definitions = printer.columns.map(({ name, type, format, description, priority }) => ({
     name,
     type,
@@ -138,6 +134,23 @@ export function table(x: Exchange, objects: readonly KubeObject[], apiVersion: s
     priority,
   }));
   return { kind: "Table", apiVersion, metadata: meta, columnDefinitions: columns ? definitions : null, rows } as unknown as KubeObject;
+}
+function printerFor(x: Exchange) {
+  const printer = x.info.subresource === "scale" ? SCALE : printerOf(x.found.row, x.found.version);
+  if (!printer) throw failure("NotAcceptable", "the kind has no columns");
+  return printer;
+}
+export function tableRow(x: Exchange, apiVersion: string): (object: KubeObject) => Json {
+  const printer = printerFor(x);
+  return (o) => {
+    const conditions = printer.conditions?.(o) ?? [];
+    const row = {
+      cells: [...printer.cells(o, x.nowMs)],
+      ...(conditions.length > 0 ? { conditions } : {}),
+      object: included(x, o, apiVersion),
+    };
+    return row as unknown as Json;
+  };
 }
 function included(x: Exchange, o: KubeObject, apiVersion: string): Json {
   switch (x.info.query.get("includeObject") ?? "") {

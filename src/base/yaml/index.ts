@@ -1,1 +1,1 @@
-export { readYaml, YAML_NESTING_MAX, type YamlFault, type YamlRead } from "./read.js";
+export { readYaml, readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX, type YamlFault, type YamlRead } from "./read.js";

@@ -9,13 +9,20 @@ import {
   Parser,
   type SchemaOptions,
 } from "yaml";
+import { runAll, type Steps } from "../index.js";
 
 /** Lists and maps within each other. The library's composer overflows the main thread's stack at about 800. */
 export const YAML_NESTING_MAX = 500;
+/**
+ * Scalars, punctuation, indentation and line ends: about eight for each line of a manifest. The library keeps some 200 bytes for each, and
+ * composes the document in one piece.
+ */
+export const YAML_TOKENS_MAX = 600_000;
+const STEP_TOKENS = 1_000;
 
 export interface YamlFault {
   readonly kind: "fault";
-  /** The library's code, or TOO_DEEP. */
+  /** The library's code, TOO_DEEP or TOO_LONG. */
   readonly code: string;
   readonly message: string;
   readonly line: number;
@@ -32,53 +39,59 @@ interface YamlOptions
 }
 
 /** Parses one document in time that is linear in its errors, and with a bounded stack. */
-export function readYaml(text: string, options: YamlOptions = {}): YamlRead {
+export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
+
+const COLLECTIONS: readonly string[] = ["block-map", "block-seq", "flow-collection"];
+
+/** The same in steps. As the library's `Parser.parse`, which keeps open collections in a list and does not recurse into them. */
+export function* readYamlSteps(text: string, options: YamlOptions = {}): Steps<YamlRead> {
+  const lines = new LineCounter();
+  const parser = new Parser(lines.addNewLine);
+  lines.addNewLine(0);
+  const tokens: CST.Token[] = [];
+  let documents = 0;
+  let count = 0;
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const token of parser.next(lexeme)) {
+      tokens.push(token);
+      if (token.type === "document") documents++;
+    }
+    if (documents > 1) break;
+    // The document is at the bottom of the stack, and a scalar may be on top.
+    const beyond = parser.stack[YAML_NESTING_MAX + 1];
+    if (beyond !== undefined && COLLECTIONS.includes(beyond.type))
+      return fault(lines, beyond.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
+    if (++count > YAML_TOKENS_MAX) return fault(lines, parser.offset, "TOO_LONG", `the text has more than ${YAML_TOKENS_MAX} tokens`);
+    if (count % STEP_TOKENS === 0) yield;
+  }
+  if (documents <= 1) tokens.push(...parser.end());
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return compose(text, options);
+    return compose(tokens, { lines, length: text.length }, options);
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
 
-function compose(text: string, { further = "refused", ...options }: YamlOptions): YamlRead {
-  const lines = new LineCounter();
-  const fault = (offset: number, code: string, message: string): YamlFault => ({ kind: "fault", code, message, ...lines.linePos(offset) });
-  try {
-    const documents = new Composer(options).compose(tokensOf(text, lines), true, text.length);
-    // With `true` above, an empty text is a document too.
-    const document = documents.next().value as Document.Parsed;
-    const [error] = document.errors;
-    if (error !== undefined) return fault(error.pos[0], error.code, error.message);
-    const second = further === "ignored" ? undefined : documents.next().value;
-    if (second) return fault(second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
-    return { kind: "document", document, lines };
-  } catch (error) {
-    if (!(error instanceof TooDeep)) throw error;
-    return fault(error.offset, "TOO_DEEP", `lists and maps are nested deeper than ${YAML_NESTING_MAX} levels`);
-  }
-}
+const fault = (lines: LineCounter, offset: number, code: string, message: string): YamlFault => ({
+  kind: "fault",
+  code,
+  message,
+  ...lines.linePos(offset),
+});
 
-class TooDeep extends Error {
-  readonly offset: number;
-  constructor(offset: number) {
-    super("too deep");
-    this.offset = offset;
-  }
-}
-
-const COLLECTIONS: readonly string[] = ["block-map", "block-seq", "flow-collection"];
-
-/** As the library's `Parser.parse`, which keeps open collections in a list and does not recurse into them. */
-function* tokensOf(text: string, lines: LineCounter): Generator<CST.Token> {
-  const parser = new Parser(lines.addNewLine);
-  lines.addNewLine(0);
-  for (const lexeme of new Lexer().lex(text)) {
-    yield* parser.next(lexeme);
-    // The document is at the bottom of the stack, and a scalar may be on top.
-    const beyond = parser.stack[YAML_NESTING_MAX + 1];
-    if (beyond !== undefined && COLLECTIONS.includes(beyond.type)) throw new TooDeep(beyond.offset);
-  }
-  yield* parser.end();
+function compose(
+  tokens: readonly CST.Token[],
+  { lines, length }: { readonly lines: LineCounter; readonly length: number },
+  { further = "refused", ...options }: YamlOptions,
+): YamlRead {
+  const documents = new Composer(options).compose(tokens, true, length);
+  // With `true` above, an empty text is a document too.
+  const document = documents.next().value as Document.Parsed;
+  const [error] = document.errors;
+  if (error !== undefined) return fault(lines, error.pos[0], error.code, error.message);
+  const second = further === "ignored" ? undefined : documents.next().value;
+  if (second) return fault(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
+  return { kind: "document", document, lines };
 }

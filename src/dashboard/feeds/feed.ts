@@ -95,7 +95,7 @@ export class Feed {
     const names = Object.keys(headers).filter((name) => headers[name] !== undefined);
     const body = (): Promise<Bytes> => Promise.resolve(new Uint8Array());
     const members = { method: "GET", url, header: (name: string) => headers[name], headerNames: () => names, body };
-    return requestWith(request, { ...members, raw: undefined });
+    return requestWith(request, { ...members, raw: undefined, takesPieces: false });
   }
 
   #end(id: number, code: number, message: string): void {

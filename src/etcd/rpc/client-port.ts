@@ -1,7 +1,7 @@
-import { createServer as createHttp, type RequestListener } from "node:http";
+import { createServer as createHttp, type Server as HttpServer, type RequestListener } from "node:http";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { addressOf, descriptorOf, type Endpoint } from "../../host/index.js";
-import { hasUnanswered, OpenSockets, serveAsOrdinary, serveHttp1 } from "../../wire/socket/index.js";
+import { countHttp1, hasUnanswered, OpenSockets, serveAsOrdinary, serveHttp1, sharedMemory } from "../../wire/socket/index.js";
 import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
 import { CONNECTIONS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
@@ -57,7 +57,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     const serve = (speaks: "http1" | "http2", refusal?: string): void => {
       undecided.delete(keyOf(socket));
       if (speaks === "http2") grpc.take(socket, commonName, refusal);
-      else if (refusal === undefined) serveHttp1(http, socket);
+      else if (refusal === undefined) serveCounted(http, socket);
       else socket.end(`HTTP/1.1 403 Forbidden\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${refusal}\n`);
     };
     sniff(socket, (speaks) => {
@@ -104,6 +104,11 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       await closed;
     },
   };
+}
+
+function serveCounted(http: HttpServer, socket: Socket): void {
+  countHttp1(socket, sharedMemory());
+  serveHttp1(http, socket);
 }
 
 /** The same for a socket and for the TLS within it. */

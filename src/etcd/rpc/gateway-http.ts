@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Bytes } from "../../base/index.js";
 import { type HttpExchange, type HttpHandler, WholeBody } from "../../wire/http/index.js";
+import { holdUntilSent, untilDrained, whenRoomForBody } from "../../wire/socket/index.js";
 import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.js";
 
 type Serve = (request: GatewayRequest) => Promise<GatewayResponse | undefined>;
@@ -28,6 +29,7 @@ async function serve(
   const { request, response } = at;
   const abort = new AbortController();
   response.on("close", () => abort.abort());
+  await new Promise<void>((read) => whenRoomForBody(response, at.bodyBytesMax, read));
   const body = await bodyOf(request, at.bodyBytesMax);
   if (body === "tooLarge") {
     response.writeHead(413, { connection: "close" }).end();
@@ -37,6 +39,7 @@ async function serve(
   for (const [name, value] of Object.entries(request.headers)) headers[name] = Array.isArray(value) ? value[0] : value;
   const answer = await gateway({ method: request.method ?? "GET", path: at.path, headers, body, signal: abort.signal });
   if (answer === undefined) return void at.other(request, response);
+  holdUntilSent(response, typeof answer.body === "string" ? answer.body.length : (answer.heldBytes ?? 0));
   response.writeHead(answer.status, answer.headers);
   if (typeof answer.body === "string") {
     response.end(answer.body);
@@ -45,16 +48,9 @@ async function serve(
   response.flushHeaders();
   for await (const line of answer.body) {
     if (abort.signal.aborted) return;
-    if (!response.write(line)) await drained(response);
+    if (!response.write(line)) await untilDrained(response);
   }
   response.end();
-}
-
-function drained(response: ServerResponse): Promise<void> {
-  return new Promise((resolve) => {
-    response.once("drain", resolve);
-    response.once("close", resolve);
-  });
 }
 
 async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffer | "tooLarge"> {
@@ -82,13 +78,16 @@ export function gatewayExchange(gateway: Serve, other: Serve, bodyBytesMax: numb
       const drained = (): Promise<void> =>
         new Promise((resolve) => {
           waiting.drained = resolve;
-          abort.signal.addEventListener("abort", () => resolve(), { once: true });
+          if (abort.signal.aborted) resolve();
         });
       void answerExchange({ gateway, other, exchange, body: whole, signal: abort.signal, drained });
     });
     return {
       data: (bytes, last) => body.data(bytes, last),
-      cancelled: () => abort.abort(),
+      cancelled: () => {
+        abort.abort();
+        waiting.drained?.();
+      },
       drained: () => waiting.drained?.(),
     };
   };
@@ -110,6 +109,7 @@ async function answerExchange(asked: {
     (await other(request)) ?? { status: 404, headers: { "content-type": "text/plain; charset=utf-8" }, body: "404 page not found\n" };
   exchange.respond(answer.status, Object.entries(answer.headers));
   if (typeof answer.body === "string") return exchange.end(Buffer.from(answer.body, "utf8"));
+  exchange.hold(answer.heldBytes ?? 0);
   for await (const line of answer.body) {
     if (!exchange.isOpen) return;
     if (!exchange.write(Buffer.from(line, "utf8"))) await asked.drained();

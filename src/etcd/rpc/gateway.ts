@@ -14,6 +14,8 @@ import {
   Reader as Readers,
 } from "../../wire/index.js";
 import { type CallContext, EtcdError, GRPC, type GrpcCode, type Soon } from "../api/index.js";
+import { rangeJson } from "./gateway-range.js";
+import { JSON_PIECE_BYTES } from "./limits.js";
 import type { RpcMethod, RpcStreamHandlers } from "./method.js";
 import { statusOf } from "./status.js";
 
@@ -38,6 +40,8 @@ export interface GatewayResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | AsyncIterable<string>;
+  /** Memory that a body in pieces keeps until it is sent. */
+  readonly heldBytes?: number;
 }
 
 interface Codec {
@@ -220,6 +224,9 @@ async function call(options: GatewayOptions, method: RpcMethod, at: Row, request
       case "unary": {
         const bytes = requestBytes(at, text);
         const answer = await settled(async () => withDeadline(method.handle(context, bytes), context, options.nowMs), ended);
+        // Over a WebSocket a response is one message.
+        if (at.response === "RangeResponse" && answer.length > JSON_PIECE_BYTES && !("follow" in request.body))
+          return { status: 200, headers: JSON_HEADERS, body: rangeJson(answer), heldBytes: answer.length };
         return { status: 200, headers: JSON_HEADERS, body: toJson(at, answer) };
       }
       case "serverStream":

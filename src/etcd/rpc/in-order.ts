@@ -75,7 +75,8 @@ class Line implements RpcStreamHandlers {
     if (this.#isStarting) return;
     if (this.#backlog.length > 0) {
       this.#isStarting = true;
-      while (this.#backlogAt < this.#backlog.length && this.#hasRoom) this.#begin(this.#backlog[this.#backlogAt++] as Bytes, this.#append());
+      while (this.#backlogAt < this.#backlog.length && this.#hasRoom)
+        this.#begin(this.#backlog[this.#backlogAt++] as Bytes, this.#append());
       this.#isStarting = false;
       if (this.#backlogAt < this.#backlog.length) return;
       this.#backlog = [];

@@ -2,9 +2,11 @@ import type { Bytes } from "../../base/index.js";
 import type { Json } from "../meta/index.js";
 import { decodeMessage, readEnvelope } from "./envelope.js";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody, parseJsonBody } from "./json.js";
+import { BODY_MESSAGES_MAX } from "./limits.js";
 import { NO_REPEATED_KEYS } from "./parse.js";
+import { withinMessages } from "./protobuf-read.js";
 import type { KindSchema } from "./types.js";
-import { parseYamlBody, yamlProblems } from "./yaml.js";
+import { type ParsedYaml, parseYamlBody, yamlBody, yamlProblems } from "./yaml.js";
 
 type BodyFormat = "json" | "yaml" | "protobuf";
 
@@ -27,11 +29,13 @@ export function readBody(bytes: Bytes, format: BodyFormat): Body {
       apiVersion,
       kind,
       value: undefined,
-      decode: (schema) => ({ object: decodeMessage(object, schema), problems: [], emptied: [] }),
+      decode: (schema) => ({ object: withinMessages(BODY_MESSAGES_MAX, () => decodeMessage(object, schema)), problems: [], emptied: [] }),
     };
   }
   return bodyOf(format === "json" ? parseJsonBody(bytes) : parseYamlBody(bytes));
 }
+/** For YAML that was parsed in steps. Throws like `readBody`. */
+export const parsedYamlBody = (parsed: ParsedYaml): Body => bodyOf(yamlBody(parsed));
 /** A body without a text: `value` is what parsing it would return. Throws like `readBody`. */
 export const valueBody = (value: Json): Body => bodyOf(describeBody({ value, repeated: NO_REPEATED_KEYS }, []));
 

@@ -1,4 +1,4 @@
-export { type Body, readBody, valueBody } from "./body.js";
+export { type Body, parsedYamlBody, readBody, valueBody } from "./body.js";
 export { applySchemaDefaults } from "./custom/defaults.js";
 export { coerceEmbedded } from "./custom/embedded.js";
 export { CustomKind } from "./custom/kind.js";
@@ -14,8 +14,8 @@ export { NESTING_MAX } from "./limits.js";
 export { unionsOf } from "./messages.js";
 export { type Emptied, type FieldValidation, withoutExact } from "./normalize.js";
 export { NO_REPEATED_KEYS, type ParsedText, parseJsonText } from "./parse.js";
-export { encodeProtobuf, encodeWatchEvent } from "./protobuf-write.js";
+export { encodeListFrame, encodeListItem, encodeProtobuf, encodeWatchEvent } from "./protobuf-write.js";
 export type { FieldSchema, KindSchema, ListSchema, MapSchema, ObjectSchema, ScalarType, Schema } from "./types.js";
 export { childOf, fieldAt, pathText, schemaAt, walk } from "./walk.js";
-export { decodeYaml, encodeYaml, parseStrictYaml, parseYaml } from "./yaml.js";
+export { decodeYaml, encodeYaml, type ParsedYaml, parseStrictYaml, parseYaml, parseYamlSteps } from "./yaml.js";
 export { zeroOf } from "./zero.js";

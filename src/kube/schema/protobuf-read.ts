@@ -100,8 +100,20 @@ function byNumber(fields: readonly WireField[]): ReadonlyMap<number, WireField> 
   return table;
 }
 
+let messagesLeft = Number.POSITIVE_INFINITY;
+/** Runs `decode`, which throws DecodeError as soon as it has met more than `max` messages. */
+export function withinMessages<T>(max: number, decode: () => T): T {
+  messagesLeft = max;
+  try {
+    return decode();
+  } finally {
+    messagesLeft = Number.POSITIVE_INFINITY;
+  }
+}
+
 /** A message in its normal form. */
 export function readMessageBytes(schema: BuiltinSchema, bytes: Bytes, depth = 0): JsonObject {
+  if (--messagesLeft < 0) throw brokenProtobuf("too many messages");
   const values: (Json | undefined)[] = new Array(schema.list.length);
   readFields(schema.wire, bytes, values, depth);
   return assemble(schema, values);

@@ -199,15 +199,39 @@ const MAGIC = Buffer.from("k8s\0", "latin1");
 
 /** An object of a built-in kind in Kubernetes' frame: "k8s\0" and an Unknown that names its kind. Lists too. */
 export function encodeProtobuf(object: KubeObject | JsonObject, kind: KindSchema): Bytes {
-  const root = kind.root;
-  check(root instanceof BuiltinSchema, "only built-in kinds have a protobuf form");
-  const { group, version, kind: name } = kind.gvk;
   const w = new BackWriter();
-  w.varint(0);
-  w.tag(4, LENGTH);
-  w.varint(0);
-  w.tag(3, LENGTH);
-  w.nested(2, () => writeMessage(w, root.wire, object as JsonObject));
+  w.raw(FRAME_TAIL);
+  return writeFrame(w, object as JsonObject, kind, 0);
+}
+
+/** What follows the object: an empty content encoding and content type. */
+const FRAME_TAIL = Uint8Array.of(3 * 8 + LENGTH, 0, 4 * 8 + LENGTH, 0);
+
+/** The bytes before and after the items of a list, which take `itemsBytes`. `list` has none; they are the last field of every list. */
+export const encodeListFrame = (list: KubeObject, kind: KindSchema, itemsBytes: number): readonly [head: Bytes, tail: Bytes] => [
+  writeFrame(new BackWriter(), list as JsonObject, kind, itemsBytes),
+  FRAME_TAIL,
+];
+/** One item as it is written within a list of this kind. */
+export function encodeListItem(item: Json, kind: KindSchema): Bytes {
+  const items = builtinRoot(kind).wire.at(-1);
+  check(items !== undefined && items.kind !== "inline" && items.field.name === "items", "the items are the last field of a list");
+  const w = new BackWriter();
+  writeField(w, items.field, [item]);
+  return w.bytes();
+}
+
+function builtinRoot({ root }: KindSchema): BuiltinSchema {
+  check(root instanceof BuiltinSchema, "only built-in kinds have a protobuf form");
+  return root;
+}
+/** `moreBytes`: of the object's message, sent separately. */
+function writeFrame(w: BackWriter, object: JsonObject, kind: KindSchema, moreBytes: number): Bytes {
+  const { group, version, kind: name } = kind.gvk;
+  const before = w.length;
+  writeMessage(w, builtinRoot(kind).wire, object);
+  w.varint(w.length - before + moreBytes);
+  w.tag(2, LENGTH);
   w.nested(1, () => {
     writeScalar(w, 2, "string", name);
     writeScalar(w, 1, "string", group === "" ? version : `${group}/${version}`);

@@ -12,8 +12,8 @@ import {
   visit,
   type YAMLMap,
 } from "yaml";
-import { type Bytes, utf8Text } from "../../base/index.js";
-import { readYaml, YAML_NESTING_MAX } from "../../base/yaml/index.js";
+import { type Bytes, runAll, type Steps, utf8Text } from "../../base/index.js";
+import { readYamlSteps, YAML_NESTING_MAX, YAML_TOKENS_MAX } from "../../base/yaml/index.js";
 import { isObject, type Json, type JsonObject, type KubeObject, setKey } from "../meta/index.js";
 import { DecodeError } from "./errors.js";
 import { type Decoded, type DecodeOptions, decodeParsed, describeBody, type ParsedBody } from "./json.js";
@@ -128,16 +128,31 @@ function rangeOf(node: unknown): number | undefined {
 }
 
 /** The first document as JSON; the rest is not looked at. Throws DecodeError of kind "kind". */
-export function parseYamlBody(body: Bytes | string): ParsedBody {
-  const { value, repeated } = parseYaml(body);
-  return describeBody({ value, repeated: new Map() }, repeated);
+export const parseYamlBody = (body: Bytes | string): ParsedBody => yamlBody(parseYaml(body));
+export const yamlBody = ({ value, repeated }: ParsedYaml): ParsedBody => describeBody({ value, repeated: new Map() }, repeated);
+
+export interface ParsedYaml {
+  readonly value: Json;
+  /** A message for each repeated key. */
+  readonly repeated: readonly string[];
 }
-/** Parses any YAML value. `repeated`: a message for each repeated key. Throws DecodeError of kind "kind". */
-export function parseYaml(body: Bytes | string): { readonly value: Json; readonly repeated: readonly string[] } {
+const LIMIT_TEXTS: ReadonlyMap<string, string> = new Map([
+  ["TOO_DEEP", `exceeded max depth of ${YAML_NESTING_MAX}`],
+  ["TOO_LONG", `document has more than ${YAML_TOKENS_MAX} tokens: use JSON`],
+]);
+/** Parses any YAML value. Throws DecodeError of kind "kind". */
+export const parseYaml = (body: Bytes | string): ParsedYaml => runAll(parseYamlSteps(body));
+export function* parseYamlSteps(body: Bytes | string): Steps<ParsedYaml> {
   const text = typeof body === "string" ? body : utf8Text(body);
-  const read = readYaml(text, { schema: "failsafe", uniqueKeys: false, logLevel: "silent", version: "1.1", further: "ignored" });
-  if (read.kind === "fault")
-    throw broken(`line ${read.line}: ${read.code === "TOO_DEEP" ? `exceeded max depth of ${YAML_NESTING_MAX}` : read.code}`);
+  const read = yield* readYamlSteps(text, {
+    schema: "failsafe",
+    uniqueKeys: false,
+    logLevel: "silent",
+    version: "1.1",
+    further: "ignored",
+  });
+  if (read.kind === "fault") throw broken(`line ${read.line}: ${LIMIT_TEXTS.get(read.code) ?? read.code}`);
+  yield;
   const { document, lines } = read;
   const conversion = new Conversion(lines);
   return { value: conversion.value(document.contents, 0), repeated: conversion.repeated };

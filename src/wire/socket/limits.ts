@@ -16,3 +16,12 @@ export const MUCH_BYTES = 4 * 1024;
 export const CERTIFICATES_KEPT = 1_000;
 /** Descriptors below RLIMIT_NOFILE that clients never get: for the log, the database and other members. etcd reserves as many. */
 export const DESCRIPTORS_RESERVED = 150;
+/** An upload begins when this many times its size is free, or half of the limit. */
+export const ROOM_FACTOR = 64;
+/** How often waiting uploads are checked, and when one begins anyway: then the connection that uses most may be closed for it. */
+export const ROOM_LOOK_MS = 50;
+export const ROOM_WAIT_MS_MAX = 10_000;
+/** Smaller HTTP/1.1 bodies are not counted: a connection's own buffers are as large. */
+export const COUNTED_BYTES_MIN = 16 * 1024;
+/** Unsent bytes of a connection at which responses that are produced on demand wait. At least a socket's high-water mark, or no `drain` follows. */
+export const BUSY_BYTES = 64 * 1024;

@@ -1,3 +1,5 @@
+import { CONNECTIONS_BYTES_MAX, ROOM_FACTOR, ROOM_LOOK_MS, ROOM_WAIT_MS_MAX } from "./limits.js";
+
 /** A connection that uses memory for its client: unfinished requests and unsent answers. */
 export interface Holder {
   readonly heldBytes: number;
@@ -10,6 +12,12 @@ export interface Holder {
 /** For a holder that is not registered (yet, or any more). */
 export const UNCOUNTED = -1;
 
+interface Waiting {
+  readonly bytes: number;
+  readonly take: () => void;
+  waitedMs: number;
+}
+
 /**
  * One memory limit for all connections together: even if each stays within its own limit, ten thousand of them could fill the memory. Above
  * it, the connection that uses most is closed, so that no other client suffers.
@@ -17,6 +25,8 @@ export const UNCOUNTED = -1;
 export class SharedMemory {
   readonly #max: number;
   readonly #holders = new Set<Holder>();
+  /** At most one for each request that is being served. */
+  readonly #waiting = new Set<Waiting>();
   #total = 0;
 
   constructor(bytesMax: number) {
@@ -47,7 +57,31 @@ export class SharedMemory {
     holder.notedBytes = UNCOUNTED;
   }
 
-  #cutLargest(): void {
+  /**
+   * Back pressure: calls `take`, which should note the bytes, when there is room for them, or after ROOM_WAIT_MS_MAX. A larger request needs
+   * more room, so that small ones pass while large ones wait.
+   */
+  whenRoom(bytes: number, take: () => void): void {
+    if (this.#hasRoom(bytes)) return take();
+    if (this.#waiting.size === 0) setTimeout(this.#admit, ROOM_LOOK_MS).unref();
+    this.#waiting.add({ bytes, take, waitedMs: 0 });
+  }
+  #hasRoom(bytes: number): boolean {
+    return this.#total + Math.min(bytes * ROOM_FACTOR, this.#max / 2) <= this.#max;
+  }
+  readonly #admit = (): void => {
+    this.#recount();
+    for (const waiting of this.#waiting) {
+      waiting.waitedMs += ROOM_LOOK_MS;
+      if (waiting.waitedMs < ROOM_WAIT_MS_MAX && !this.#hasRoom(waiting.bytes)) continue;
+      this.#waiting.delete(waiting);
+      waiting.take();
+    }
+    if (this.#waiting.size > 0) setTimeout(this.#admit, ROOM_LOOK_MS).unref();
+  };
+
+  /** Returns the holder that uses most. */
+  #recount(): Holder | undefined {
     let largest: Holder | undefined;
     for (const holder of this.#holders) {
       // Sockets that were drained meanwhile did not call `note`.
@@ -56,8 +90,20 @@ export class SharedMemory {
       holder.notedBytes = now;
       if (now > (largest?.notedBytes ?? 0)) largest = holder;
     }
+    return largest;
+  }
+  #cutLargest(): void {
+    const largest = this.#recount();
     if (largest === undefined || this.#total <= this.#max) return;
     this.forget(largest);
     largest.letGo();
   }
+}
+
+const BY_LIMIT = new Map<number, SharedMemory>();
+/** The budget of all listeners of this thread that name this limit, whatever their address and protocol. */
+export function sharedMemory(bytesMax = CONNECTIONS_BYTES_MAX): SharedMemory {
+  const memory = BY_LIMIT.get(bytesMax) ?? new SharedMemory(bytesMax);
+  BY_LIMIT.set(bytesMax, memory);
+  return memory;
 }

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { ERROR, HTTP2_LIMITS, type Http2Connection, writeOutput } from "../http2/index.js";
-import { CONNECTIONS_BYTES_MAX, HANDSHAKE_TIMEOUT_MS, KEEPALIVE_LOOKS, LATE_PERIODS_MAX, LINGER_MS, MUCH_BYTES } from "./limits.js";
-import { type Holder, SharedMemory, UNCOUNTED } from "./memory.js";
+import { BUSY_BYTES, HANDSHAKE_TIMEOUT_MS, KEEPALIVE_LOOKS, LATE_PERIODS_MAX, LINGER_MS, MUCH_BYTES } from "./limits.js";
+import { type Holder, type SharedMemory, sharedMemory, UNCOUNTED } from "./memory.js";
 
 /** The protocol on a socket, without the socket: HTTP/2 and the layers above it. */
 export interface Session {
@@ -46,7 +46,7 @@ export class Http2Sockets {
   constructor({ nowMs, keepAlive, bytesMax }: Http2SocketsOptions) {
     this.#shared = {
       flusher: new Flusher(),
-      memory: new SharedMemory(bytesMax ?? CONNECTIONS_BYTES_MAX),
+      memory: sharedMemory(bytesMax),
       keepAlive,
       forget: (socket) => void this.#sockets.delete(socket),
     };
@@ -212,6 +212,10 @@ export class Http2Socket implements Holder {
   get isFull(): boolean {
     // Include output that this turn has not written yet: otherwise a producer that always has data would never see the socket fill.
     return this.#socket.writableLength + this.#session.connection.unwrittenBytes > HTTP2_LIMITS.OUT_PAUSE_BYTES;
+  }
+  /** The same for producers that lose nothing by waiting, and so need not fill a buffer. */
+  get isBusy(): boolean {
+    return this.#socket.writableLength + this.#session.connection.unwrittenBytes > BUSY_BYTES;
   }
   waitForDrain(waiting: Drained): void {
     this.#waiting.add(waiting);

@@ -69,3 +69,11 @@ test("versions that were replaced take little once their change is no news, and 
   expect(kept.indexOf(true)).toBe(2);
   expect(kept.lastIndexOf(false)).toBe(1);
 });
+
+test("deleted objects count against the limit of bytes", () => {
+  const history = new History(0, () => 0);
+  const value = Buffer.alloc(HISTORY_BYTES_MAX / 4);
+  for (let revision = 1; revision <= 10; revision++)
+    history.push({ key: "k", revision, object: undefined, previous: new CachedObject({ key: "k", value, revision }) }, "k");
+  expect(history.since("k")).toBe(7);
+});
