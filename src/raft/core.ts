@@ -52,6 +52,7 @@ import type { Effects, HardState, Raft, RaftConfig, RaftEvent, RaftStart, RaftSt
  * - `stateLost`: the state machine is damaged. A leader hands over; the member asks for a snapshot. If its log continues that snapshot,
  *   `keepsLog` comes with `installSnapshot`: replace only the state.
  * - `connectionLost`: our connection to a peer closed. `unreachable`: a message to it was dropped.
+ * - `diskStalled`, `roundTrip`: what the host knows of its disk and its links. Neither is needed for safety.
  * - `snapshotSent`: a transfer from `sendSnapshots` ended, successfully or not; until then that peer gets no entries.
  *
  * Effects
@@ -114,6 +115,7 @@ function startState(config: RaftConfig, start: RaftStart, faults: Faults): State
     installing: null,
     isStateLost: start.isStateLost ?? false,
     isDiskStalled: false,
+    roundTripTicks: 0,
     floor: start.floor,
     floorWriteDue: false,
     floorRequest: { context: 0, notBefore: 0 },
@@ -167,6 +169,9 @@ function on(s: State, event: RaftEvent): void {
       return askRead(s, event.context);
     case "transferLeadership":
       return onTransfer(s, event);
+    case "roundTrip":
+      s.roundTripTicks = Math.min(event.ticks, s.config.electionTicks);
+      return;
     case "diskStalled":
       s.isDiskStalled = event.isStalled;
       return;

@@ -31,8 +31,10 @@ export function startCampaign(s: State): void {
 }
 
 function askPreVotes(s: State): void {
+  const { role } = s;
+  const election = role.kind === "candidate" ? role.votes : role.kind === "preCandidate" ? role.election : undefined;
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
-  s.role = { kind: "preCandidate", votes: ownVote(s) };
+  s.role = { kind: "preCandidate", votes: ownVote(s), election };
   s.campaignAt = s.now + retryDelay(s, 0);
   if (countVotes(s)) return;
   for (const to of s.membership.voters) if (to !== s.id) s.out.send(voteRequest(s, to, { preVote: true, transfer: false }));
@@ -119,11 +121,21 @@ function learnCommit(s: State, { commit, commitTerm }: VoteAnswer): void {
 export function onVoteAnswer(s: State, m: VoteAnswer): void {
   const { role } = s;
   if (role.kind !== "preCandidate" && role.kind !== "candidate") return;
-  if (m.preVote !== (role.kind === "preCandidate")) return;
+  if (role.kind === "preCandidate" && !m.preVote) return onLateVote(s, role.election, m);
+  if (role.kind === "candidate" && m.preVote) return;
   if (m.preVote && m.granted && m.term !== s.term + 1) return;
   if (!m.granted) learnCommit(s, m);
   if (!role.votes.has(m.from)) role.votes.set(m.from, m.granted || (m.objection ?? false));
   countVotes(s);
+}
+
+/** The votes of this term's election still count while the next one is prepared: a slow link or disk must not cost a term. */
+function onLateVote(s: State, votes: Map<MemberId, Ballot> | undefined, m: VoteAnswer): void {
+  if (votes === undefined || votes.has(m.from)) return;
+  votes.set(m.from, m.granted || (m.objection ?? false));
+  if (tally(s.membership.voters, votes, lossesMax(s)) !== "won") return;
+  s.role = { kind: "candidate", votes };
+  becomeLeader(s);
 }
 
 /** Returns true once the election is decided. */
@@ -197,7 +209,7 @@ export function onConnectionLost(s: State, peer: MemberId): void {
   const survivors = s.membership.voters.filter((id) => id !== peer);
   const rank = survivors.indexOf(s.id);
   if (rank < 0) return;
-  s.campaignAt = s.now + rank * s.config.staggerTicks + s.config.random.below(s.config.jitterTicks);
+  s.campaignAt = s.now + rank * Math.max(s.config.staggerTicks, 2 * s.roundTripTicks) + s.config.random.below(s.config.jitterTicks);
 }
 
 /** The leader asks this member to take over. No pre-vote and no respect for the lease, because the leader itself asks. */

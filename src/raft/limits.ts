@@ -38,7 +38,7 @@ export const HELD_BYTES_MAX = 16 * 1024 * 1024;
  * Each lost election doubles the candidate's retry delay, at most this often: votes must arrive in time even if a sync takes longer than
  * the first delay.
  */
-export const ELECTION_BACKOFF_MAX = 5;
+export const ELECTION_BACKOFF_MAX = 10;
 
 /** Dropped entries at the front of the log's array before the array is cut, so that the cost of moving the rest is spread over them. */
 export const LOG_CUT_ENTRIES = 1024;

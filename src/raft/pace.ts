@@ -1,3 +1,5 @@
+const MESSAGES_ON_A_LONG_LINK = 8;
+
 /** Times are in the caller's unit. */
 export interface PaceLimits {
   readonly bytesMin: number;
@@ -30,6 +32,12 @@ export class Pace {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** For one message. A long link is only kept full by several that are on their way at once. */
+  get messageBytes(): number {
+    const isLong = Number.isFinite(this.#fastest) && this.#fastest > this.#limits.queueingMax / 2;
+    return isLong ? this.#bytes / MESSAGES_ON_A_LONG_LINK : this.#bytes;
   }
 
   acknowledged({ bytes, bytesInFlight, sentAt }: Acknowledged, now: number): void {

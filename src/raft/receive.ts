@@ -1,5 +1,5 @@
 import { type MemberId, NO_MEMBER, unreachable } from "../base/index.js";
-import { holdsBack, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
+import { holdsBack, onConnectionLost, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
 import { onFloorAnswer } from "./floor.js";
 import { onAppend, onHeartbeat, onSnapshot } from "./follower.js";
 import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.js";
@@ -54,7 +54,7 @@ function dispatch(s: State, m: Message): void {
     case "append":
       return onAppend(s, m);
     case "heartbeat":
-      return onHeartbeat(s, m);
+      return m.isLast === true ? onConnectionLost(s, m.from) : onHeartbeat(s, m);
     case "snapshot":
       return onSnapshot(s, m);
     case "timeoutNow":

@@ -24,12 +24,11 @@ export function sendAppends(s: State, leading: Leading): void {
   }
 }
 
-/** A probe is repeated with each heartbeat until it is answered, so it carries no entry that is larger than the window. */
+/** A probe is repeated with each heartbeat until it is answered. The first may still be on its way, so only that one carries entries. */
 function sendProbe(s: State, leading: Leading, peer: Peer, next: Index): boolean {
-  const { log } = s;
-  if (next > log.base && next <= log.last && log.bytes(next, next) > peer.pace.bytes)
-    return sendAppend(s, leading, peer, { next, last: index(next - 1) });
-  return sendEntries(s, leading, peer, next) !== undefined;
+  const isRepeated = peer.askAgain;
+  peer.askAgain = false;
+  return isRepeated ? sendAppend(s, leading, peer, { next, last: index(next - 1) }) : sendEntries(s, leading, peer, next) !== undefined;
 }
 
 function stream(s: State, leading: Leading, peer: Peer): void {
@@ -57,7 +56,7 @@ function sendEntries(s: State, leading: Leading, peer: Peer, next: Index): { rea
     needSnapshot(s, peer);
     return undefined;
   }
-  const bytesMax = Math.min(s.config.limits.appendBytesMax, peer.pace.bytes);
+  const bytesMax = Math.min(s.config.limits.appendBytesMax, peer.pace.messageBytes);
   const last = next <= log.last ? log.reach(next, log.last, bytesMax) : index(next - 1);
   if (!sendAppend(s, leading, peer, { next, last })) return undefined;
   return { last, bytes: last < next ? 0 : log.bytes(next, last) };
@@ -167,7 +166,10 @@ function nudge(s: State, peer: Peer): void {
   const { progress } = peer;
   if (!peer.nudge) return;
   peer.nudge = false;
-  if (progress.kind === "probe") progress.sent = false;
+  if (progress.kind === "probe") {
+    peer.askAgain = progress.sent;
+    progress.sent = false;
+  }
   if (progress.kind === "replicate" && progress.match < s.log.last) peer.askAgain = true;
 }
 

@@ -53,11 +53,13 @@ export function leaderProtected(s: State): boolean {
 }
 
 /**
- * Short while there is no leader. With lease reads it is a full election timeout, because an unreachable leader may still be serving reads.
+ * Short while there is no leader, but long enough for an election to end. With lease reads it is a full election timeout, because an unreachable leader may still be serving reads.
  */
 export function retryDelay(s: State, doublings: number): number {
   const { electionTicks, leaderlessRetryTicks, random } = s.config;
-  const base = s.config.leaseReads ? electionTicks : Math.min(electionTicks, leaderlessRetryTicks * 2 ** doublings);
+  const base = s.config.leaseReads
+    ? electionTicks
+    : Math.min(electionTicks, Math.max(leaderlessRetryTicks, 2 * s.roundTripTicks) * 2 ** doublings);
   return base + random.below(base);
 }
 

@@ -79,7 +79,8 @@ export interface Leading {
 
 export type RoleState =
   | { readonly kind: "follower" }
-  | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, Ballot> }
+  /** `election`: the votes so far, if this member has been a candidate in the present term. */
+  | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, Ballot>; readonly election: Map<MemberId, Ballot> | undefined }
   | { readonly kind: "candidate"; readonly votes: Map<MemberId, Ballot> }
   | Leading;
 
@@ -110,6 +111,8 @@ export interface State {
   installing: SnapshotMeta | null;
   isStateLost: boolean;
   isDiskStalled: boolean;
+  /** To a majority, as the host last measured it. */
+  roundTripTicks: number;
   floor: Floor | undefined;
   /** The floor was raised or cleared in this step. */
   floorWriteDue: boolean;

@@ -1,4 +1,4 @@
-import { NO_MEMBER } from "../base/index.js";
+import { index, NO_MEMBER } from "../base/index.js";
 import { startCampaign } from "./election.js";
 import { reachedByMajority } from "./quorum.js";
 import { becomeFollower } from "./roles.js";
@@ -15,12 +15,19 @@ export function runTimers(s: State): void {
 }
 
 function runLeaderTimers(s: State, leading: Leading): void {
-  if (s.now >= leading.quorumCheckAt && !hasQuorum(s, leading)) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });
+  if (s.now >= leading.quorumCheckAt && !hasQuorum(s, leading)) return giveUp(s, leading);
   if (leading.transfer !== null && s.now >= leading.transfer.endsAt) leading.transfer = null;
   if (s.now < leading.heartbeatAt) return;
   leading.heartbeatAt = s.now + s.config.heartbeatTicks;
   leading.heartbeatDue = true;
   s.commitWriteDue = true;
+}
+
+/** Followers may still hear us. Without the word they would begin their own timeouts only now. */
+function giveUp(s: State, leading: Leading): void {
+  const last = { kind: "heartbeat", from: s.id, term: s.term, commit: index(0), round: 0, isLast: true } as const;
+  if (leading.termDurable) for (const to of leading.peers.keys()) s.out.send({ ...last, to });
+  becomeFollower(s, { term: s.term, leader: NO_MEMBER });
 }
 
 /**

@@ -98,6 +98,8 @@ export type Message = Addressed &
         readonly round: number;
         /** The follower once acknowledged this index, and has since rejected an append at or before it. */
         readonly acknowledged?: Index;
+        /** The sender hears no majority, and leads no more. */
+        readonly isLast?: boolean;
       }
     | { readonly kind: "heartbeatAnswer"; readonly round: number }
     /** `context` is the sender's own number for the read; the answer returns it. */
@@ -141,6 +143,8 @@ export type RaftEvent =
   | { readonly kind: "transferLeadership"; readonly to: MemberId; readonly isEager?: boolean }
   /** While a write of the log does not end, this member does not campaign: it could raise the term, but never ask for a vote. */
   | { readonly kind: "diskStalled"; readonly isStalled: boolean }
+  /** How long a majority takes to answer. Candidates wait for each other, and for their votes, at least twice as long. */
+  | { readonly kind: "roundTrip"; readonly ticks: number }
   /** Our connection to `peer` closed. If it was the leader, check-quorum no longer protects it from a new election. */
   | { readonly kind: "connectionLost"; readonly peer: MemberId }
   /** A message to `peer` was dropped. */

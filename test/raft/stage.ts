@@ -223,7 +223,7 @@ function describeMessage(m: Message): string {
     case "appendRejected":
       return `rejects ${m.rejected}, perhaps ${m.hintIndex}/${m.hintTerm}`;
     case "heartbeat":
-      return `heartbeat round ${m.round} commit ${m.commit}`;
+      return m.isLast ? "last heartbeat" : `heartbeat round ${m.round} commit ${m.commit}`;
     case "heartbeatAnswer":
       return `heartbeat answer round ${m.round}`;
     case "readIndex":

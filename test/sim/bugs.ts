@@ -1,5 +1,6 @@
 import { Later } from "../../src/etcd/api/index.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
+import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { RECOVERY_BUGS } from "./recovery-bugs.js";
 
 const TABLE = {
@@ -94,6 +95,7 @@ const TABLE = {
     },
   },
   ...RECOVERY_BUGS,
+  ...LIVENESS_BUGS,
 } as const satisfies Record<string, BugHooks>;
 
 export type Bug = keyof typeof TABLE;

@@ -47,10 +47,24 @@ export class Clients {
     for (const ttl of [1, 3, LONG_TTL_SECONDS]) this.#stage.spawn(() => this.#leaseholder(random.fork(`leases of ${ttl} s`), ttl));
   }
 
-  async #client(random: Random, acts: readonly Act[]): Promise<void> {
+  /** Writes, reads, a watch and a lease: enough to keep a cluster busy for a long run. */
+  startPlain(random: Random): void {
+    const write: Act = (node, r) => this.write(node, `k${r.below(KEYS)}`, r.chance(1, 4) ? pick(r, PADDINGS) : 0);
+    const read: Act = (node, r) => this.read(node, `k${r.below(KEYS)}`, false);
+    for (let i = 0; i < 2; i++) this.#stage.spawn(() => this.#client(random.fork(`client ${i}`), [write, write, read], 300));
+    this.#stage.spawn(() => this.#watcher(random.fork("watcher"), ""));
+    this.#stage.spawn(() => this.#leaseholder(random.fork("leases"), 3));
+  }
+
+  /** For a write that others send. */
+  unansweredValue(): string {
+    return this.#newWrite(0).value;
+  }
+
+  async #client(random: Random, acts: readonly Act[], pauseMsMax = 80): Promise<void> {
     while (!this.#stage.isQuiet) {
       await pick(random, acts)(this.#stage.anyUp(random), random);
-      await this.#stage.sleep(1 + random.below(80));
+      await this.#stage.sleep(1 + random.below(pauseMsMax) * this.#stage.timeScale);
     }
   }
 

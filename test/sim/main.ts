@@ -3,9 +3,15 @@ import type { Bug } from "./bugs.js";
 import { lastRelease } from "./last-release.js";
 import { sweep } from "./sweep.js";
 
-// `npm run sim -- --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone). Prints how often each fault struck, or the trace
-// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines.
-const options = { seeds: { type: "string" }, seed: { type: "string" }, bug: { type: "string" }, verbose: { type: "boolean" } } as const;
+// `npm run sim -- --seeds N [--seed S] [--sick] [--bug NAME] [--verbose]`: N seeds from S (or S alone). Prints how often each fault struck, or the trace
+// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines. --sick: liveness instead of safety.
+const options = {
+  seeds: { type: "string" },
+  seed: { type: "string" },
+  bug: { type: "string" },
+  verbose: { type: "boolean" },
+  sick: { type: "boolean" },
+} as const;
 const { values } = parseArgs({ options });
 const from = Number(values.seed ?? 1);
 const count = Number(values.seeds ?? (values.seed === undefined ? 300 : 1));
@@ -16,6 +22,7 @@ const found = await sweep({
   from,
   to: from + count - 1,
   counts,
+  isSick: values.sick ?? false,
   bug: values.bug as Bug | undefined,
   isVerbose: values.verbose ?? false,
   progress: (seed) => {

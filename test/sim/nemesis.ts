@@ -52,6 +52,8 @@ export class Nemesis {
           random.chance(2, 3),
         ),
       reset: (node) => stage.world.net.cut(node.name, pick(random, stage.nodes).name),
+      slowLink: (node) => this.#slowLink(random.chance(1, 2) ? (stage.leader ?? node) : node),
+      hungDisk: (node) => this.#hangDisk(random.chance(1, 2) ? (stage.leader ?? node) : node),
       isolatedLeader: () => this.#isolateLeader(),
       diskError: (node) => this.#failDisk(node),
       damage: (node) => this.#damage(node, pick(random, damage.HARMS)),
@@ -146,6 +148,24 @@ export class Nemesis {
     world.note(`${node.name} cut off from ${others.map((n) => n.name).join(" ")}${isBothWays ? "" : " (one way)"}`);
     set(true);
     this.#stage.later(ms, () => set(false));
+  }
+
+  #slowLink(node: Node): void {
+    const { world, nodes } = this.#stage;
+    const shape = { delayMs: this.#random.below(1_000), bytesPerMs: pick(this.#random, [20, 200, 1e6]) };
+    const set = (to: typeof shape | undefined): void => {
+      for (const other of nodes) world.net.shape(node.name, other.name, to);
+      for (const other of nodes) world.net.shape(other.name, node.name, to);
+    };
+    world.note(`${node.name}: links take ${shape.delayMs} ms, and carry ${shape.bytesPerMs} kB/s`);
+    set(shape);
+    this.#stage.later(500 + this.#random.below(3_000), () => set(undefined));
+  }
+
+  #hangDisk({ name, latency }: Node): void {
+    this.#stage.world.note(`${name}: the disk hangs`);
+    latency.hang();
+    this.#stage.later(200 + this.#random.below(2_500), () => latency.heal());
   }
 
   /** It goes on appending entries that will never be committed, more than the others write meanwhile. */
@@ -275,7 +295,8 @@ export class Nemesis {
   }
 }
 
-export function healDisk({ disk, faults }: Node): void {
+export function healDisk({ disk, faults, latency }: Node): void {
   disk.heal();
+  latency.heal();
   Object.assign(faults, { failingReads: 0, failingWrites: 0 });
 }

@@ -16,7 +16,11 @@ export class Stage {
   /** No new faults and no new requests. */
   isQuiet = false;
 
-  constructor(world: World) {
+  /** Clients are so many times slower and more patient than with the default election timeout. */
+  readonly timeScale: number;
+
+  constructor(world: World, timeScale = 1) {
+    this.timeScale = timeScale;
     this.world = world;
   }
 
@@ -54,7 +58,7 @@ export class Stage {
     if (node === undefined || api === undefined) return this.sleep(20).then(() => undefined);
     const isToday = node.member?.versions !== undefined;
     return new Promise((resolve) => {
-      const timer = this.world.schedule.after(OPERATION_TIMEOUT_MS, () => resolve(undefined));
+      const timer = this.world.schedule.after(OPERATION_TIMEOUT_MS * this.timeScale, () => resolve(undefined));
       const failed = (error: Error): undefined => {
         const isExpected = ["EtcdError", "DiskError", "UpgradeRefused"].includes(error.name);
         if (isToday && !isExpected) this.world.fail(new Violation(`a client of ${node.name} got ${error.stack}`));

@@ -12,6 +12,8 @@ export interface Weather {
   readonly clockDrift: number;
   /** Each start gets a quota of its own, and flags that may no longer name the founders. */
   readonly settingsDiffer: boolean;
+  /** One way between any two members. Default: a local network's. */
+  readonly latencyMs?: { readonly min: number; readonly max: number };
 }
 
 /** For tests that plant one fault: the product's constants, but a log so short that members often need snapshots. */

@@ -4,12 +4,14 @@ import { type Bytes, clusterId, type MemberId, memberId, type Random, seededRand
 import { DEFAULT_STORE } from "../../src/cluster/index.js";
 import type { Member } from "../../src/etcd/api/index.js";
 import type { AuthParts, MemberApi, MemberConfig, MemberParts, StoreMember } from "../../src/etcd/member/index.js";
+import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/etcd/peer/index.js";
 import type { Disk, Log } from "../../src/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/host/sim/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/mvcc/index.js";
 import type { Wal } from "../../src/wal/index.js";
 import type { BugHooks } from "./bug-hooks.js";
 import { BUGS, type Bug } from "./bugs.js";
+import { DiskLatency } from "./disk-latency.js";
 import { type BackendStep, StoreFaults, withFaults } from "./faulty-backend.js";
 import { RaftRecord, Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
@@ -23,6 +25,7 @@ export interface Node {
   readonly disk: SimDisk;
   readonly store: MemoryStore;
   readonly faults: StoreFaults;
+  readonly latency: DiskLatency;
   readonly joined: boolean;
   /** What its next start runs, and with which flag. */
   release: Release;
@@ -64,6 +67,7 @@ const PLAIN_AUTH: AuthParts = {
   tokens: { kind: "simple", ttlMs: 300_000, newPrefix: () => "t" },
 };
 const LATENCY_MS = { min: 0.2, max: 3 };
+const LINK_LIMITS = { frameBytesMax: FRAME_BYTES_MAX, linkQueueBytesMax: LINK_QUEUE_BYTES_MAX };
 const SYNC_MS_MAX = 4;
 /** What a slow disk adds. */
 const SLOW_SYNC_MS = 20;
@@ -94,7 +98,12 @@ export class World {
     this.random = seededRandom(options.seed);
     this.#options = options;
     this.weather = options.weather ?? CALM;
-    this.net = new SimNet({ schedule: this.schedule, random: this.random.fork("net"), latencyMs: LATENCY_MS });
+    this.net = new SimNet({
+      schedule: this.schedule,
+      random: this.random.fork("net"),
+      latencyMs: this.weather.latencyMs ?? LATENCY_MS,
+      limits: LINK_LIMITS,
+    });
     this.founders = Array.from({ length: options.members }, (_, i) => founder(i));
     for (const m of this.founders) this.#addNode(m, false);
   }
@@ -119,7 +128,7 @@ export class World {
   #addNode(m: Member, joined: boolean): Node {
     const random = this.random.fork(`disk ${m.name}`);
     const delay = (run: () => void, operation: string): void => {
-      const slow = this.slowDisks.has(m.name) ? SLOW_SYNC_MS : 0;
+      const slow = (this.slowDisks.has(m.name) ? SLOW_SYNC_MS : 0) + node.latency.extraMs;
       this.#complete(node, operation === "sync" ? 0.1 + (random.below(1_000) / 1_000) * SYNC_MS_MAX + slow : 0.05, run);
     };
     const node: Node = {
@@ -129,6 +138,7 @@ export class World {
       disk: new SimDisk({ random, delay, unitBytes: this.weather.diskUnitBytes }),
       store: createMemoryStore(),
       faults: new StoreFaults(),
+      latency: new DiskLatency(),
       joined,
       release: TODAY,
       isForced: false,
@@ -146,11 +156,12 @@ export class World {
   /** Completes an operation of the node's disk, unless the process dies first. */
   #complete(node: Node, ms: number, run: () => void): void {
     const { clock, life } = node;
-    this.schedule.after(ms, () => {
+    const complete = (): void => {
       if (node.life !== life) return;
       if (node.doom !== undefined && node.doom.calls-- <= 0) this.crash(node, node.doom.how);
       else clock.deliver(run);
-    });
+    };
+    this.schedule.after(ms, () => node.latency.whenAnswering(complete));
   }
 
   // ---------------------------------------------------------------- processes

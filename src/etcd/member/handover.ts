@@ -1,37 +1,12 @@
 import { hexId, type MemberId } from "../../base/index.js";
 import type { Raft } from "../../raft/types.js";
 import { CallKind } from "../../wire/gen/trimast-peer.js";
-import type { Peers } from "../peer/index.js";
 import type { Health } from "./health.js";
 import { NEARER_FACTOR, NEARER_SEARCH_ELECTIONS, SLOW_CHECKS_MIN } from "./limits.js";
 import type { Loop } from "./loop.js";
 import type { MemberParts } from "./options.js";
-import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
-
-export interface RoundTripPort extends ClockPort, Pick<LeadershipPort, "id"> {
-  readonly raft: Pick<Raft, "membership">;
-  readonly peers: Pick<Peers, "call">;
-}
-
-/** A call that asks for nothing: every member answers it, with an error. Infinity without an answer. */
-export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<number> {
-  const beganMs = member.nowMs();
-  return (await member.peers.call(to, { kind: CallKind.NONE })) === "unreachable" ? Number.POSITIVE_INFINITY : member.nowMs() - beganMs;
-}
-
-/** How long this member would wait for a majority if it led. */
-export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
-  const { voters } = member.raft.membership();
-  let missing = Math.floor(voters.length / 2);
-  if (missing === 0) return Promise.resolve(0);
-  return new Promise((resolve) => {
-    const measure = async (id: MemberId): Promise<void> => {
-      const ms = await roundTripMs(member, id);
-      if (Number.isFinite(ms) && --missing === 0) resolve(ms);
-    };
-    void Promise.all(voters.filter((id) => id !== member.id).map(measure)).then(() => resolve(Number.POSITIVE_INFINITY));
-  });
-}
+import type { LeadershipPort, StatePort } from "./ports.js";
+import { majorityRoundTripMs, type RoundTripPort } from "./round-trips.js";
 
 export interface HandoverPort extends RoundTripPort, LeadershipPort, Pick<StatePort, "state"> {
   readonly parts: Pick<MemberParts, "host" | "config">;
@@ -81,6 +56,7 @@ export class Handover {
     const member = this.#member;
     const { term } = member.status;
     this.#searchAtMs = member.nowMs() + NEARER_SEARCH_ELECTIONS * member.parts.config.electionMs;
+    let isChosen = false;
     const ownMs = majorityRoundTripMs(member);
     const ask = async (id: MemberId): Promise<void> => {
       const [answer, own] = await Promise.all([member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP }), ownMs]);
@@ -90,7 +66,6 @@ export class Handover {
       isChosen = true;
       this.#leave(id, "the links are slow");
     };
-    let isChosen = false;
     await Promise.all(member.raft.membership().voters.flatMap((id) => (id === member.id ? [] : [ask(id)])));
   }
 

@@ -110,8 +110,10 @@ export class Health implements MemberHealth {
     const now = this.#nowMs();
     const heardMs = isLeader ? this.#majorityHeardMs() : (this.#heardMs.get(status.leader) ?? 0);
     this.#contactMs = Math.min(now, Math.max(this.#contactMs, heardMs));
-    // The time of an election is not this member's fault.
-    if (this.#probe !== undefined && (status.leader !== this.#leader || status.leader === NO_MEMBER)) this.#probe.sinceMs = now;
+    // An election is not this member's fault: the next leader gets some time to answer.
+    const isElection = status.leader !== this.#leader || status.leader === NO_MEMBER;
+    const { sickMs, readRetryMs } = this.#member.times;
+    if (this.#probe !== undefined && isElection) this.#probe.sinceMs = Math.max(this.#probe.sinceMs, now - sickMs + readRetryMs);
     this.#leader = status.leader;
   }
 

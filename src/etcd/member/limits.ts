@@ -84,6 +84,7 @@ export const REPAIR_CHECK_MS = 500;
 
 /** Other members are asked so often how long the way is. Alerts look at five minutes. */
 export const ROUND_TRIP_EVERY_MS = 10_000;
+export const ROUND_TRIPS_KEPT = 6;
 
 /** Records looked at in one turn before others get theirs. */
 export const CATCH_UP_RECORDS = 2_000;
@@ -98,7 +99,7 @@ export const PROGRESS_NOTIFY_MS = 600_000;
 
 /** A leader whose reads are slow in so many checks of its health asks whether another member is nearer to a majority, by this factor. */
 export const SLOW_CHECKS_MIN = 2;
-export const NEARER_FACTOR = 3;
+export const NEARER_FACTOR = 1.5;
 /** Election timeouts until it asks again. */
 export const NEARER_SEARCH_ELECTIONS = 5;
 

@@ -23,7 +23,7 @@ import { Health } from "./health.js";
 import { Installation } from "./installation.js";
 import { Leadership } from "./leadership.js";
 import { Lessor } from "./lessor.js";
-import { SLOW_SYNC_MS, SWEEP_MS, TUNING } from "./limits.js";
+import { ROUND_TRIP_EVERY_MS, SLOW_SYNC_MS, SWEEP_MS, TUNING } from "./limits.js";
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
 import type { MemberParts } from "./options.js";
@@ -34,6 +34,7 @@ import { Reads } from "./reads.js";
 import { CannotRecover } from "./refusals.js";
 import { Removal } from "./removal.js";
 import { Repair } from "./repair.js";
+import { Distance } from "./round-trips.js";
 import { SnapshotReceiver } from "./snapshot-receiver.js";
 import { SnapshotSender } from "./snapshot-sender.js";
 import { answerSpotCheck, SpotCheck } from "./spot-check.js";
@@ -83,6 +84,7 @@ export class StoreMember {
   readonly #turn: Turn;
   readonly #repair: Repair;
   readonly #handover: Handover;
+  readonly #distance: Distance;
   readonly #limits: LimitsKeeper;
   readonly #spotCheck: SpotCheck;
   readonly #sender: SnapshotSender;
@@ -126,6 +128,7 @@ export class StoreMember {
     this.#writer = this.#createWriter(fatal);
     this.health = new Health(this, this.#writer, log);
     this.#handover = new Handover(this, this.health, loop);
+    this.#distance = new Distance(this, loop);
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
     const base = { parts, raft, state, store, wal, promise, loop, counters, failed, fatal };
@@ -206,6 +209,7 @@ export class StoreMember {
         connected: () => {
           this.#loop.wake();
           this.#spotCheck.linkCameUp();
+          void this.#distance.measure();
           this.#limits.check();
           this.#linkChanged(true);
         },
@@ -457,6 +461,7 @@ export class StoreMember {
       revision: this.mvcc.revision(),
     });
     this.#chores.every(SWEEP_MS, () => this.#sweep());
+    this.#chores.every(ROUND_TRIP_EVERY_MS, () => void this.#distance.measure());
     addUpkeep(this.#chores, this, { limits: this.#limits, spotCheck: this.#spotCheck, repair: this.#repair, promise: this.#promise });
     this.observe(() => this.#limits.check());
     this.#chores.start();

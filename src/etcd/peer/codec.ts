@@ -8,6 +8,7 @@ const ENTRY_KINDS: readonly EntryKind[] = ["command", "membership", "empty"];
 const PRE_VOTE = 1;
 const GRANTED = 2;
 const TRANSFER = 4;
+const LAST = 32;
 const OBJECTIONS = { doubt: 8, loss: 16 } as const;
 
 export const kindNumber = (kind: EntryKind): number => ENTRY_KINDS.indexOf(kind);
@@ -47,7 +48,7 @@ export function fieldsOf(m: Message): RaftMessageInit {
     case "appendRejected":
       return { kind: K.APPEND_REJECTED, index: m.rejected, hintIndex: m.hintIndex, hintTerm: m.hintTerm, ...base };
     case "heartbeat":
-      return { kind: K.HEARTBEAT, commit: m.commit, number: m.round, index: m.acknowledged, ...base };
+      return { kind: K.HEARTBEAT, commit: m.commit, number: m.round, index: m.acknowledged, flags: m.isLast ? LAST : 0, ...base };
     case "heartbeatAnswer":
       return { kind: K.HEARTBEAT_ANSWER, number: m.round, ...base };
     case "readIndex":
@@ -145,6 +146,7 @@ type Addressed = Pick<Message, "from" | "to" | "term">;
 
 function heartbeatOf(w: RaftMessage, base: Addressed): Message {
   const heartbeat = { kind: "heartbeat", commit: index(w.commit), round: w.number, ...base } as const;
+  if ((w.flags & LAST) !== 0) return { ...heartbeat, isLast: true };
   return w.index === 0 ? heartbeat : { ...heartbeat, acknowledged: index(w.index) };
 }
 

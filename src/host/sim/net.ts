@@ -6,6 +6,15 @@ export interface SimNetOptions {
   readonly schedule: Schedule;
   readonly random: Random;
   readonly latencyMs: { readonly min: number; readonly max: number };
+  /** As a real link's: a larger frame breaks the link, and a longer queue refuses frames. Default: none. */
+  readonly limits?: { readonly frameBytesMax: number; readonly linkQueueBytesMax: number };
+}
+
+/** The way from one host to another, which all their connections share. */
+export interface LinkShape {
+  /** On top of the network's latency. */
+  readonly delayMs?: number;
+  readonly bytesPerMs?: number;
 }
 
 interface Host {
@@ -16,13 +25,15 @@ interface Host {
   alive: boolean;
 }
 
-/** A simulated network of hosts: latency, ordered frames on each link, one-way packet loss, closing connections, dying processes. */
+/** A simulated network of hosts: latency, bandwidth, ordered frames on each link, one-way packet loss, closing connections, dying processes. */
 export class SimNet {
   readonly #options: SimNetOptions;
   readonly #hosts = new Map<string, Host>();
   readonly #owners = new Map<string, Host>();
   /** "a>b": frames from a to b are lost; the connection stays open. */
   readonly #holes = new Set<string>();
+  readonly #shapes = new Map<string, LinkShape & { busyUntilMs: number }>();
+  readonly #bytesTo = new Map<string, number>();
 
   constructor(options: SimNetOptions) {
     this.#options = options;
@@ -56,8 +67,17 @@ export class SimNet {
     if (hole) this.#holes.add(`${from}>${to}`);
     else this.#holes.delete(`${from}>${to}`);
   }
+  /** undefined: the way is as all others again. */
+  shape(from: string, to: string, shape: LinkShape | undefined): void {
+    if (shape === undefined) this.#shapes.delete(`${from}>${to}`);
+    else this.#shapes.set(`${from}>${to}`, { ...shape, busyUntilMs: 0 });
+  }
   heal(): void {
     this.#holes.clear();
+    this.#shapes.clear();
+  }
+  bytesSentTo(name: string): number {
+    return this.#bytesTo.get(name) ?? 0;
   }
   /** Closes every connection between two hosts. */
   cut(a: string, b: string): void {
@@ -67,6 +87,24 @@ export class SimNet {
   /** @internal */
   isHole(from: string, to: string): boolean {
     return this.#holes.has(`${from}>${to}`);
+  }
+  /** @internal When a frame that is sent now arrives, or why it does not. */
+  carry(from: string, to: string, bytes: number): number | "full" | "tooLarge" {
+    const { schedule, limits } = this.#options;
+    const shape = this.#shapes.size === 0 ? undefined : this.#shapes.get(`${from}>${to}`);
+    let leavesMs = schedule.nowMs;
+    if (limits !== undefined && bytes > limits.frameBytesMax) return "tooLarge";
+    if (shape?.bytesPerMs !== undefined) {
+      if (limits !== undefined && (shape.busyUntilMs - leavesMs) * shape.bytesPerMs > limits.linkQueueBytesMax) return "full";
+      leavesMs = Math.max(leavesMs, shape.busyUntilMs) + bytes / shape.bytesPerMs;
+      shape.busyUntilMs = leavesMs;
+    }
+    this.#bytesTo.set(to, this.bytesSentTo(to) + bytes);
+    return leavesMs + this.latency() + (shape?.delayMs ?? 0);
+  }
+  /** @internal For the steps of opening a connection. */
+  delay(from: string, to: string): number {
+    return this.latency() + (this.#shapes.get(`${from}>${to}`)?.delayMs ?? 0);
   }
   /** @internal */
   latency(): number {
@@ -86,7 +124,7 @@ export class SimNet {
     far.other = near;
     near.handlers = handlers;
     from.links.add(near);
-    this.schedule.after(this.latency(), () => {
+    this.schedule.after(this.delay(from.name, far.owner.name), () => {
       if (near.closed) return;
       const accept = target?.alive ? target.listeners.get(address) : undefined;
       if (!target || !accept || this.isHole(from.name, target.name) || this.isHole(target.name, from.name)) {
@@ -123,7 +161,13 @@ class SimLink implements Link {
     if (this.closed) return "closed";
     const copy = Uint8Array.from(frame);
     if (this.#net.isHole(this.owner.name, this.other.owner.name)) return "sent";
-    const at = Math.max(this.#net.schedule.nowMs + this.#net.latency(), this.other.#lastArrivalMs);
+    const arrival = this.#net.carry(this.owner.name, this.other.owner.name, frame.length);
+    if (arrival === "full") return arrival;
+    if (arrival === "tooLarge") {
+      this.break("the frame is too large");
+      return "sent";
+    }
+    const at = Math.max(arrival, this.other.#lastArrivalMs);
     this.other.#lastArrivalMs = at;
     this.#net.schedule.at(at, () => this.other.receive(copy));
     return "sent";
@@ -165,7 +209,7 @@ class SimLink implements Link {
   }
 
   openLater(): void {
-    this.#net.schedule.after(this.#net.latency(), () =>
+    this.#net.schedule.after(this.#net.delay(this.other.owner.name, this.owner.name), () =>
       this.owner.clock.deliver(() => (this.closed ? undefined : this.handlers?.onOpen?.())),
     );
   }

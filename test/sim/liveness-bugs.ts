@@ -1,0 +1,40 @@
+import { createRaft, type Raft, type RaftEvent } from "../../src/raft/index.js";
+import type { BugHooks } from "./bug-hooks.js";
+
+const without = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => ({
+  ...raft,
+  stepAll: (events) => raft.stepAll(events.filter((event) => !isIgnored(event))),
+});
+
+/** Mistakes about sick members and slow links that release 0.3.0 made, planted in today's member. */
+export const LIVENESS_BUGS = {
+  lateAnswerDropped: {
+    says: "a read takes only the answer to its last round",
+    caughtAs: /no service|did not settle/,
+    isSick: true,
+    member: ({ reads }) => {
+      const [nextRound, answered] = [reads.nextRound.bind(reads), reads.answered.bind(reads)];
+      let last: number | undefined;
+      reads.nextRound = (nowMs) => {
+        const context = nextRound(nowMs);
+        last = context ?? last;
+        return context;
+      };
+      reads.answered = (context, ...rest) => (context === last ? answered(context, ...rest) : undefined);
+    },
+  },
+  sickLeaderStays: {
+    says: "a leader whose disk hangs goes on leading",
+    caughtAs: /no service|sick and silent/,
+    isSick: true,
+    raft: (config, start) => without(createRaft(config, start), (event) => event.kind === "transferLeadership"),
+  },
+  sicknessUnseen: {
+    says: "a member that is cut off leaves its watches open and silent",
+    caughtAs: /sick and silent/,
+    isSick: true,
+    member: ({ health }) => {
+      health.check = () => {};
+    },
+  },
+} as const satisfies Record<string, BugHooks>;

@@ -1,0 +1,71 @@
+import type { Random } from "../../src/base/index.js";
+import { damagePair } from "./damage.js";
+import type { Stage } from "./stage.js";
+import type { Node } from "./world.js";
+
+export interface Patient {
+  readonly stage: Stage;
+  readonly node: Node;
+  readonly others: readonly Node[];
+  readonly electionMs: number;
+  readonly random: Random;
+}
+
+export interface Sickness {
+  /** The member cannot serve, and has to know it. */
+  readonly isNoticed: boolean;
+  /** Frames vanish, so some are sent twice. */
+  readonly isLossy?: boolean;
+  begin(patient: Patient): void;
+}
+
+function cut({ stage: { world }, node }: Patient, from: readonly Node[], ways: { readonly out: boolean; readonly in: boolean }): void {
+  for (const other of from) {
+    world.net.setHole(node.name, other.name, ways.out);
+    world.net.setHole(other.name, node.name, ways.in);
+  }
+}
+
+function shape({ stage: { world }, node, others }: Patient, link: { readonly delayMs?: number; readonly bytesPerMs?: number }): void {
+  for (const other of others) {
+    world.net.shape(node.name, other.name, link);
+    world.net.shape(other.name, node.name, link);
+  }
+}
+
+/** What can be wrong with one member for good. */
+export const SICKNESSES = {
+  down: {
+    isNoticed: false,
+    isLossy: true,
+    begin: ({ stage, node }) => {
+      stage.gone.add(node);
+      stage.world.crash(node, "kill");
+    },
+  },
+  paused: { isNoticed: false, begin: ({ node }) => node.clock.pause() },
+  cutOff: { isNoticed: true, isLossy: true, begin: (patient) => cut(patient, patient.others, { out: true, in: true }) },
+  mute: { isNoticed: true, isLossy: true, begin: (patient) => cut(patient, patient.others, { out: true, in: false }) },
+  deaf: { isNoticed: true, isLossy: true, begin: (patient) => cut(patient, patient.others, { out: false, in: true }) },
+  /** A leader that is cut off from one follower is not the sick one. */
+  oneLink: {
+    isNoticed: false,
+    isLossy: true,
+    begin: (patient) => {
+      const { leader } = patient.stage;
+      cut(patient, leader === undefined || leader === patient.node ? patient.others : [leader], { out: true, in: true });
+    },
+  },
+  slowLink: {
+    isNoticed: false,
+    begin: (patient) => shape(patient, { delayMs: patient.electionMs * (0.1 + patient.random.below(40) / 100) }),
+  },
+  verySlowLink: { isNoticed: true, begin: (patient) => shape(patient, { delayMs: patient.electionMs * 1.5 }) },
+  narrowLink: { isNoticed: false, begin: (patient) => shape(patient, { bytesPerMs: 200 }) },
+  slowDisk: { isNoticed: false, begin: ({ node, electionMs, random }) => node.latency.slow(electionMs * (0.1 + random.below(200) / 100)) },
+  hungDisk: { isNoticed: true, begin: ({ node }) => node.latency.hang() },
+  fullDisk: { isNoticed: false, isLossy: true, begin: ({ node }) => node.disk.limitTo(node.disk.files.usedBytes()) },
+  damagedState: { isNoticed: false, isLossy: true, begin: ({ node, random }) => void damagePair(node, { random, isClean: false }) },
+} as const satisfies Record<string, Sickness>;
+
+export type SicknessName = keyof typeof SICKNESSES;

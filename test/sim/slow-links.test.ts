@@ -1,0 +1,183 @@
+import { describe, expect, test } from "vitest";
+import { NO_LEASE, utf8 } from "../../src/base/index.js";
+import { putRequest, rangeRequest } from "../../src/etcd/api/index.js";
+import { MemberApi } from "../../src/etcd/member/index.js";
+import { CALM } from "./weather.js";
+import { type Node, World } from "./world.js";
+
+/* Times here are virtual, so they are exact. */
+
+const FAR_AND_NARROW = { delayMs: 300, bytesPerMs: 200 };
+const MEGABYTE = 1024 * 1024;
+
+async function cluster(settings = {}, seed = 7) {
+  const weather = { ...CALM, settings: { ...CALM.settings, ...settings }, segmentBytes: MEGABYTE };
+  const world = new World({ seed, members: 3, weather });
+  for (const node of world.nodes) void world.start(node);
+  await world.run(120_000, () => world.nodes.every(({ member }) => member?.state.appliedIndex > 1));
+  const leader = world.nodes.find(({ member }) => member?.isLeader);
+  const [follower, other] = world.nodes.filter((node) => node !== leader);
+  const outcome = async (call, ms = 60_000) => {
+    const ended = { value: undefined };
+    call.then(
+      (answer) => Object.assign(ended, { value: answer ?? {} }),
+      (error) => Object.assign(ended, { value: { error: error.code ?? error } }),
+    );
+    await world.run(world.nowMs + ms, () => ended.value !== undefined);
+    if (world.violation) throw world.violation;
+    return ended.value ?? { error: "no answer" };
+  };
+  const eachWay = (node: Node, set) => {
+    for (const { name } of world.nodes)
+      for (const [from, to] of [
+        [name, node.name],
+        [node.name, name],
+      ])
+        set(from, to);
+  };
+  return {
+    world,
+    leader,
+    follower,
+    other,
+    outcome,
+    put: (node: Node, key: string, bytes = 1) => outcome(node.api.put({}, putRequest({ key: utf8(key), value: new Uint8Array(bytes) }))),
+    shape: (node: Node, shape) => eachWay(node, (from, to) => world.net.shape(from, to, shape)),
+    cutOff: (node: Node) => eachWay(node, (from, to) => world.net.setHole(from, to, true)),
+  };
+}
+
+test.each([500, 2_000, 15_000, 50_000])(
+  "a silent leader is replaced between one and two election timeouts of %i ms",
+  async (electionMs) => {
+    const { world, leader, follower, other } = await cluster({ electionMs, heartbeatMs: electionMs / 10 });
+    const beganMs = world.nowMs;
+    leader.clock.pause();
+    await world.run(beganMs + 10 * electionMs, () => follower.member.isLeader || other.member.isLeader);
+    expect((world.nowMs - beganMs) / electionMs).toBeGreaterThan(0.89);
+    expect((world.nowMs - beganMs) / electionMs).toBeLessThan(2.1);
+  },
+);
+
+describe("a member that is 600 ms away at 200 kB/s", () => {
+  test.each([
+    { from: "a snapshot", keepEntries: 3, snapshots: 1, valueBytes: 10_000 },
+    { from: "a snapshot of large values", keepEntries: 3, snapshots: 1, valueBytes: MEGABYTE },
+    { from: "the log", keepEntries: 5_000, snapshots: 0, valueBytes: 10_000 },
+    { from: "a log of large values", keepEntries: 5_000, snapshots: 0, valueBytes: MEGABYTE },
+  ])("catches up from $from, and is sent little more than it lacks", async ({ keepEntries, snapshots, valueBytes }) => {
+    const { world, leader, follower, put, shape } = await cluster({ keepEntries });
+    const missing = 6 * MEGABYTE;
+    world.crash(follower, "kill");
+    for (let bytes = 0; bytes < missing; bytes += valueBytes) await put(leader, `k${bytes}`, valueBytes);
+    await world.run(world.nowMs + 5_000);
+    shape(follower, FAR_AND_NARROW);
+    const [beganMs, before, { term }] = [world.nowMs, world.net.bytesSentTo(follower.name), leader.member.status];
+    void world.start(follower);
+    await world.run(beganMs + 300_000, () => follower.member?.state.appliedIndex === leader.member.state.appliedIndex);
+    expect(follower.member.mvcc.revision()).toBe(leader.member.mvcc.revision());
+    expect(follower.member.counters.snapshotsInstalled).toBe(snapshots);
+    expect((world.net.bytesSentTo(follower.name) - before) / missing).toBeLessThan(1.1);
+    expect((world.nowMs - beganMs) / (missing / FAR_AND_NARROW.bytesPerMs)).toBeLessThan(1.6);
+    expect(leader.member.status.term).toBe(term);
+  });
+
+  test("keeps the leader in office while it catches up, though the third member is down", async () => {
+    const { world, leader, follower, other, put, shape } = await cluster({ keepEntries: 5_000 });
+    world.crash(follower, "kill");
+    for (let i = 0; i < 300; i++) await put(leader, `k${i}`, 10_000);
+    shape(follower, FAR_AND_NARROW);
+    void world.start(follower);
+    await world.run(world.nowMs + 5_000);
+    world.crash(other, "kill");
+    const caughtUp = () => follower.member.state.appliedIndex === leader.member.state.appliedIndex;
+    await world.run(world.nowMs + 60_000, () => caughtUp() || !leader.member.isLeader);
+    expect([caughtUp(), leader.member.isLeader]).toEqual([true, true]);
+  });
+
+  test("gets a snapshot whose chunks were lost for a while", async () => {
+    const { world, leader, follower, put, shape } = await cluster({ keepEntries: 3 });
+    world.crash(follower, "kill");
+    for (let i = 0; i < 200; i++) await put(leader, `k${i}`, 10_000);
+    await world.run(world.nowMs + 5_000);
+    shape(follower, FAR_AND_NARROW);
+    void world.start(follower);
+    await world.run(world.nowMs + 60_000, () => world.net.bytesSentTo(follower.name) > MEGABYTE);
+    world.net.setHole(leader.name, follower.name, true);
+    await world.run(world.nowMs + 3_000);
+    world.net.setHole(leader.name, follower.name, false);
+    await world.run(world.nowMs + 60_000, () => follower.member.counters.snapshotsInstalled > 0);
+    await world.run(world.nowMs + 2_000);
+    expect([follower.member.counters.snapshotsInstalled, leader.member.counters.snapshotsSent]).toEqual([1, 1]);
+  });
+
+  test("hands the leadership to a nearer one", async () => {
+    const { world, leader, follower, other, put, shape } = await cluster();
+    shape(leader, FAR_AND_NARROW);
+    for (let i = 0; i < 8 && leader.member.isLeader; i++) await put(follower, "k");
+    await world.run(world.nowMs + 1_000);
+    expect(follower.member.isLeader || other.member.isLeader).toBe(true);
+  });
+
+  test("stays the leader where all are as far, and everybody reads and renews", async () => {
+    const { world, leader, outcome, put, shape } = await cluster();
+    const { id } = await outcome(leader.api.leaseGrant({}, { id: NO_LEASE, ttl: 60 }));
+    const { term } = leader.member.status;
+    for (const node of world.nodes) shape(node, FAR_AND_NARROW);
+    for (const node of [...world.nodes, ...world.nodes]) {
+      expect(await put(node, "k")).not.toHaveProperty("error");
+      expect(await outcome(node.api.range({}, rangeRequest({ key: utf8("k") })))).toMatchObject({ count: 1 });
+      expect(await outcome(node.api.leaseKeepAlive({}, id))).toMatchObject({ ttl: 60 });
+      expect(node.member.health.sickness).toBeUndefined();
+    }
+    expect(leader.member.status.term).toBe(term);
+  });
+});
+
+test("a request of 20 MB passes a leader whose own limit is smaller", async () => {
+  const { world, leader, follower, put } = await cluster();
+  world.weather.settings.requestBytesMax = 20 * MEGABYTE;
+  world.crash(follower, "kill");
+  void world.start(follower);
+  await world.run(world.nowMs + 3_000);
+  expect(await put(follower, "large", 20 * MEGABYTE - 100)).not.toHaveProperty("error");
+  expect(await put(leader, "small")).not.toHaveProperty("error");
+});
+
+test("a lease that is renewed at a healthy member outlives a leader whose disk hangs", async () => {
+  const { world, leader, follower, outcome, put } = await cluster();
+  const { id } = await outcome(follower.api.leaseGrant({}, { id: NO_LEASE, ttl: 3 }));
+  leader.latency.hang();
+  for (let i = 0; i < 10; i++) {
+    await put(follower, "k");
+    expect(await outcome(follower.api.leaseKeepAlive({}, id))).toMatchObject({ ttl: 3 });
+    await world.run(world.nowMs + 1_000);
+  }
+  expect([leader.member.isLeader, leader.member.health.sickness]).toEqual([false, "diskStalled"]);
+});
+
+describe("require-leader at a member that is cut off", () => {
+  const methodsOf = (of: object) => Object.getOwnPropertyNames(of).filter((name) => name !== "constructor");
+
+  test("refuses every call", async () => {
+    const { world, follower, outcome, cutOff } = await cluster();
+    cutOff(follower);
+    await world.run(world.nowMs + 2_500);
+    const { api } = follower;
+    const calls = [
+      ...methodsOf(MemberApi.prototype).map((name) => [api, name]),
+      ...methodsOf(Object.getPrototypeOf(api.auth)).map((name) => [api.auth, name]),
+    ];
+    const answers = new Set();
+    for (const [on, name] of calls) answers.add((await outcome((async () => on[name]({ requireLeader: true }))())).error);
+    expect([calls.length > 35, answers]).toEqual([true, new Set(["noLeader"])]);
+    expect(await outcome(api.range({}, rangeRequest({ key: utf8("k"), serializable: true })))).toMatchObject({ count: 0 });
+  });
+
+  test("ends a write that waits, and does not say that it failed", async () => {
+    const { follower, outcome, cutOff } = await cluster();
+    cutOff(follower);
+    const put = follower.api.put({ requireLeader: true }, putRequest({ key: utf8("k"), value: utf8("v") }));
+    expect(await outcome(put, 2_500)).toEqual({ error: "timeoutConnectionLost" });
+  });
+});
