@@ -3,7 +3,6 @@ import type { EntryKind, Message } from "../../raft/types.js";
 import type { RaftMessageInit } from "../../wire/gen/trimast-peer.js";
 import { bytesFieldSize, fieldSize, idVarint, putBytesField, putField, putVarint, varintSize } from "../../wire/index.js";
 import { fieldsOf, kindNumber } from "./codec.js";
-import { BATCH_BYTES } from "./limits.js";
 
 /** A frame with a batch of raft messages, encoded by hand: every entry passes here once a follower. The same bytes as the generated codec
  *  gives (a test compares). */
@@ -117,18 +116,19 @@ function putMessage(out: Bytes, from: number, { fields: m, block }: Piece): numb
   return putId(out, at, MESSAGE.toId, m.toId);
 }
 
-/** Splits one peer's messages, in their order. */
+/**
+ * Splits one peer's messages, in their order, so that a frame has one message with entries at most. A frame is of use only when it has
+ * arrived whole, and raft has sized each message for the link.
+ */
 export function batchesOf(messages: readonly Message[]): readonly (readonly Message[])[] {
   if (messages.length === 1) return [messages];
-  const batches: Message[][] = [];
-  let bytes = Number.POSITIVE_INFINITY;
+  const batches: Message[][] = [[]];
+  let hasEntries = false;
   for (const message of messages) {
-    if (bytes >= BATCH_BYTES) {
-      batches.push([]);
-      bytes = 0;
-    }
+    const isLoaded = "entries" in message && message.entries.length > 0;
+    if (isLoaded && hasEntries) batches.push([]);
+    hasEntries ||= isLoaded;
     batches.at(-1)?.push(message);
-    if ("entries" in message) for (const { data } of message.entries) bytes += data.length;
   }
   return batches;
 }

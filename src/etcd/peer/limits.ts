@@ -4,8 +4,6 @@ import { check } from "../../base/index.js";
 export const LINK_QUEUE_BYTES_MAX = 32 * 1024 * 1024;
 /** Largest frame taken in: the largest request that any member can be set to allow (64 MiB), behind a batch of others. */
 export const FRAME_BYTES_MAX = 80 * 1024 * 1024;
-/** Messages share a frame until their entries have this size. Releases before 0.4.0 take no frame above 16 MiB. */
-export const BATCH_BYTES = 4 * 1024 * 1024;
 /** Dialling again after a link closed: the first pause, doubled to the last. */
 export const REDIAL_MS_MIN = 10;
 export const REDIAL_MS_MAX = 500;

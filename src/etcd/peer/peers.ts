@@ -207,7 +207,7 @@ export class Peers {
     }));
   }
 
-  /** One frame a peer, unless that would be a large one. */
+  /** One frame a peer, unless several messages carry entries. */
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
     const byPeer = new Map<MemberId, Message[]>();
