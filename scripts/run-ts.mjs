@@ -37,7 +37,7 @@ async function make() {
     sourcemap: "inline",
     sourcesContent: false,
     metafile: true,
-    external: ["playwright-core", "level"],
+    external: ["playwright-core", "level", "etcd3"],
     banner: { js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);' },
     logLevel: "warning",
   });

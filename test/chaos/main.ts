@@ -9,6 +9,10 @@ import { isGoodLoops, loopsReportText, runLoopsChaos } from "./loops/run.js";
 import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
 import { reportText } from "./report.js";
 import { isGood, runChaos } from "./run.js";
+import { startOurs } from "./sick/ours.js";
+import { brokenPromises, runSickChaos, sickTableText } from "./sick/run.js";
+import { SICKNESSES } from "./sick/subject.js";
+import { startTheirs } from "./sick/theirs.js";
 import { isGoodLostNode, lostNodeReportText, runLostNodeChaos } from "./traffic/lost-node.js";
 import { isGoodTraffic, runTrafficChaos, trafficReportText } from "./traffic/run.js";
 import { isGoodVolumes, runVolumesChaos } from "./volumes/run.js";
@@ -16,13 +20,14 @@ import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run
 import { runWebhooksChaos } from "./webhooks/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|nodes|traffic|lost-node|volumes|upgrade|disks] --minutes M [--masters 3|5] [--seed S]
- * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`.
+ * `npm run chaos -- [loops|definitions|watches|webhooks|nodes|traffic|lost-node|volumes|upgrade|disks|sick] --minutes M [--masters 3|5] [--seed S]
+ * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
+ * `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there.
  */
 const TEXT = { type: "string" } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { minutes: TEXT, masters: TEXT, seed: TEXT, workers: TEXT, faults: TEXT, only: TEXT },
+  options: { minutes: TEXT, masters: TEXT, seed: TEXT, workers: TEXT, faults: TEXT, only: TEXT, peers: TEXT },
 });
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => process.exit(130));
 const common = {
@@ -100,6 +105,22 @@ async function disks(): Promise<void> {
   process.stdout.write(`${disksReportText(report)}\n`);
   process.exitCode = isGoodDisks(report) ? 0 : 1;
 }
+async function sick(): Promise<void> {
+  const sicknesses = values.only?.split(",").map((name) => {
+    const sickness = SICKNESSES.find((known) => known === name);
+    if (sickness === undefined) throw new Error(`no sickness ${name}; there are: ${SICKNESSES.join(", ")}`);
+    return sickness;
+  });
+  const { peers } = values;
+  const subject = await (peers === undefined ? startOurs() : startTheirs({ etcd: `${peers}/etcd`, apiserver: `${peers}/kube-apiserver` }));
+  const rows = await runSickChaos(subject, { sickMs: { min: 4_000, max: 20_000 }, sicknesses, progress: common.progress });
+  const broken = peers === undefined ? brokenPromises(rows) : [];
+  process.stdout.write(
+    `${subject.name}: the longest gap, in seconds\n${sickTableText(rows)}\n${broken.map((line) => `over 3 s: ${line}\n`).join("")}`,
+  );
+  // Clients that still wait for a lost answer keep their sockets.
+  process.exit(broken.length === 0 ? 0 : 1);
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -112,6 +133,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   volumes,
   upgrade,
   disks,
+  sick,
 };
 try {
   const [name = "store"] = positionals;

@@ -22,7 +22,7 @@ export function mountSmallDisk(megabytes: number): SmallDisk | undefined {
   }
   return {
     directory,
-    fill: () => fill(join(directory, "filler")),
+    fill: () => fillDisk(join(directory, "filler")),
     remove: () => {
       execFileSync("umount", ["-l", directory]);
       rmSync(directory, { recursive: true });
@@ -30,7 +30,8 @@ export function mountSmallDisk(megabytes: number): SmallDisk | undefined {
   };
 }
 
-function fill(path: string): string {
+/** Writes a file until its file system is full. */
+export function fillDisk(path: string): string {
   const fd = openSync(path, "w");
   try {
     for (const bytes of [1024 ** 2, 4096]) {

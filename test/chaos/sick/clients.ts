@@ -1,0 +1,183 @@
+import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { request } from "node:https";
+import { dirname } from "node:path";
+import { CoreV1Api, KubeConfig, makeInformer } from "@kubernetes/client-node";
+import { Etcd3 } from "etcd3";
+import { utf8 } from "../../../src/base/index.js";
+import { putRequest, rangeRequest } from "../../../src/etcd/api/index.js";
+import { RemoteEtcd } from "../../../src/etcd/rpc/client/index.js";
+import { createNodeClock } from "../../../src/host/node/index.js";
+import { RESOURCES } from "../../../src/kube/api/index.js";
+import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
+import { clientProgram } from "../../kit/clients.js";
+import { wait } from "../clients.js";
+import type { Patient, Subject } from "./subject.js";
+
+export const BEAT_MS = 100;
+export const BEAT = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "beat" } };
+export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
+/** Of the writer that watchers listen to: it must not wait for a lost request longer than they would. */
+const BEAT_MS_MAX = 1_000;
+
+export interface Session {
+  readonly subject: Subject;
+  readonly patient: Patient;
+  readonly signal: AbortSignal;
+  /** The client was served. */
+  served(): void;
+}
+
+export interface Client {
+  /** The promise of 3 s holds for it. */
+  readonly isPromised: boolean;
+  /** Which master takes a connection to the shared address is chance: so many run, and the longest gap counts. */
+  readonly copies: number;
+  readonly canRun?: (subject: Subject) => boolean;
+  run(session: Session): Promise<void>;
+}
+
+const accessOf = ({ kubeconfig }: Subject) => fromKubeconfig(readFileSync(kubeconfig, "utf8"), { directory: dirname(kubeconfig) });
+
+interface Call {
+  readonly server?: string;
+  readonly method: string;
+  readonly path: string;
+  readonly body?: object;
+  readonly signal?: AbortSignal;
+}
+
+/** On a connection of its own. Rejects unless the answer is a success. */
+export function call(subject: Subject, { server, method, path, body, signal }: Call) {
+  const { server: shared, ca, cert, key, token } = accessOf(subject);
+  const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+  const headers = { "content-type": type, ...(token && { authorization: `Bearer ${token()}` }) };
+  return new Promise((resolve, reject) => {
+    const sent = request(`${server ?? shared}${path}`, { method, ca, cert, key, headers, agent: false, signal }, async (answer) => {
+      const text = Buffer.concat(await answer.toArray().catch(() => [])).toString();
+      if ((answer.statusCode ?? 0) < 300 && text !== "") resolve(JSON.parse(text));
+      else reject(new Error(`${answer.statusCode} ${text}`));
+    });
+    sent.on("error", reject);
+    sent.end(body && JSON.stringify(body));
+  });
+}
+
+/** One attempt after the other, without a deadline: a call that hangs is a gap. */
+async function repeat({ signal, served }: Session, attempt: () => Promise<unknown>): Promise<void> {
+  const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
+  while (!signal.aborted) {
+    await Promise.race([attempt().then(served, () => {}), aborted]);
+    await wait(BEAT_MS);
+  }
+}
+
+/** Writes what the watchers wait for, at a healthy master. */
+export function beat(session: Session): Promise<void> {
+  const { subject, patient } = session;
+  const change = { server: subject.apiAt(patient.healthy), method: "PATCH", path: `${CONFIG_MAPS}/beat` };
+  return repeat(session, () =>
+    call(subject, { ...change, body: { data: { at: `${Date.now()}` } }, signal: AbortSignal.timeout(BEAT_MS_MAX) }),
+  );
+}
+
+/** Clients of the store begin at the sick member. */
+const sickFirst = ({ subject, patient }: Session): string[] =>
+  [patient.sick, patient.partner, patient.healthy].map((at) => subject.stores[at]);
+
+async function ownStoreClient(session: Session): Promise<void> {
+  const client = new RemoteEtcd({ endpoints: sickFirst(session) });
+  const key = utf8("sick/own");
+  await repeat(session, () => client.put({}, putRequest({ key, value: key })).then(() => client.range({}, rangeRequest({ key }))));
+  client.close();
+}
+
+async function lockHolder(session: Session): Promise<void> {
+  const client = new Etcd3({ hosts: sickFirst(session) });
+  let round = 0;
+  // A lock whose release was lost stays until its lease ends, so each round takes another.
+  await repeat(session, () =>
+    client
+      .lock(`sick/lock/${Date.now()}-${round++}`)
+      .ttl(10)
+      .do(() => client.put("sick/locked").value("v")),
+  );
+  client.close();
+}
+
+async function ownApiClient(session: Session): Promise<void> {
+  const transport = httpsTransport(accessOf(session.subject));
+  const maps = new RestClient({ transport, clock: createNodeClock(), userAgent: "chaos" }).resource(RESOURCES.configMaps, "default");
+  await repeat(session, () => maps.get("beat", { signal: session.signal }));
+  transport.close?.();
+}
+
+/** As a shell's loop would: kubectl ends with its watch. */
+async function kubectlWatch({ subject, signal, served }: Session): Promise<void> {
+  const args = ["--kubeconfig", subject.kubeconfig, "--cache-dir", `${subject.kubeconfig}.cache`, "get", "--raw", `${CONFIG_MAPS}?watch=1`];
+  while (!signal.aborted) {
+    const child = spawn(clientProgram("kubectl", "1.35") as string, args, { signal, stdio: ["ignore", "pipe", "ignore"] });
+    child.stdout.on("data", (chunk) => chunk.includes('"MODIFIED"') && served());
+    await new Promise((resolve) => child.on("error", () => {}).on("close", resolve));
+    await wait(BEAT_MS);
+  }
+}
+
+async function informer({ subject, signal, served }: Session): Promise<void> {
+  const config = new KubeConfig();
+  config.loadFromFile(subject.kubeconfig);
+  const watching = makeInformer(config, CONFIG_MAPS, () =>
+    config.makeApiClient(CoreV1Api).listNamespacedConfigMap({ namespace: "default" }),
+  );
+  const start = (): Promise<unknown> | undefined => (signal.aborted ? undefined : watching.start().catch(again));
+  const again = (): Promise<unknown> => wait(BEAT_MS).then(start);
+  watching.on("update", served);
+  watching.on("error", again);
+  void start();
+  await new Promise((resolve) => signal.addEventListener("abort", resolve));
+  await watching.stop();
+}
+
+export const ROLLED = {
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "rolled" },
+  spec: {
+    revisionHistoryLimit: 1,
+    selector: { matchLabels: { app: "rolled" } },
+    template: {
+      metadata: { labels: { app: "rolled" } },
+      spec: { terminationGracePeriodSeconds: 0, containers: [{ name: "c", image: "c" }] },
+    },
+  },
+};
+export const createRolled = (subject: Subject) => call(subject, { method: "POST", path: DEPLOYMENTS, body: ROLLED });
+
+/** Needs the controllers, the scheduler and a node, wherever they are. The client itself asks a healthy master. */
+function rollouts(session: Session): Promise<void> {
+  const { subject, patient, signal } = session;
+  const at = { server: subject.apiAt(patient.healthy), path: `${DEPLOYMENTS}/rolled`, signal };
+  return repeat(session, async () => {
+    const body = { spec: { template: { metadata: { annotations: { at: `${Date.now()}` } } } } };
+    const { generation } = (await call(subject, { ...at, method: "PATCH", body })).metadata;
+    for (; ; await wait(BEAT_MS)) {
+      const { status } = await call(subject, { ...at, method: "GET" });
+      if (status.observedGeneration >= generation && status.replicas === 1 && status.updatedReplicas === 1 && status.readyReplicas === 1)
+        return;
+    }
+  });
+}
+
+const newConnections = (session: Session): Promise<void> =>
+  repeat(session, () => call(session.subject, { method: "GET", path: `${CONFIG_MAPS}/beat`, signal: session.signal }));
+
+export const CLIENTS: Readonly<Record<string, Client>> = {
+  "our etcd client": { isPromised: true, copies: 1, run: ownStoreClient },
+  "our API client": { isPromised: true, copies: 4, run: ownApiClient },
+  "new connections": { isPromised: true, copies: 1, run: newConnections },
+  "etcd3, a lock": { isPromised: false, copies: 1, run: lockHolder },
+  "kubectl, a watch": { isPromised: false, copies: 4, run: kubectlWatch, canRun: () => clientProgram("kubectl", "1.35") !== undefined },
+  informer: { isPromised: false, copies: 4, run: informer },
+  rollout: { isPromised: false, copies: 1, run: rollouts, canRun: ({ hasLoops }) => hasLoops },
+};

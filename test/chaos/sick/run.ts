@@ -1,0 +1,130 @@
+import { setMaxListeners } from "node:events";
+import { RemoteEtcd } from "../../../src/etcd/rpc/client/index.js";
+import { until } from "../../kit/until.js";
+import { wait } from "../clients.js";
+import { BEAT, beat, CLIENTS, CONFIG_MAPS, call, createRolled } from "./clients.js";
+import { type Patient, PLACES, type Place, SICKNESSES, type Sickness, type Subject } from "./subject.js";
+
+export const PROMISED_MS = 3_000;
+
+export interface SickOptions {
+  /** A sickness lasts until every client was served again, but at least and at most so long. */
+  readonly sickMs: { readonly min: number; readonly max: number };
+  readonly sicknesses?: readonly Sickness[];
+  readonly places?: readonly Place[];
+  readonly progress: (line: string) => void;
+}
+
+export interface Gap {
+  readonly ms: number;
+  /** The client was still waiting when the sickness was healed. */
+  readonly isOpen: boolean;
+}
+export interface SickRow {
+  readonly sickness: Sickness;
+  readonly place: Place;
+  readonly gaps: ReadonlyMap<string, Gap>;
+}
+
+/** Each sickness at each place, one after the other, with clients that were connected before. */
+export async function runSickChaos(subject: Subject, options: SickOptions): Promise<readonly SickRow[]> {
+  const rows: SickRow[] = [];
+  try {
+    await until("the API takes a write", () => call(subject, { method: "POST", path: CONFIG_MAPS, body: BEAT }));
+    if (subject.hasLoops) await createRolled(subject);
+    for (const sickness of options.sicknesses ?? SICKNESSES) {
+      for (const place of (options.places ?? PLACES).filter((each) => subject.can(sickness, each))) {
+        const patient = await until(`a ${place} is known`, () => patientAt(subject, place));
+        rows.push({ sickness, place, gaps: await measure(subject, sickness, patient, options) });
+        options.progress(sickTableText(rows).split("\n").at(-1) as string);
+      }
+    }
+    return rows;
+  } finally {
+    await subject.stop();
+  }
+}
+
+/** undefined until all members agree on the leader and have nothing to complain of. */
+async function patientAt(subject: Subject, place: Place): Promise<Patient | undefined> {
+  const statuses = await Promise.all(
+    subject.stores.map((endpoint) => {
+      const client = new RemoteEtcd({ endpoints: [endpoint] });
+      return client.status({ deadlineMonotonicMs: performance.now() + PROMISED_MS }).finally(() => client.close());
+    }),
+  );
+  const leader = statuses.findIndex(({ header, leader: id }) => header.memberId === id);
+  if (leader < 0 || statuses.some((status) => status.leader !== statuses[leader]?.leader || status.errors.length > 0)) return undefined;
+  const loops = await subject.loopsAt();
+  const follower = [0, 1, 2].find((at) => at !== leader && at !== loops) as number;
+  const sick = { leader, follower, loops }[place];
+  if (sick < 0) return undefined;
+  const partner = sick === leader ? follower : leader;
+  return { sick, partner, healthy: 3 - sick - partner };
+}
+
+/** One copy of a client. */
+class Meter {
+  lastMs: number | undefined;
+  longestMs = 0;
+
+  readonly served = (): void => {
+    const now = performance.now();
+    this.longestMs = Math.max(this.longestMs, now - (this.lastMs ?? now));
+    this.lastMs = now;
+  };
+  get waitsMs(): number {
+    return performance.now() - (this.lastMs ?? 0);
+  }
+}
+
+async function measure(subject: Subject, sickness: Sickness, patient: Patient, { sickMs }: SickOptions): Promise<SickRow["gaps"]> {
+  const end = new AbortController();
+  setMaxListeners(0, end.signal);
+  const session = { subject, patient, signal: end.signal };
+  const running = [beat({ ...session, served: () => {} })];
+  const meters = new Map<string, readonly Meter[]>();
+  for (const [name, client] of Object.entries(CLIENTS).filter(([, { canRun }]) => canRun?.(subject) ?? true)) {
+    const copies = Array.from({ length: client.copies }, () => new Meter());
+    meters.set(name, copies);
+    running.push(...copies.map(({ served }) => client.run({ ...session, served })));
+  }
+  const all = [...meters.values()].flat();
+  try {
+    for (const [name, copies] of meters) await until(`${name} is served`, () => copies.every(({ lastMs }) => lastMs !== undefined));
+    for (const meter of all) meter.longestMs = 0;
+    await subject.sicken(sickness, patient);
+    const healMs = performance.now() + sickMs.max;
+    await wait(sickMs.min);
+    const sinceMs = performance.now();
+    const isServed = ({ lastMs = 0 }: Meter): boolean => lastMs > sinceMs;
+    while (!all.every(isServed) && performance.now() < healMs) await wait(50);
+    const gapOf = (copies: readonly Meter[]): Gap => ({
+      ms: Math.max(...copies.flatMap((meter) => [meter.longestMs, meter.waitsMs])),
+      isOpen: !copies.every(isServed),
+    });
+    return new Map([...meters].map(([name, copies]) => [name, gapOf(copies)]));
+  } finally {
+    end.abort();
+    await subject.heal();
+    await Promise.all(running);
+  }
+}
+
+/** Gaps of the clients that the promise is for, which are longer than it says. */
+export const brokenPromises = (rows: readonly SickRow[], msMax = PROMISED_MS): readonly string[] =>
+  rows.flatMap(({ sickness, place, gaps }) =>
+    [...gaps].flatMap(([name, gap]) =>
+      CLIENTS[name]?.isPromised && (gap.isOpen || gap.ms > msMax) ? [`${sickness}, ${place}: ${name}`] : [],
+    ),
+  );
+
+/** Markdown; the longest gap in seconds. */
+export function sickTableText(rows: readonly SickRow[]): string {
+  const names = [...(rows[0]?.gaps.keys() ?? [])];
+  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+  const cell = ({ ms, isOpen }: Gap): string => `${isOpen ? "> " : ""}${(ms / 1_000).toFixed(1)}`;
+  const head = ["sickness", "of", ...names];
+  const body = rows.map(({ sickness, place, gaps }) => line([sickness, place, ...[...gaps.values()].map(cell)]));
+  return [line(head), `|${head.map(() => "---").join("|")}|`, ...body].join("\n");
+}
