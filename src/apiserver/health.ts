@@ -7,6 +7,8 @@ export interface HealthFacts {
   isReady(): boolean;
   /** The server is about to stop. */
   isStopping(): boolean;
+  /** The member of the store in this process knows that it cannot serve. */
+  readonly isSick?: (() => boolean) | undefined;
   /** The store answers, and in time. */
   storeAnswers(): Promise<boolean>;
   /** The KMS plugins are well. Absent: there are none. */
@@ -57,8 +59,9 @@ const HOOKS = [
 const LAST_HOOKS = ["apiservice-openapi-controller", "apiservice-openapiv3-controller"] as const;
 const hook = (name: string): Named => ({ name: `poststarthook/${name}`, check: ready });
 const STARTED: readonly Named[] = [...HOOKS.map(hook), { name: "autoregister-completion", check: ready }, ...LAST_HOOKS.map(hook)];
-/** A server whose store has no quorum is not ready, so that clients use others. */
-const withStore = (c: Named): Named => (c.name === "poststarthook/storage-readiness" ? { ...c, check: store } : c);
+const healthyStore: Check = (facts) => facts.isSick?.() !== true && facts.storeAnswers();
+/** A server whose store is sick or has no quorum is not ready, so that clients use others. */
+const withStore = (c: Named): Named => (c.name === "poststarthook/storage-readiness" ? { ...c, check: healthyStore } : c);
 const FIRST: readonly Named[] = [
   { name: "ping", check: always },
   { name: "log", check: always },

@@ -26,6 +26,7 @@ interface PathFacts {
   measured(): readonly Family[];
   isReady(): boolean;
   isStopping(): boolean;
+  readonly isSick?: (() => boolean) | undefined;
   readonly keysAreThere: (() => Promise<boolean>) | undefined;
 }
 
@@ -48,8 +49,8 @@ export function pathHandlers(facts: PathFacts): readonly PathHandler[] {
     ...processFamilies(clock.wallMs()),
     ...facts.measured(),
   ];
-  const { isReady, isStopping, keysAreThere } = facts;
-  const health = { isReady, isStopping, storeAnswers: () => answers(store, clock), keysAreThere };
+  const { isReady, isStopping, isSick, keysAreThere } = facts;
+  const health = { isReady, isStopping, isSick, storeAnswers: () => answers(store, clock), keysAreThere };
   return [
     healthPaths(health),
     healthMetrics(health),

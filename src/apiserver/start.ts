@@ -6,6 +6,7 @@ import { actionFor } from "./actions/index.js";
 import { AdmissionChain, admissionPlugins } from "./admission/index.js";
 import { type Admission, admissionParts } from "./admission-parts.js";
 import { Aggregator, aggregatorParts, type FrontProxyTls, Registrar, TrustKeeper, trustData } from "./aggregation/index.js";
+import { AsideGate } from "./aside.js";
 import type { AuditParts } from "./audit/index.js";
 import type { AuthenticationConfig } from "./authentication/index.js";
 import { authenticating } from "./authenticators.js";
@@ -87,6 +88,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust"> {
   readonly frontProxy?: FrontProxyTls & { readonly ca: string };
   /** Names the Lease that says that this apiserver runs. Absent: it holds none. */
   readonly identity?: ApiServerIdentity;
+  /** The server is not ready while this returns true. Absent: the store is elsewhere. */
+  readonly isSick?: (() => boolean) | undefined;
 }
 export interface RunningApiServer {
   /** Signs what a service account's token says. */
@@ -113,6 +116,11 @@ export interface RunningApiServer {
   requestsElsewhere(): number;
   /** One more socket: the shared front, once it is free. */
   listen(at: ListenAt): Promise<Listener>;
+  /** Leaves its clients to other masters until `comeBack`: ends their connections and watches, refuses requests, leaves the endpoints. */
+  stepAside(why: string): void;
+  comeBack(): void;
+  /** Asks clients to connect again, but goes on serving. */
+  sendAway(what: { readonly endsWatches: boolean }): void;
   stop(): Promise<void>;
 }
 
@@ -177,7 +185,6 @@ type Following = ConstructorParameters<typeof FlowSchemaStatuses>[0] &
   Pick<ConstructorParameters<typeof AddressKeeper>[0], "claims"> &
   Pick<ConstructorParameters<typeof ObjectKeeper>[0], "api"> & { readonly definitions: Definitions };
 const followersOf = (following: Following, options: ApiServerOptions): readonly Follower[] => [
-  new ApiAddresses({ ...following, advertise: options.advertise }),
   new ObjectKeeper({ ...following, facts: factsOf(options) }),
   new AddressKeeper(following),
   new Registrar({ ...following, builtIn: builtInApiServices(), custom: () => following.definitions.groupVersions() }),
@@ -211,7 +218,8 @@ function observing(options: ApiServerOptions, table: ResourceTable, cacher: Cach
   return { requests, recent: () => recent.read(), observers, fairness, tracer };
 }
 
-const healthOf = (life: Life, encryption: Encryption | undefined) => ({
+const healthOf = ({ isSick }: ApiServerOptions, life: Life, encryption: Encryption | undefined) => ({
+  isSick,
   isReady: () => life.isReady,
   isStopping: () => life.isStopping,
   keysAreThere: encryption && (() => encryption.isWell()),
@@ -299,21 +307,13 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   });
   const checks = [escalationCheck(rbac, authorizers), claimRights(authorizers)];
   const admission = new AdmissionChain([terminatingKinds(definitions), ...plugins, ...checks], () => clock.monotonicMs());
-  const api: Api = {
-    table,
-    registry,
-    cacher,
-    clock,
-    log,
-    admission,
-    ownership: fieldOwnership,
-    authorize: authorizing(authorizers),
-  };
+  const api: Api = { table, registry, cacher, clock, log, admission, ownership: fieldOwnership, authorize: authorizing(authorizers) };
   const { requests, recent, observers, fairness, tracer } = observing(options, table, cacher);
   const outgoings = new Outgoings(client, { node: options.kubeletClient, ca: options.caPem });
   const following = { clock, log, reader, table, cacher, fairness, send };
   const aggregator = new Aggregator(aggregatorParts({ ...following, client, pick, tls: options.frontProxy }));
-  const followers = [aggregator, ...followersOf({ ...following, store, claims, definitions, api: () => api }, options)];
+  const addresses = new ApiAddresses({ ...following, store, advertise: options.advertise });
+  const followers = [aggregator, addresses, ...followersOf({ ...following, store, claims, definitions, api: () => api }, options)];
   const server: ApiServer = new ApiServer({
     api,
     clock,
@@ -330,7 +330,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
       store,
       requests,
       issuer: { issuer: ISSUER, address: reachableAt(options.advertise), keys },
-      ...healthOf(life, encryption),
+      ...healthOf(options, life, encryption),
       ...othersIn(aggregator, more, () => [configured, tokens, measures, admission, encryption].flatMap((part) => part?.families() ?? [])),
     }),
     actions: [
@@ -339,27 +339,24 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
     ],
   });
   const use = { authentication: useAuthentication, authorization: useAuthorization, encryption: usingKeys(encryption, cacher) };
-  return { api, followers, cacher, compactor, definitions, encryption, server, recent, elsewhere, signToken: sign, use, tracer };
+  return { api, followers, addresses, cacher, compactor, definitions, encryption, server, recent, elsewhere, signToken: sign, use, tracer };
 }
 
 /** Listens at once and answers as soon as the cache is filled; probes are answered before. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
   const life: Life = { isFilled: false, isReady: false, isStopping: false };
   const more: More = { paths: [], families: [] };
-  const { api, followers, cacher, compactor, definitions, encryption, server, recent, elsewhere, signToken, use, tracer } = assemble(
-    options,
-    life,
-    more,
-  );
+  const { addresses, ...parts } = assemble(options, life, more);
+  const { api, followers, cacher, compactor, definitions, encryption, server, recent, elsewhere, signToken, use, tracer } = parts;
   const handle = withPasswords((request) => server.handle(request));
+  const whenReady = (request: ApiRequest) =>
+    life.isReady || isHealthPath(request.url.split("?")[0] as string) ? handle(request) : ready.then(() => handle(request));
+  const gate = new AsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
     tls: options.tls,
     ...(options.pages === undefined ? {} : { pages: options.pages }),
-    handle: async (request) => {
-      if (!life.isReady && !isHealthPath(request.url.split("?")[0] as string)) await ready;
-      return handle(request);
-    },
+    handle: (request) => gate.pass(request, whenReady),
   };
   compactor.start();
   const filled = (encryption?.start() ?? Promise.resolve()).then(() => fill(cacher, options, life));
@@ -388,9 +385,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     ready,
     listen: async (at) => {
       const [more] = await listen(serving, [at]);
-      listeners.push(more as Listener);
-      return more as Listener;
+      return adopt(more as Listener, listeners, gate);
     },
+    ...steppingAside(gate, listeners, addresses),
     stop: async () => {
       life.isStopping = true;
       compactor.stop();
@@ -400,6 +397,47 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       encryption?.stop();
       await Promise.all(listeners.map((l) => l.close()));
       await tracer?.close();
+    },
+  };
+}
+
+/** A listener that comes later is among `listeners` until it is closed. */
+function adopt(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
+  listener.leaving.isLasting = gate.isAside;
+  listeners.push(listener);
+  const close = (): Promise<void> => {
+    if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
+    return listener.close();
+  };
+  return { ...listener, close };
+}
+
+function steppingAside(
+  gate: AsideGate,
+  listeners: readonly Listener[],
+  addresses: ApiAddresses,
+): Pick<RunningApiServer, "stepAside" | "comeBack" | "sendAway"> {
+  const setAside = (isAside: boolean): void => {
+    for (const { leaving } of listeners) leaving.isLasting = isAside;
+    addresses.setAside(isAside);
+  };
+  // GOAWAY comes before the end of a watch, or the client would resume on the same connection.
+  const endConnections = (): void => {
+    for (const { leaving } of listeners) leaving.sendAway();
+  };
+  return {
+    stepAside: (why) => {
+      setAside(true);
+      endConnections();
+      gate.stepAside(why);
+    },
+    comeBack: () => {
+      setAside(false);
+      gate.comeBack();
+    },
+    sendAway: ({ endsWatches }) => {
+      endConnections();
+      if (endsWatches) gate.endWatches();
     },
   };
 }

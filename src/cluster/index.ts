@@ -61,7 +61,7 @@ export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText }
 export * as CLUSTER_LIMITS from "./limits.js";
 export { type Links, linksOf, mastersDown } from "./links.js";
 export { isLoopback } from "./loopback.js";
-export { adminAccess, makeMachineFolders, missingShared, prepareCertificates, storeClient } from "./machine-pki.js";
+export { adminAccess, apiAddress, makeMachineFolders, missingShared, prepareCertificates, storeClient } from "./machine-pki.js";
 export { isElsewhere, isSpread } from "./machines.js";
 export { claimName, clustersFolder, givenName, namedDirectories, releaseName } from "./names.js";
 export { nearest } from "./nearest.js";

@@ -29,7 +29,7 @@ function namesOf({ front }: Pick<ClusterSpec, "front">, masters: readonly Master
 }
 
 /** The API's URL for clients: the shared address, or else the master's own. */
-function apiAddress({ front }: Pick<ClusterSpec, "front">, master: MasterSpec): string | undefined {
+export function apiAddress({ front }: Pick<ClusterSpec, "front">, master: MasterSpec): string | undefined {
   const url = front ?? master.apiUrl;
   const at = url === undefined ? undefined : endpointOf(url);
   if (at?.kind !== "tcp" || !isEverywhere(at.host)) return url;

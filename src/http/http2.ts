@@ -5,6 +5,7 @@ import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession }
 import type { Drained, Http2Socket, Session, SessionEvents, ShownCertificate } from "../wire/socket/index.js";
 import { certificateOf } from "./certificate.js";
 import { Disconnect } from "./disconnect.js";
+import type { Leaving } from "./leaving.js";
 import { RequestBody } from "./request-body.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";
 import type { BodyErrors, ByteSink, Handle, HttpResponse, IncomingRequest, ListenerLimits, RawRequest, StreamHandlers } from "./types.js";
@@ -15,6 +16,7 @@ interface At {
   readonly errors: BodyErrors;
   readonly clock: Pick<Clock, "monotonicMs" | "wallMs">;
   readonly socket: TLSSocket;
+  readonly leaving: Leaving;
 }
 
 /** HTTP/2 on one connection, over our own framing. */
@@ -28,12 +30,13 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
     limits,
     errors,
   };
-  return (events, out) =>
-    new HttpServerSession({
+  return (events, out) => {
+    const session: HttpServerSession = new HttpServerSession({
       nowMs: () => clock.monotonicMs(),
       streamsMax: limits.streamsMax,
       handlers: {
         begin: (exchange) => {
+          at.leaving.noteHttp2(session);
           const request = new Http2Request(exchange, facts, out);
           at.handle(request)
             .then((answer) => request.answer(answer))
@@ -43,6 +46,9 @@ export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) 
         ...events,
       },
     });
+    socket.once("close", () => at.leaving.forgetHttp2(session));
+    return session;
+  };
 }
 
 interface Facts {

@@ -6,6 +6,7 @@ import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { withKnown } from "./certificate.js";
 import { http1Server } from "./http1.js";
 import { http2Session } from "./http2.js";
+import { Leaving, setAccepting } from "./leaving.js";
 import type { BodyErrors, Handle, ListenerLimits } from "./types.js";
 
 export interface ListenerOptions {
@@ -27,6 +28,9 @@ export interface Listener {
   readonly fd: number | undefined;
   /** For connections from now on. */
   setTls(tls: ListenerTls): void;
+  readonly leaving: Pick<Leaving, "sendAway" | "isLasting">;
+  /** For an inherited socket. Returns false if it has no effect. */
+  setAccepting(isAccepting: boolean): boolean;
   close(): Promise<void>;
 }
 
@@ -40,6 +44,8 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   const keepAlive = { intervalMs: limits.silenceMs, timeoutMs: limits.pingMs };
   const http2 = new Http2Sockets({ nowMs: () => clock.monotonicMs(), keepAlive, bytesMax: limits.connectionsBytesMax });
   const http1 = http1Server(options);
+  const leaving = new Leaving();
+  leaving.followHttp1(http1);
   const sockets = new Set<Socket>();
   let known = new KnownCertificates();
   let knownFromMs = 0;
@@ -63,7 +69,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   server.on("secureConnection", (socket: TLSSocket) => {
     socket.on("error", () => socket.destroy());
     if (clock.monotonicMs() >= knownFromMs) withKnown(socket, known);
-    if (socket.alpnProtocol === "h2") http2.take(socket, http2Session({ ...options, socket }));
+    if (socket.alpnProtocol === "h2") http2.take(socket, http2Session({ ...options, socket, leaving }));
     else serveHttp1(http1, socket);
   });
   // Node reports a handshake timeout but leaves the socket open; destroy it.
@@ -87,7 +93,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
         // Handshakes that have begun go on with the former authorities.
         [known, knownFromMs] = [new KnownCertificates(), clock.monotonicMs() + limits.handshakeMs];
       };
-      resolve({ port, fd: descriptorOf(server), setTls, close });
+      resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), close });
     });
   });
 }

@@ -47,6 +47,6 @@ export type ApiNews =
   /** `loaded`: its program is. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
-  /** It has the socket of the front, which it did not inherit. */
-  | { readonly kind: "front"; readonly fd: number }
+  /** It has the socket of the front, which it did not inherit; undefined: no longer. */
+  | { readonly kind: "front"; readonly fd: number | undefined }
   | { readonly kind: "log"; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined };

@@ -12,15 +12,7 @@ import {
   type RunningApiServer,
   startApiServer,
 } from "../apiserver/index.js";
-import {
-  type AuditWebhookSettings,
-  CLUSTER_LIMITS,
-  readClusterFile,
-  readPki,
-  signerOf,
-  temporaryFrontProxy,
-  VERSION,
-} from "../cluster/index.js";
+import { type AuditWebhookSettings, readClusterFile, readPki, signerOf, temporaryFrontProxy, VERSION } from "../cluster/index.js";
 import type { EtcdApi } from "../etcd/api/index.js";
 import type { MemberHealth } from "../etcd/member/index.js";
 import { endpointOf, type Host } from "../host/index.js";
@@ -31,16 +23,26 @@ import { detachedSignature } from "../pki/index.js";
 import { type AdmissionKeys, admissionOf } from "./admission.js";
 import { followFiles, readFiles } from "./api-files.js";
 import { serveDashboard } from "./dashboard/index.js";
-import { type LoopsOptions, startLoops } from "./loops/index.js";
+import { Front } from "./front.js";
+import { type LoopsOptions, type RunningLoops, releaseLeases, startLoops } from "./loops/index.js";
+import { OtherMasters } from "./other-masters.js";
 import { dialPods } from "./pods-door.js";
 import { followCertificates } from "./renewed.js";
+import { StepAside } from "./step-aside.js";
 
 export interface ServeApi {
   readonly etcd: EtcdApi;
   /** Of the store's member in this process. Absent where the store is elsewhere. */
   readonly health?: MemberHealth;
   readonly host: Pick<Host, "clock" | "log" | "random">;
-  readonly spec: { readonly url: string; readonly front?: string };
+  readonly spec: {
+    readonly url: string;
+    readonly front?: string;
+    /** `url` as others reach it, which differs if it names all addresses of the machine. */
+    readonly reachedAt?: string;
+    /** The same of the other masters. */
+    readonly others?: readonly string[];
+  };
   /** Names and origins that browsers may come with besides our own. */
   readonly pages: AllowedPages;
   readonly clusterDir: string;
@@ -48,8 +50,8 @@ export interface ServeApi {
   readonly frontFd: number | undefined;
   /** Other masters answer there: what came to this one before it can answer would wait for nothing. */
   readonly joinsFront?: boolean;
-  /** Told of the front's socket when it was not inherited, and this master has it now. */
-  readonly holdsFront?: (fd: number) => void;
+  /** Told of the front's socket when it was not inherited: this master has it now, or no longer. */
+  readonly holdsFront?: (fd: number | undefined) => void;
   /** The socket of its own address, inherited too. */
   readonly apiFd?: number | undefined;
   readonly dualStack?: boolean;
@@ -83,6 +85,7 @@ const dialNothing = (): Promise<never> => Promise.reject(new Error("this cluster
 /** The apiserver of one master: its own address, and the front that all share. */
 export async function serveApi({
   etcd,
+  health,
   host,
   spec,
   pages,
@@ -108,7 +111,7 @@ export async function serveApi({
 }: ServeApi): Promise<RunningApiServer> {
   const own = addressOf(spec.url);
   const pki = readPki(clusterDir);
-  const advertise = advertisedBy(own, spec.front);
+  const advertise = { ...advertisedBy(own, spec.front), own: ownEndpoint(spec) };
   const frontProxy = { ...(pki.frontProxy ?? temporaryFrontProxy()) };
   const nodeClient = { ...pki.kubeletClient, ca: pki.ca };
   const tls = { key: pki.serverKey, cert: pki.serverCert, ca: [pki.ca, frontProxy.ca] };
@@ -137,6 +140,7 @@ export async function serveApi({
     caPem: pki.ca,
     advertise,
     identity,
+    isSick: health && (() => health.sickness !== undefined),
     dualStack,
     tls,
     pages: { ...pages, hosts: [...pages.hosts, ...[spec.url, spec.front ?? spec.url].map((url) => addressOf(url).host)] },
@@ -145,7 +149,6 @@ export async function serveApi({
   if (auditor !== undefined) api.measure(() => auditor.families());
   const followed = followFiles(files, { api, identity, host, followsEncryption: encryptionReload });
   const renewal = followCertificates({ read: () => readPki(clusterDir), used: { tls, nodeClient, frontProxy }, api, host });
-  let stopped = false;
   const running =
     loops &&
     startLoops({
@@ -155,23 +158,20 @@ export async function serveApi({
       caPem: pki.ca,
       signer: signerOf(pki),
       ...(loops.bootstrapSigner && { signContent: detachedSignature }),
-      registry: {
-        mirrorOf,
-        etcd,
-        url: spec.url,
-        directory: join(clusterDir, loops.name, "images"),
-        tls: nodeClient,
-      },
+      registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, loops.name, "images"), tls: nodeClient },
     });
   const page =
     dashboard && serveDashboard({ ...dashboard, api, etcd, host, version: VERSION, dataDir: clusterDir, key: pki.serviceAccountKey });
-  if (frontFd !== undefined && joinsFront) void joinFront(api, frontFd, host.log, () => stopped);
-  if (frontFd === undefined && spec.front !== undefined)
-    holdFront(api, addressOf(spec.front), { host, over: () => stopped, held: holdsFront });
+  const at = spec.front === undefined ? undefined : addressOf(spec.front);
+  const front = new Front({ api, host, at, fd: frontFd, joins: joinsFront, held: holdsFront });
+  const listedAs = listedUrl(advertise);
+  const others = new OtherMasters({ api, clock: host.clock, configured: spec.others ?? [], listedAs, tls: nodeClient });
+  const aside = health && stepAsideWhenSick({ health, host, api, front, others, loops: running, name: loops?.name });
   return {
     ...api,
     stop: async () => {
-      stopped = true;
+      aside?.stop();
+      front.stop();
       for (const file of [...followed, renewal]) file.stop();
       // Leases are given back through the API.
       await running?.stop();
@@ -180,6 +180,38 @@ export async function serveApi({
       await auditor?.close();
     },
   };
+}
+
+interface AsideParts {
+  readonly health: MemberHealth;
+  readonly host: ServeApi["host"];
+  readonly api: RunningApiServer;
+  readonly front: Front;
+  readonly others: OtherMasters;
+  readonly loops: RunningLoops | undefined;
+  /** With which the loops hold their Leases. */
+  readonly name: string | undefined;
+}
+function stepAsideWhenSick({ health, host, api, front, others, loops, name }: AsideParts): StepAside {
+  const notReleased = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
+  return new StepAside({
+    health,
+    host,
+    askOthers: () => others.ask(),
+    sendAway: api.sendAway,
+    stepAside: (why) => {
+      // First, so that clients which are sent away do not come here again.
+      front.setAside(true);
+      api.stepAside(why);
+      loops?.setAside(true);
+      if (name !== undefined) others.through((client) => releaseLeases(client, name)).catch(notReleased);
+    },
+    comeBack: () => {
+      api.comeBack();
+      front.setAside(false);
+      loops?.setAside(false);
+    },
+  });
 }
 
 const auditorOf = ({ policy, log: file, webhook }: NonNullable<ServeApi["audit"]>, host: ServeApi["host"]): Auditor =>
@@ -206,36 +238,21 @@ export const addressOf = (url: string): Address => {
   return { host: endpoint.host, port: endpoint.port };
 };
 
-async function joinFront(api: RunningApiServer, fd: number, log: Host["log"], over: () => boolean): Promise<void> {
-  await api.ready;
-  if (over()) return;
-  await api.listen({ fd }).catch((error: Error) => log.error("cannot listen at the front address", { why: error.message }));
-}
-
-interface HoldFront {
-  readonly host: Pick<Host, "clock" | "log">;
-  readonly over: () => boolean;
-  readonly held: (fd: number) => void;
-}
-/** Without an inherited socket, each master tries to listen on the shared address until it succeeds: when the previous holder has ended, or
- *  when a virtual address moves to this machine. */
-function holdFront(api: RunningApiServer, at: Address, on: HoldFront): void {
-  const { host, over, held } = on;
-  const retryMs = isIP(at.host) === 0 && at.host !== "localhost" ? CLUSTER_LIMITS.FRONT_NAME_RETRY_MS : CLUSTER_LIMITS.FRONT_RETRY_MS;
-  api.listen(at).then(
-    ({ fd }) => {
-      host.log.debug("holds the front address", { ...at });
-      if (fd !== undefined) held(fd);
-    },
-    () => host.clock.after(retryMs, () => over() || holdFront(api, at, on)),
-  );
-}
-
 /** Where pods find the API: at the shared address if that is one, or else at each master's own. */
 export function advertisedBy(own: Address, front: string | undefined): Advertised {
   const shared = front === undefined ? undefined : addressOf(front);
   if (shared !== undefined && isReachable(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
   return { ip: advertisedIp(own.host), port: own.port, scope: isReachable(own.host) ? "own" : "none" };
+}
+/** This master among the endpoints of `kubernetes`, also beside a shared address. Endpoints have one port, so all masters need the same. */
+export function ownEndpoint({ url, reachedAt = url, others = [] }: ServeApi["spec"]): Advertised["own"] {
+  const { host, port } = addressOf(reachedAt);
+  const isAlike = (other: Address): boolean => isReachable(other.host) && other.port === port;
+  return others.length > 0 && [reachedAt, ...others].map(addressOf).every(isAlike) ? { ip: host, port } : undefined;
+}
+function listedUrl(advertise: Advertised): string | undefined {
+  const own = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
+  return own && `https://${hostPort({ host: own.ip, port: own.port })}`;
 }
 /** Masters that have no address of their own may share a machine, and with it their name. */
 export const identityOf = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { openLevelBackend } from "../backend/index.js";
 import { type Bytes, check, filled, hexId, type MemberId } from "../base/index.js";
 import {
+  apiAddress,
   CLUSTER_LIMITS,
   type ClusterSpec,
   DASHBOARD_URL,
@@ -230,6 +231,12 @@ function openMember(options: MasterOptions, { host, config, guard, metrics }: Me
 /** The dashboard's address for a master that `up` did not start. */
 const dashboardOf = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined => (dashboard === "off" ? undefined : dashboard);
 
+function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
+  const urlsOf = (some: readonly MasterSpec[]): readonly string[] => some.flatMap((master) => apiAddress({}, master) ?? []);
+  const [reachedAt] = urlsOf(masters.filter((master) => master.name === name));
+  return { ...filled({ reachedAt }), others: urlsOf(masters.filter((master) => master.name !== name)) };
+}
+
 /** What the thread of the API needs to know, as plain data. */
 function apiArguments(
   { cluster, name, clusterDir, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster), dashboardFd }: MasterOptions,
@@ -245,7 +252,7 @@ function apiArguments(
     loops,
     admission: filled({ config, enabled, disabled }),
     ...filled({ bootstrapSigner }),
-    spec: { url: apiUrl, ...filled({ front }) },
+    spec: { url: apiUrl, ...filled({ front }), ...apiAddresses(cluster, name) },
     pages: { hosts: serving?.allowedHosts ?? [], origins: serving?.allowedOrigins ?? [] },
     clusterDir: clusterDir ?? dataDir,
     ...(auditPolicy === undefined ? {} : { audit: { policy: auditPolicy, log: join(dataDir, "audit.log"), ...filled({ webhook }) } }),

@@ -8,7 +8,8 @@ import type { HttpsOptions } from "../kube/client/index.js";
 export function clusterMirrors(access: HttpsOptions): (registry: string) => readonly Mirror[] {
   const { server, token } = access;
   const { host } = new URL(server);
-  return (registry) => [{ url: server, tls: tlsIn(access), isRegistry: registry === host, ...(token === undefined ? {} : { token }) }];
+  const url = (): string => access.servers?.current ?? server;
+  return (registry) => [{ url: url(), tls: tlsIn(access), isRegistry: registry === host, ...(token === undefined ? {} : { token }) }];
 }
 /** Asked each time: the certificate may have been renewed. */
 const tlsIn = ({ ca, cert, key }: HttpsOptions) => ({

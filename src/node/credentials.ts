@@ -1,5 +1,5 @@
 import { type Clock, DelayedTask, type Log } from "../host/index.js";
-import { type HttpsOptions, readKubeconfig } from "../kube/client/index.js";
+import { type ApiServers, type HttpsOptions, readKubeconfig } from "../kube/client/index.js";
 import { keptPair, nodeSubject, type Pair, requestCertificate, shareLeft } from "./certificates.js";
 import { withClient } from "./with-client.js";
 
@@ -14,13 +14,15 @@ export interface NodeCredentialsOptions {
   readonly name: string;
   /** Where its certificate is kept. */
   readonly directory: string;
+  /** Absent: the kubeconfig's server alone. */
+  readonly servers?: ApiServers;
 }
 
 const CLIENT = keptPair("node");
 
 /** How a node reaches the API: as the kubeconfig says, or, with a token, by a certificate of its own that the token buys. */
-export async function nodeCredentials({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<HttpsOptions> {
-  const given = readKubeconfig(kubeconfig);
+export async function nodeCredentials({ kubeconfig, name, directory, servers }: NodeCredentialsOptions): Promise<HttpsOptions> {
+  const given = Object.assign(readKubeconfig(kubeconfig), servers && { servers });
   if (!TOKEN.test(given.token?.() ?? "")) return given;
   const { token: _token, ...server } = given;
   const kept = CLIENT.read(directory, name);

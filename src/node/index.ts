@@ -15,6 +15,7 @@ import {
 } from "../kubelet/index.js";
 import { selfSigned } from "../pki/index.js";
 import { followKubeconfig } from "./credentials.js";
+import { Masters } from "./masters.js";
 import { type Surroundings, surroundHollow } from "./surroundings.js";
 import { serveUsage } from "./usage.js";
 
@@ -35,7 +36,9 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   const at = endpointOf(args);
   const clock = createNodeClock();
   const log = createNodeLog({});
-  const access = { ...readKubeconfig(args.kubeconfig), connections: NODE_CONNECTIONS };
+  const given = readKubeconfig(args.kubeconfig);
+  const masters = new Masters(given.server);
+  const access = { ...given, servers: masters.servers, connections: NODE_CONNECTIONS };
   followKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
   let carried: HollowNodes | undefined;
   const client = new RestClient({ transport: httpsTransport(access), clock, userAgent: "kubelet" });
@@ -61,6 +64,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   process.on("SIGTERM", stop);
   process.on("SIGINT", stop);
   if (args.attached) process.on("disconnect", stop);
+  masters.follow({ client, clock, random: createNodeRandom(), log });
   nodes.start();
   await nodes.registered();
   log.info("hollow nodes registered", { first: args.first, count: args.count, port: endpoint?.port ?? 0 });

@@ -7,7 +7,7 @@ import { RemoteCri } from "../cri/client/index.js";
 import type { CriServer } from "../cri/server/index.js";
 import type { Log } from "../host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../host/node/index.js";
-import { ClientMetrics, httpsTransport, InformerFactory, RestClient } from "../kube/client/index.js";
+import { ClientMetrics, httpsTransport, InformerFactory, RestClient, readKubeconfig } from "../kube/client/index.js";
 import { KUBERNETES_VERSION } from "../kube/meta/index.js";
 import { claimsFolder } from "../kubelet/claims/folder/index.js";
 import { ApiAccess, type KubeletOptions, machineAddress, startKubelet, unmountBelow } from "../kubelet/index.js";
@@ -17,6 +17,7 @@ import { CertificateMetrics } from "./certificate-metrics.js";
 import { clusterMirrors } from "./cluster-images.js";
 import { keepRenewed, nodeCredentials } from "./credentials.js";
 import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
+import { Masters } from "./masters.js";
 import { takeNodeFolder } from "./node-folder.js";
 import { ServingCertificate } from "./serving.js";
 import type { Traffic, TrafficOptions } from "./traffic/index.js";
@@ -137,7 +138,8 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const { address = machineAddress(), name = hostname().toLowerCase() } = args;
   const root = resolve(args.root, name);
   takeNodeFolder(root);
-  const credentials = await nodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root });
+  const masters = new Masters(readKubeconfig(args.kubeconfig).server, root);
+  const credentials = await nodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root, servers: masters.servers });
   if (credentials.ca === undefined) throw new Error(`${args.kubeconfig} names no authority, which the node's clients need`);
   const clock = createNodeClock();
   const log = createNodeLog({});
@@ -151,12 +153,8 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const { runtime, apiMsMax, signal } = args;
   const api = { client, clock, server: credentials.server, signal };
   const apiIsReady = apiMsMax === undefined ? undefined : untilApiIsReady({ ...api, msMax: apiMsMax });
-  const cri = await openCri(runtime, apiIsReady, {
-    directory: join(root, "runtime"),
-    clock,
-    log,
-    pull: { mirrors: clusterMirrors(credentials) },
-  });
+  const pull = { mirrors: clusterMirrors(credentials) };
+  const cri = await openCri(runtime, apiIsReady, { directory: join(root, "runtime"), clock, log, pull });
   const parts = { client, clock, random: createNodeRandom(), log };
   const informers = new InformerFactory(parts);
   let traffic: Traffic | undefined;
@@ -177,10 +175,11 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
     transport.close();
     throw error;
   });
+  const following = masters.follow(parts);
   serving.start((pair) => kubelet.setTls({ ...pair, ca }));
   const door = runtime.kind === "own" && runtime.nodeNetwork !== undefined ? join(args.root, "pods.sock") : undefined;
   const cloud = localCloud(args);
-  const place = { ...parts, informers, address, nodeName: name, server: credentials.server, door, searches: kubelet.searches, cloud };
+  const place = { ...parts, informers, address, nodeName: name, servers: masters.servers, door, searches: kubelet.searches, cloud };
   traffic = cri instanceof EngineCri ? await engineTraffic(cri, args, place) : await carryTraffic({ ...place, runtime: cri });
   const stopNetwork = runtime.kind === "socket" ? ensureEngineNetwork({ ...parts, nodeName: name, directory: runtime.networks }) : () => {};
   const server = runtime.kind === "own" ? await serveRuntime(cri, join(root, "runtime/cri.sock")) : undefined;
@@ -200,7 +199,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
         await kubelet.removeLeftovers();
         await unmountBelow(root);
       }
-      await informers.stop();
+      await Promise.all([informers.stop(), following.stop()]);
       await traffic?.close({ removesRules: removesPods });
       await server?.close();
       cri.close();

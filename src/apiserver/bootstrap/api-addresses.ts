@@ -25,6 +25,8 @@ export interface Advertised {
    * alone, and the address only looks like one.
    */
   readonly scope: "shared" | "own" | "none";
+  /** This master's own address, if the endpoints are to list those of living masters whatever `scope` says. */
+  readonly own?: { readonly ip: string; readonly port: number } | undefined;
 }
 
 export interface ApiAddressesParts {
@@ -45,10 +47,13 @@ export class ApiAddresses {
   readonly #writing: DelayedTask;
   readonly #renewing: DelayedTask;
   #lease = NO_LEASE;
+  #isAside = false;
+  #isStarted = false;
   #unsubscribe: readonly (() => void)[] = [];
 
   constructor(parts: ApiAddressesParts) {
-    this.#x = parts;
+    const { own } = parts.advertise;
+    this.#x = own === undefined ? parts : { ...parts, advertise: { ...own, scope: "own" } };
     const failed = (error: Error): void => parts.log.warn("cannot update the API's endpoints", { why: error.message });
     this.#writing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#write() });
     this.#renewing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#renew() });
@@ -58,6 +63,7 @@ export class ApiAddresses {
   start(): void {
     const { advertise, cacher, table } = this.#x;
     if (advertise.scope === "none") return;
+    this.#isStarted = true;
     if (advertise.scope === "own") {
       const changed = (): void => this.#writing.after(SETTLE_MS);
       this.#unsubscribe = [cacher.subscribe(MASTERS, { change: changed, broken: changed })];
@@ -76,14 +82,27 @@ export class ApiAddresses {
     this.#writing.stop();
     this.#renewing.stop();
     for (const end of this.#unsubscribe) end();
-    // The others hear of it at once.
+    this.#withdraw();
+  }
+  /** A master that has stepped aside is not among the addresses, and writes none: its cache may be old. */
+  setAside(isAside: boolean): void {
+    this.#isAside = isAside;
+    if (isAside) return this.#withdraw();
+    if (!this.#isStarted) return;
+    if (this.#x.advertise.scope === "own") this.#renewing.after(0);
+    this.#writing.after(RENEW_MS);
+  }
+  /** The others hear of it at once if the store can be reached, or else when the lease expires. */
+  #withdraw(): void {
     if (this.#lease !== NO_LEASE) this.#x.store.etcd.leaseRevoke({}, this.#lease).catch(() => {});
+    this.#lease = NO_LEASE;
   }
 
   /** A renewal does not enter the log, so that a cluster at rest writes nothing. */
   async #renew(): Promise<boolean> {
     const { store, advertise } = this.#x;
     const { etcd } = store;
+    if (this.#isAside) return true;
     const lease = this.#lease;
     // Forgotten until it is renewed: what cannot be renewed is replaced.
     this.#lease = NO_LEASE;
@@ -94,7 +113,8 @@ export class ApiAddresses {
       const value = utf8(JSON.stringify({ kind: "Endpoints", apiVersion: "v1", subsets: [{ addresses: [{ ip: advertise.ip }] }] }));
       await etcd.put({}, { kind: "put", key, value, lease: this.#lease, prevKv: false, ignoreValue: false, ignoreLease: false });
     }
-    this.#renewing.after(RENEW_MS);
+    if (this.#isAside) this.#withdraw();
+    else this.#renewing.after(RENEW_MS);
     return true;
   }
 
@@ -108,7 +128,7 @@ export class ApiAddresses {
     const { reader, advertise } = this.#x;
     const ips = this.#ips();
     // An empty list would cut pods off: the addresses that are there are the best guess.
-    if (ips.length === 0) return true;
+    if (ips.length === 0 || this.#isAside) return true;
     const endpoints = (await reader.get("", "endpoints", "default", "kubernetes")) as unknown as Endpoints | undefined;
     const slice = (await reader.get("discovery.k8s.io", "endpointslices", "default", "kubernetes")) as unknown as EndpointSlice | undefined;
     const port = { name: "https", port: advertise.port, protocol: "TCP" };

@@ -34,11 +34,19 @@ export interface ElectionOptions {
    * writes.
    */
   readonly isGone?: (identity: string) => boolean;
+  /** While it returns true, this candidate neither leads nor stands. Call `nudge` when that changes. */
+  readonly isUnfit?: () => boolean;
   /** Called when the Lease was won; `signal` aborts when it is lost or given up. */
   readonly lead: (fence: Fence, signal: AbortSignal) => void | Promise<void>;
 }
 
 const FORGET_SHARE = 0.8;
+
+/** The Lease without a holder, as client-go gives it back. */
+export function releasedLease(lease: Lease, wallMs: number): Lease {
+  const now = microTimeText(wallMs);
+  return { ...lease, spec: { ...lease.spec, holderIdentity: "", leaseDurationSeconds: 1, renewTime: now, acquireTime: now } };
+}
 
 /**
  * One acts, the others wait: Kubernetes' election on a Lease. Expiry is measured by this machine's clock from when a change of the Lease
@@ -52,6 +60,7 @@ export class LeaseElection {
   #running: Promise<void> | undefined;
   #nudge: AbortController | undefined;
   #leading = false;
+  #deposed: AbortController | undefined;
   /** How long a renewal takes: a slow one counts at once, and is forgotten little by little. */
   #renewalMs = 0;
   /** How many times its usual length the Lease has that we hold. */
@@ -62,7 +71,7 @@ export class LeaseElection {
     this.#leases = options.client.resource<Lease>(RESOURCES.leases, options.namespace);
   }
   get isLeader(): boolean {
-    return this.#leading;
+    return this.#leading && this.#deposed?.signal.aborted !== true;
   }
   /** The last known holder of the lease; "" if there is none. */
   get holder(): string {
@@ -79,14 +88,16 @@ export class LeaseElection {
   }
   /** Call it when the Lease or its holder changed, to check at once. */
   nudge(): void {
+    // Not after the renewal that is under way: at a sick server that takes seconds.
+    if (this.#o.isUnfit?.()) this.#deposed?.abort();
     this.#nudge?.abort();
   }
 
   async #run(): Promise<void> {
     const period = this.#o.retryPeriodMs ?? RETRY_PERIOD_MS;
     while (!this.#stop.signal.aborted) {
-      const won = await this.#try();
-      if (won !== undefined && !this.#stop.signal.aborted) await this.#reign(won);
+      const won = this.#o.isUnfit?.() ? undefined : await this.#try();
+      if (won !== undefined && !this.#stop.signal.aborted && !this.#o.isUnfit?.()) await this.#reign(won);
       else if (!this.#stop.signal.aborted) await this.#sleep(period + this.#o.random.below(Math.ceil(period * RETRY_JITTER)));
     }
   }
@@ -100,15 +111,17 @@ export class LeaseElection {
   async #reign(won: Lease): Promise<void> {
     const { namespace, name, log, clock } = this.#o;
     const deposed = new AbortController();
+    this.#deposed = deposed;
     this.#leading = true;
     log.info("lease won", { lease: `${namespace}/${name}`, identity: this.#o.identity });
     const work = Promise.resolve(this.#o.lead(this.#fenceOf(won), deposed.signal)).catch((error: Error) =>
       log.error("leading failed", { lease: `${namespace}/${name}`, why: error.message }),
     );
     let renewedMs = clock.monotonicMs();
-    while (!this.#stop.signal.aborted) {
+    const isOver = (): boolean => this.#stop.signal.aborted || deposed.signal.aborted;
+    while (!isOver()) {
       await this.#sleep(this.#o.retryPeriodMs ?? RETRY_PERIOD_MS);
-      if (this.#stop.signal.aborted) break;
+      if (isOver()) break;
       const askedMs = clock.monotonicMs();
       const isRenewed = (await this.#try()) !== undefined;
       this.#renewalMs = Math.max(clock.monotonicMs() - askedMs, this.#renewalMs * FORGET_SHARE);
@@ -215,9 +228,7 @@ export class LeaseElection {
   async #release(): Promise<void> {
     const lease = this.#seen?.lease;
     if (lease?.spec?.holderIdentity !== this.#o.identity) return;
-    const now = microTimeText(this.#o.clock.wallMs());
-    const spec = { ...lease.spec, holderIdentity: "", leaseDurationSeconds: 1, renewTime: now, acquireTime: now };
-    await this.#leases.update({ ...lease, spec }).catch((error: Error) => {
+    await this.#leases.update(releasedLease(lease, this.#o.clock.wallMs())).catch((error: Error) => {
       this.#o.log.debug("lease not given back", { lease: this.#o.name, why: error.message });
     });
   }

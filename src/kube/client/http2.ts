@@ -16,8 +16,11 @@ import {
   SERVER_SILENCE_MS,
   SOCKETS_MAX,
 } from "./limits.js";
+import type { Lookout } from "./lookout.js";
 import { tunnelTo } from "./through-proxy.js";
-import { TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+import { NotSentError, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+
+const UNAVAILABLE = 503;
 
 /** An HTTP/2 connection, or the fact that the server does not support HTTP/2. */
 type Connected = HttpClientSession | "http/1.1";
@@ -26,6 +29,7 @@ type Connected = HttpClientSession | "http/1.1";
 export class Http2Connections {
   readonly #options: HttpsOptions;
   readonly #base: URL;
+  readonly #lookout: Lookout;
   readonly #sockets = new Http2Sockets({
     nowMs: () => performance.now(),
     keepAlive: { intervalMs: SERVER_SILENCE_MS, timeoutMs: SERVER_ANSWER_MS },
@@ -39,7 +43,8 @@ export class Http2Connections {
   /** Responses in progress, including watches. When there are none, the connections do not keep the process alive. */
   #underWay = 0;
 
-  constructor(options: HttpsOptions) {
+  constructor(options: HttpsOptions, lookout: Lookout) {
+    this.#lookout = lookout;
     this.#options = options;
     this.#base = new URL(options.server);
   }
@@ -76,6 +81,7 @@ export class Http2Connections {
 
   /** Idle ones end at once, others with their last request. */
   close(): void {
+    this.#lookout.closing();
     for (const session of this.#open.keys()) session.connection.drain();
     this.#open.clear();
   }
@@ -101,7 +107,9 @@ export class Http2Connections {
         // The connection accepts no more requests, or has just closed.
         if (sent === undefined) this.#forsake(connected);
         else {
+          this.#lookout.wake();
           const begun = await answer.begin(sent);
+          if (begun !== "refused" && isUnavailable(begun)) this.#forsake(connected);
           if (begun !== "refused") return begun;
           // The server refused the request without processing it, so send it again. This happens if we opened more streams than it allows
           // before we knew its limit.
@@ -153,7 +161,7 @@ export class Http2Connections {
   }
 
   async #connect(): Promise<Connected> {
-    const socket = await handshake(this.#base, this.#options);
+    const socket = await handshake(this.#base, this.#options, this.#lookout);
     if (socket.alpnProtocol !== "h2") {
       this.#speaks1 = true;
       socket.destroy();
@@ -170,6 +178,7 @@ export class Http2Connections {
           },
         });
         this.#open.set(session, socket);
+        this.#lookout.connected(socket, session);
         resolve(session);
         return session;
       });
@@ -177,7 +186,11 @@ export class Http2Connections {
   }
 }
 
-async function handshake(base: URL, options: HttpsOptions): Promise<TLSSocket> {
+/** The server itself cannot serve, and a new connection may reach another. The 503 of an aggregated API has no Retry-After. */
+const isUnavailable = (response: TransportResponse): boolean =>
+  response.status === UNAVAILABLE && response.header("retry-after") !== undefined;
+
+async function handshake(base: URL, options: HttpsOptions, lookout: Lookout): Promise<TLSSocket> {
   const tunnel = await tunnelTo(placeOfUrl(base), options);
   return new Promise((resolve, reject) => {
     const socket = connect({ ...placeOfUrl(base), ...tlsOf(options), ...tunnel, ALPNProtocols: ["h2", "http/1.1"] });
@@ -188,8 +201,9 @@ async function handshake(base: URL, options: HttpsOptions): Promise<TLSSocket> {
     const failed = (error: Error): void => {
       clearTimeout(timer);
       const { code } = error as NodeJS.ErrnoException;
-      reject(error instanceof TransportError ? error : new TransportError(code ?? error.name, error.message, { cause: error }));
+      reject(new NotSentError(code ?? error.name, error.message, { cause: error }));
     };
+    lookout.add(socket);
     socket.setNoDelay(true);
     socket.once("error", failed);
     socket.once("secureConnect", () => {

@@ -1,9 +1,12 @@
 import type { CredentialSource } from "./program-credentials.js";
+import type { ApiServers } from "./servers.js";
 import type { TransportRequest } from "./transport.js";
 
 export interface HttpsOptions {
   /** https://host:port; http for a test server. */
   readonly server: string;
+  /** `server` and further addresses of the same API. Absent: `server` alone. */
+  readonly servers?: ApiServers;
   /** PEM. */
   readonly ca?: string;
   readonly cert?: string;

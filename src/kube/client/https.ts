@@ -1,6 +1,5 @@
 import { credentialedTransport } from "./credentialed.js";
-import { http1Transport } from "./http1.js";
-import { Http2Connections } from "./http2.js";
+import { FailoverTransport } from "./failover.js";
 import type { HttpsOptions } from "./https-options.js";
 import type { CredentialSource, ProgramCredentials } from "./program-credentials.js";
 import type { Transport } from "./transport.js";
@@ -17,6 +16,8 @@ export function httpsTransport(options: HttpsOptions): Transport {
   return credentialedTransport(others, credentials ?? new GivenCertificate(options), transportTo);
 }
 
+const transportTo = (options: HttpsOptions): Transport => new FailoverTransport(options);
+
 class GivenCertificate implements CredentialSource {
   readonly #options: HttpsOptions;
   constructor(options: HttpsOptions) {
@@ -28,16 +29,4 @@ class GivenCertificate implements CredentialSource {
     return { ...(cert && key ? { cert, key } : {}), ...(token === undefined ? {} : { token }) };
   }
   refused(): void {}
-}
-function transportTo(options: HttpsOptions): Transport {
-  const http1 = http1Transport(options);
-  if (new URL(options.server).protocol !== "https:") return http1;
-  const http2 = new Http2Connections(options);
-  return {
-    close: () => {
-      http1.close();
-      http2.close();
-    },
-    request: async (request) => (await http2.request(request)) ?? http1.request(request),
-  };
 }

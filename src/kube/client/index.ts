@@ -1,6 +1,6 @@
 export { type ApiObject, type Meta, type Resource, resource } from "../api/index.js";
 export { Backoff } from "./backoff.js";
-export { type ElectionOptions, type Lease, LeaseElection } from "./election.js";
+export { type ElectionOptions, type Lease, LeaseElection, releasedLease } from "./election.js";
 export {
   isAlreadyExists,
   isConflict,
@@ -37,6 +37,7 @@ export {
   serviceAccountUser,
 } from "./loopback.js";
 export { controllerOf, deepFreeze, keyOf, type ObjectToSend, splitKey } from "./objects.js";
+export { findReady } from "./readiness.js";
 export { Reflector, type ReflectorOptions, type ReflectorStore } from "./reflector.js";
 export {
   type DeleteOptions,
@@ -49,6 +50,7 @@ export {
   type WriteOptions,
 } from "./resource-client.js";
 export { FENCE_HEADER, type Fence, pause, type Query, RestClient, type RestClientOptions, type RestRequest } from "./rest.js";
+export { ApiServers, serversOf } from "./servers.js";
 export { microTimeText, msOf, timeText } from "./times.js";
 export { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 export type { WatchEvent } from "./watch.js";

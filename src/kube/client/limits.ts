@@ -26,6 +26,24 @@ export const CONNECT_MS_MAX = 10_000;
  */
 export const SERVER_SILENCE_MS = 5_000;
 export const SERVER_ANSWER_MS = 5_000;
+/**
+ * A connection with requests is looked at this often. It gets a PING after 1 s without data, and is in doubt 0.75 s later; a handshake is
+ * in doubt after 1 s. It is cut that early only if a new connection finds a ready server.
+ */
+export const LOOK_MS = 250;
+export const PING_AFTER_LOOKS = 4;
+export const SILENT_AFTER_LOOKS = 7;
+/** The slowest upload that is not taken for silence: 128 KiB/s. */
+export const UPLOAD_BYTES_PER_LOOK = 32 * 1024;
+/** Time for a new connection and its answer to /readyz. Source: --etcd-readycheck-timeout. */
+export const READY_MS_MAX = 2_000;
+/** While a server that sent GOAWAY is not ready and no other one is: the pause between searches, and their number. */
+export const SEARCH_AGAIN_MS = 500;
+export const SEARCHES_MAX = 20;
+/** Times that one request is sent to another server. */
+export const FAILOVERS_MAX = 3;
+/** Addresses that are kept beside the configured one. */
+export const SERVERS_MAX = 9;
 /** Unread bytes of a response before the client stops reading from the connection. */
 export const ANSWER_QUEUE_BYTES = 1024 * 1024;
 /** Timeout for a request without a response, in milliseconds. client-go relies on the server's own timeout of 60 s for lists and writes. */

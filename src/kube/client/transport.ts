@@ -64,3 +64,5 @@ export class TransportError extends Error {
     this.code = code;
   }
 }
+/** There was no connection, so nothing was carried out. */
+export class NotSentError extends TransportError {}

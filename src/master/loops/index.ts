@@ -14,6 +14,7 @@ import {
   serviceAccountUser,
 } from "../../kube/client/index.js";
 import { type Profiles, parseSchedulerConfig, startScheduler } from "../../scheduler/index.js";
+import { onReleased } from "./handover.js";
 import { type RegistryPlace, startRegistry } from "./registry.js";
 
 export interface LoopsOptions {
@@ -35,6 +36,8 @@ export interface LoopsOptions {
   readonly registry?: RegistryPlace;
 }
 export interface RunningLoops {
+  /** The loops of a master that has stepped aside end at once, and do not stand for election. */
+  setAside(isAside: boolean): void;
   stop(): Promise<void>;
 }
 
@@ -47,7 +50,7 @@ interface LoopContext {
   readonly random: Host["random"];
   readonly identity: string;
   readonly metrics: LoopMetrics;
-  readonly election: LoopsOptions["election"] & { readonly isGone: (identity: string) => boolean };
+  readonly election: LoopsOptions["election"] & { readonly isGone: (identity: string) => boolean; readonly isUnfit: () => boolean };
   /** A client that enters this master's apiserver as the given user. */
   client(identity: LoopbackUser, userAgent: string): RestClient;
 }
@@ -104,17 +107,25 @@ export function startLoops(options: LoopsOptions): RunningLoops {
   api.measure(() => metrics.families());
   const client = (identity: LoopbackUser, userAgent: string): RestClient =>
     new RestClient({ transport: loopbackTransport({ handle, identity }), clock: host.clock, userAgent, metrics: metrics.client });
-  const election = { ...options.election, isGone: (identity: string) => links.isDown(identity) };
+  let isAside = false;
+  const election = { ...options.election, isGone: (identity: string) => links.isDown(identity), isUnfit: () => isAside };
   const common = { clock: host.clock, log: host.log, identity: name, election, metrics };
   const running = loops.map((loop) => STARTS[loop]({ ...common, options, client, random: host.random.fork(loop) }));
-  // A link that closed is the first news of a process that died.
-  const watch = links.onLost(() => {
+  const nudge = (): void => {
     for (const loop of running) loop.nudge();
-  });
+  };
+  // A link that closed is the first news of a process that died.
+  const watch = links.onLost(nudge);
+  const observer = client(loopbackUser("system:apiserver", ["system:masters"]), "kube-apiserver");
+  const leases = onReleased(observer, { ...host, random: host.random.fork("leases") }, nudge);
   return {
+    setAside: (is) => {
+      isAside = is;
+      nudge();
+    },
     stop: async () => {
       watch.stop();
-      await Promise.all(running.map((loop) => loop.stop()));
+      await Promise.all([leases, ...running].map((part) => part.stop()));
     },
   };
 }
@@ -125,4 +136,5 @@ const profilesOf = ({ schedulerConfig }: LoopsOptions): { readonly profiles?: Pr
 export const readSchedulerConfig = (file: string): Profiles => parseSchedulerConfig(readText(file), file);
 
 export type { PodExplanation } from "../../scheduler/index.js";
+export { releaseLeases } from "./handover.js";
 export { whyPod } from "./why.js";

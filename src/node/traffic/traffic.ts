@@ -5,7 +5,7 @@ import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../dns
 import type { Clock, Log, Timer } from "../../host/index.js";
 import { IngressController } from "../../ingress/index.js";
 import { type EndpointSlice, type NetworkPolicy, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../kube/api/index.js";
-import { CoreEventRecorder, type InformerFactory, pause, type RestClient, referenceTo } from "../../kube/client/index.js";
+import { type ApiServers, CoreEventRecorder, type InformerFactory, pause, type RestClient, referenceTo } from "../../kube/client/index.js";
 import { isHollowNode } from "../../kube/meta/index.js";
 import { secondMachineAddress } from "../../kubelet/index.js";
 import { openDoor, type Turn, takeTurn } from "../../network/index.js";
@@ -46,8 +46,8 @@ export interface TrafficOptions {
   readonly nodeName: string;
   /** The machine's address. */
   readonly address: string;
-  /** URL at which this process reaches the API. */
-  readonly server: string;
+  /** Where this process reaches the API. */
+  readonly servers: ApiServers;
   /** Path of the socket by which masters reach pods; undefined where they are in the same network. */
   readonly door: string | undefined;
   /** The search path of this node's pod with an address. */
@@ -118,13 +118,14 @@ export class Traffic {
   }
 
   async #start(): Promise<void> {
-    const { clock, log, runtime, nodeName, server } = this.#options;
+    const { clock, log, runtime, nodeName, servers } = this.#options;
     const { network } = runtime;
     const informers = this.#informers;
     const hasFilter = await hasNftables(network);
     if (!hasFilter) log.warn("proxying services in this process, which is slow and hides clients' addresses: apt-get install nftables");
     const others = otherServers(informers, machineServers(clock));
-    const slices = informers.of<EndpointSlice>(RESOURCES.endpointSlices).lister;
+    // Loaded while the node waits for its range.
+    informers.of<EndpointSlice>(RESOURCES.endpointSlices);
     const findingRange = findNodeRange(informers.of<Node>(RESOURCES.nodes), nodeName, runtime);
     informers.start();
     const own = await findingRange;
@@ -137,7 +138,7 @@ export class Traffic {
     const zone = clusterNames(informers, { domain: DOMAIN, isOwn: isOwnPod, isHollow });
     const dns = this.#serve(new DnsServer({ clock, network, address: gateway, zone, others, searches: this.#options.searches }));
     const names = await dns.listen();
-    const api = this.#serve(await openApiRelay({ network, address: gateway, server, slices }));
+    const api = this.#serve(await openApiRelay({ network, address: gateway, servers }));
     const exit = network.isMachine || !hasFilter ? undefined : this.#serve(await openExit(network, address));
     if (exit !== undefined) log.info("pods have TCP and DNS only to other machines: the node runs without root");
     const plane = hasFilter

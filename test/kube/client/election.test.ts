@@ -173,3 +173,33 @@ describe("a Lease election", () => {
     server.isDown = false;
   });
 });
+
+test("a holder that becomes unfit stops at once, though its renewal hangs, and stands again only when it is fit", async () => {
+  const server = new LeaseServer();
+  const state = { isUnfit: false, reigns: 0, hang: Promise.resolve() };
+  const transport: Transport = { close: () => {}, request: (request) => state.hang.then(() => server.request(request)) };
+  const election = new LeaseElection({
+    ...{ clock, random: seededRandom(1), log: silent, namespace: "kube-system", name: "loop", identity: "a" },
+    client: new RestClient({ transport, clock, userAgent: "test/1" }),
+    isUnfit: () => state.isUnfit,
+    lead: () => void state.reigns++,
+  });
+  elections.push(election);
+  election.start();
+  await clock.advance(10);
+  let answer = (): void => {};
+  state.hang = new Promise((resolve) => {
+    answer = resolve;
+  });
+  await clock.advance(3_000);
+  state.isUnfit = true;
+  election.nudge();
+  expect(election.isLeader).toBe(false);
+  answer();
+  await clock.advance(30_000);
+  expect([election.isLeader, state.reigns]).toEqual([false, 1]);
+  state.isUnfit = false;
+  election.nudge();
+  await clock.advance(10);
+  expect([election.isLeader, state.reigns]).toEqual([true, 2]);
+});

@@ -1,0 +1,59 @@
+import type { Server as Http1Server, IncomingMessage, ServerResponse } from "node:http";
+import type { Server, Socket } from "node:net";
+import type { HttpServerSession } from "../wire/http/index.js";
+
+/** Asks the clients of one listener to connect again, so that they may reach another server. Requests in progress are answered. */
+export class Leaving {
+  readonly #http2 = new Set<HttpServerSession>();
+  /** The latest response of each HTTP/1.1 connection. */
+  readonly #http1 = new Map<Socket, ServerResponse>();
+  /** While it is set, a connection ends after its next request. */
+  isLasting = false;
+
+  followHttp1(server: Http1Server): void {
+    server.on("connection", (socket: Socket) => socket.once("close", () => this.#http1.delete(socket)));
+    server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
+      if (this.isLasting) response.shouldKeepAlive = false;
+      if (!socket.destroyed) this.#http1.set(socket, response);
+    });
+    server.prependListener("upgrade", ({ socket }: IncomingMessage) => this.#http1.delete(socket));
+  }
+
+  /** Called for each request, so that GOAWAY never refuses the first one of a connection. */
+  noteHttp2(session: HttpServerSession): void {
+    if (this.isLasting) session.connection.drain();
+    else this.#http2.add(session);
+  }
+  forgetHttp2(session: HttpServerSession): void {
+    this.#http2.delete(session);
+  }
+
+  sendAway(): void {
+    for (const session of this.#http2) session.connection.drain();
+    for (const [socket, response] of this.#http1) {
+      if (!response.headersSent) response.shouldKeepAlive = false;
+      else if (response.writableFinished) socket.destroySoon();
+      else response.once("finish", () => socket.destroySoon());
+    }
+    this.#http2.clear();
+    this.#http1.clear();
+  }
+}
+
+/** Node's default length of the queue of connections. */
+const BACKLOG = 511;
+interface ListeningHandle {
+  readStart(): number;
+  readStop(): number;
+  listen(backlog: number): number;
+}
+/**
+ * Stops or resumes accepting at an inherited socket, whose connections then go to the other processes that have it. Closing would lose
+ * the descriptor for good, and Node can neither duplicate one nor pause a server. But libuv polls a socket for connections as it does for
+ * data: `readStop` ends that if reading was started, and `listen` begins it again. Returns false if libuv refuses.
+ */
+export function setAccepting(server: Server, isAccepting: boolean): boolean {
+  const handle = Reflect.get(server, "_handle") as ListeningHandle | null;
+  if (handle === null) return false;
+  return isAccepting ? handle.listen(BACKLOG) === 0 : handle.readStart() === 0 && handle.readStop() === 0;
+}

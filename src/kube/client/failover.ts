@@ -1,0 +1,81 @@
+import { http1Transport } from "./http1.js";
+import { Http2Connections } from "./http2.js";
+import type { HttpsOptions } from "./https-options.js";
+import { FAILOVERS_MAX } from "./limits.js";
+import { Lookout } from "./lookout.js";
+import { findReady } from "./readiness.js";
+import { ApiServers, type Doubt } from "./servers.js";
+import { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+
+/** A master sends it with its refusal when it knows that another one is ready. */
+const ASIDE_HEADER = "trimast-aside";
+
+interface Route {
+  readonly http1: Transport;
+  /** Undefined without TLS. */
+  readonly http2: Http2Connections | undefined;
+  readonly lookout: Lookout;
+}
+
+/** Sends each request to the server in use. Repeats it elsewhere only if it was not sent, only reads, or the server asked for that. */
+export class FailoverTransport implements Transport {
+  readonly #options: HttpsOptions;
+  readonly #servers: ApiServers;
+  readonly #routes = new Map<string, Route>();
+
+  constructor(options: HttpsOptions) {
+    this.#options = options;
+    this.#servers = options.servers ?? new ApiServers(options.server);
+    // A URL that cannot be used is reported here, not at the first request.
+    this.#route(this.#servers.current);
+  }
+  close(): void {
+    for (const { http1, http2 } of this.#routes.values()) {
+      http1.close();
+      http2?.close();
+    }
+  }
+
+  async request(request: TransportRequest): Promise<TransportResponse> {
+    for (let failovers = 0; ; failovers++) {
+      const server = this.#servers.current;
+      const { http1, http2, lookout } = this.#route(server);
+      const { cuts } = lookout;
+      try {
+        const response = (await http2?.request(request)) ?? (await http1.request(request));
+        // Once: if the address is the master's own, the caller waits as Retry-After says.
+        if (failovers > 0 || response.header(ASIDE_HEADER) === undefined) return response;
+        await response.bytes().catch(() => {});
+        await this.#doubt(server, "aside");
+      } catch (error) {
+        if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
+        const isUnsent = error instanceof NotSentError || error.code === "ECONNREFUSED";
+        const wasCut = lookout.cuts !== cuts;
+        if (isUnsent && !wasCut) await this.#doubt(server, "unreachable");
+        const hasOtherWay = wasCut || this.#servers.current !== server;
+        if (!hasOtherWay || !(isUnsent || request.method === "GET")) throw error;
+      }
+    }
+  }
+
+  #doubt(server: string, why: Doubt): Promise<void> {
+    return this.#servers.doubt(server, why, async (servers) => {
+      const readiness = await findReady(servers, this.#options);
+      // It was only slow. Where all are, a client that moved each time would never finish a request.
+      const hasSpoken = why === "silent" && this.#routes.get(server)?.lookout.hasSilent !== true;
+      return hasSpoken ? { ...readiness, ready: undefined } : readiness;
+    });
+  }
+  #route(server: string): Route {
+    const existing = this.#routes.get(server);
+    if (existing !== undefined) return existing;
+    // Routes to servers that were forgotten would add up over the years.
+    for (const former of this.#routes.keys()) if (!this.#servers.all.includes(former)) this.#routes.delete(former);
+    const options = { ...this.#options, server };
+    const lookout = new Lookout({ server, servers: this.#servers, doubt: (why) => void this.#doubt(server, why) });
+    const http2 = new URL(server).protocol === "https:" ? new Http2Connections(options, lookout) : undefined;
+    const route = { http1: http1Transport(options), http2, lookout };
+    this.#routes.set(server, route);
+    return route;
+  }
+}

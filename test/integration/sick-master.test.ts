@@ -1,0 +1,89 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createNodeClock } from "../../src/host/node/index.js";
+import { RESOURCES } from "../../src/kube/api/index.js";
+import { ApiServers, httpsTransport, type Lease, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
+import { TestApi } from "../kit/api.js";
+import { until } from "../kit/until.js";
+
+const NAMES = ["m1", "m2", "m3"];
+const NAMESPACE = "/api/v1/namespaces/default";
+const LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
+const CONNECTIONS = 20;
+
+describe.skipIf(process.platform === "win32")("a master that runs but cannot serve", () => {
+  let api: TestApi;
+  beforeAll(async () => {
+    api = await TestApi.start(3, { loops: true, nodes: 1 });
+  });
+  afterAll(() => api.stop());
+
+  const serverOf = (name: string): string => api.servers[NAMES.indexOf(name)] as string;
+  const get = (server: string, path: string) => api.requestAt(server, "GET", path, undefined, {});
+  const holder = async (): Promise<string | undefined> =>
+    ((await api.request("GET", LEASE)).json() as unknown as Lease).spec?.holderIdentity || undefined;
+  const allServe = () =>
+    until("all serve", async () => (await Promise.all(api.servers.map((s) => get(s, NAMESPACE)))).every(({ code }) => code === 200));
+  const pidOf = (name: string): number => {
+    const { masters } = JSON.parse(readFileSync(join(api.directory, "cluster.json"), "utf8")) as {
+      masters: { name: string; pid: number }[];
+    };
+    return masters.find((master) => master.name === name)?.pid as number;
+  };
+  const clientAt = (servers: ApiServers): RestClient => {
+    const transport = httpsTransport({ ...readKubeconfig(api.kubeconfig), servers });
+    return new RestClient({ transport, clock: createNodeClock(), userAgent: "test" });
+  };
+  async function runPod(name: string): Promise<void> {
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name }, spec: { containers: [{ name: "c", image: "pause" }] } };
+    await until("the pod is made", async () => [201, 409].includes((await api.request("POST", `${NAMESPACE}/pods`, pod)).code));
+    await until("it runs", async () => (await api.request("GET", `${NAMESPACE}/pods/${name}`)).text.includes('"phase":"Running"'));
+  }
+
+  test("cut off, it leaves its clients and its loops to the others, and later accepts at the shared address again", async () => {
+    await allServe();
+    const sick = await until("the scheduler runs", holder);
+    const client = clientAt(new ApiServers(serverOf(sick)));
+    const events = await client.resource(RESOURCES.namespaces).watch({ resourceVersion: "0" });
+    await api.trimast("partition", sick);
+    // It ends without an error.
+    for await (const _ of events);
+    client.close();
+    const refused = await get(serverOf(sick), NAMESPACE);
+    expect([refused.code, refused.headers["retry-after"], refused.headers["trimast-aside"]]).toEqual([503, "1", "true"]);
+    expect((await get(serverOf(sick), "/readyz")).code).toBe(500);
+    for (let i = 0; i < CONNECTIONS; i++) expect((await get(api.access.server, NAMESPACE)).code).toBe(200);
+    await until("another master has the scheduler", async () => ![sick, undefined].includes(await holder()));
+    await runPod("while-cut-off");
+
+    await api.trimast("heal");
+    await allServe();
+    const others = NAMES.filter((name) => name !== sick).map(pidOf);
+    for (const pid of others) process.kill(pid, "SIGSTOP");
+    try {
+      const isSick = async (): Promise<boolean> => (await get(api.access.server, "/readyz")).code === 500;
+      await until("it has no quorum", isSick);
+      expect((await get(api.access.server, "/api/v1/namespaces?resourceVersion=0")).code).toBe(200);
+    } finally {
+      for (const pid of others) process.kill(pid, "SIGCONT");
+    }
+  }, 180_000);
+
+  test("paused, it is left by a client that knows the others", async () => {
+    await allServe();
+    const servers = new ApiServers(serverOf("m1"), api.servers);
+    const client = clientAt(servers);
+    await client.json({ method: "GET", path: NAMESPACE });
+    const paused = NAMES[api.servers.indexOf(servers.current)] as string;
+    process.kill(pidOf(paused), "SIGSTOP");
+    try {
+      await client.json({ method: "GET", path: NAMESPACE });
+      expect(servers.current).not.toBe(serverOf(paused));
+      await runPod("while-paused");
+    } finally {
+      process.kill(pidOf(paused), "SIGCONT");
+      client.close();
+    }
+  }, 180_000);
+});
