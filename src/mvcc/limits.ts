@@ -16,6 +16,8 @@ export const READ_STEP_WORK = 40_000;
 /** Work of reading a record, and the bytes that cost one unit more. A page of 500 small values is still one step. */
 export const RECORD_WORK = 64;
 export const BYTES_PER_WORK = 128;
+/** Short ranges of several keys that apply reads for one transaction; further ones are read afterwards, like long ones. */
+export const APPLY_SPANS_MAX = 8;
 
 /** Keys in a leaf or children in a branch of the key tree: an insert moves half of one on average. */
 export const TREE_NODE_ENTRIES_MAX = 256;

@@ -7,16 +7,22 @@ import { type Ordering, sortedIndexes } from "./sort.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters, isDefaultOrder, isSorted, keySpan } from "./validate.js";
 
-/** A range at revision `at`. Commands may be applied between its steps; it throws EtcdError compacted if one of them compacts `at`. */
-export function* longRange(store: Store, request: RangeRequest, at: number, meter: WorkMeter): Steps<RangeResult> {
+const ALL_SUBS = Number.POSITIVE_INFINITY;
+
+/**
+ * A range at revision `at`; a span sees only the first `subs` records of that revision. Commands may be applied between its steps. It throws
+ * EtcdError compacted if one of them compacts what it reads.
+ */
+export function* longRange(store: Store, request: RangeRequest, at: number, meter: WorkMeter, subs = ALL_SUBS): Steps<RangeResult> {
   const span = keySpan(request);
   if (span.kind === "point") return pointRange(store, request, at);
-  const steps = new RangeRun(store, request, at, meter).result(span.from, span.to);
+  const steps = new RangeRun(store, request, { at, subs }, meter).result(span.from, span.to);
+  const oldestNeeded = subs === ALL_SUBS ? at : at - 1;
   for (;;) {
+    if (oldestNeeded < store.compactRevision) throw new EtcdError("compacted");
     const next = steps.next();
     if (next.done) return next.value;
     yield;
-    if (at < store.compactRevision) throw new EtcdError("compacted");
   }
 }
 
@@ -28,12 +34,14 @@ class RangeRun {
   readonly #store: Store;
   readonly #request: RangeRequest;
   readonly #at: number;
+  readonly #subs: number;
   readonly #meter: WorkMeter;
 
-  constructor(store: Store, request: RangeRequest, at: number, meter: WorkMeter) {
+  constructor(store: Store, request: RangeRequest, view: { readonly at: number; readonly subs: number }, meter: WorkMeter) {
     this.#store = store;
     this.#request = request;
-    this.#at = at;
+    this.#at = view.at;
+    this.#subs = view.subs;
     this.#meter = meter;
   }
 
@@ -56,6 +64,14 @@ class RangeRun {
     return { kind: "range", kvs, more, count };
   }
 
+  /** As `Store.posAt`, but also within a revision. */
+  #posOf(slot: number): number {
+    const { table, log } = this.#store;
+    let pos = table.head[slot] as number;
+    while (pos !== NONE && (log.main(pos) > this.#at || (log.main(pos) === this.#at && log.sub(pos) >= this.#subs))) pos = log.older(pos);
+    return pos === NONE || log.isTombstone(pos) ? NONE : pos;
+  }
+
   /** Visits the keys that live at the revision until `visit` returns false. Returns where the rest begins, if it was stopped. */
   *#scan(start: string, to: string | undefined, visit: (slot: number) => boolean): Steps<string | undefined> {
     const store = this.#store;
@@ -63,7 +79,7 @@ class RangeRun {
     for (let from = start; ; from = state.next) {
       state.next = undefined as string | undefined;
       store.tree.scan(from, to, (slot) => {
-        if (store.posAt(slot, this.#at) !== NONE) state.wantsMore = visit(slot);
+        if (this.#posOf(slot) !== NONE) state.wantsMore = visit(slot);
         if (this.#meter.spend(1) || !state.wantsMore) state.next = `${store.table.keys[slot]}\0`;
         return state.next === undefined;
       });
@@ -73,7 +89,7 @@ class RangeRun {
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
-    const known = countFromLog(this.#store, from, to, this.#at);
+    const known = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#at) : undefined;
     if (known !== undefined) return known;
     let count = 0;
     yield* this.#scan(from, to, () => ++count > 0);
@@ -134,7 +150,7 @@ class RangeRun {
     for (let i = 0; i < slots.length; i++) {
       const index = order?.[i] ?? i;
       const slot = slots[index] as number;
-      const pos = store.posAt(slot, this.#at);
+      const pos = this.#posOf(slot);
       results[index] = read(pos);
       if (this.#meter.spend(readsRecords || store.table.head[slot] !== pos ? recordWork(store, pos) : INDEX_READ_WORK)) yield;
     }

@@ -8,12 +8,15 @@ import type {
   OpResult,
   PutRequest,
   PutResult,
+  RangeRequest,
+  RangeResult,
   RequestOp,
   TxnRequest,
   TxnResult,
 } from "../etcd/api/index.js";
-import { LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.js";
-import { range, rangeFault } from "./range.js";
+import { DeferredRange } from "./deferred-range.js";
+import { APPLY_SPANS_MAX, LEASE_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES } from "./limits.js";
+import { rangeFault, shortRange } from "./range.js";
 import type { Store } from "./store.js";
 
 const NO_PREVIOUS: PutResult = { kind: "put", prevKv: undefined };
@@ -87,14 +90,25 @@ export function planFault(store: Store, plan: Plan): EtcdCode | undefined {
   return undefined;
 }
 
+/** Ranges of several keys that the running transaction may still read. */
+let spansLeft = 0;
+
 export function executePlan(store: Store, plan: Plan): TxnResult {
+  spansLeft = APPLY_SPANS_MAX;
+  return executeOps(store, plan);
+}
+function executeRange(store: Store, request: RangeRequest): RangeResult {
+  const mayRead = request.rangeEnd.length === 0 || spansLeft-- > 0;
+  return (mayRead ? shortRange(store, request) : undefined) ?? new DeferredRange(store, request);
+}
+function executeOps(store: Store, plan: Plan): TxnResult {
   const responses: OpResult[] = [];
   let nested = 0;
   for (const op of plan.ops) {
-    if (op.kind === "range") responses.push(range(store, op));
+    if (op.kind === "range") responses.push(executeRange(store, op));
     else if (op.kind === "put") responses.push(executePut(store, op));
     else if (op.kind === "deleteRange") responses.push(executeDelete(store, op));
-    else if (op.kind === "txn") responses.push(executePlan(store, plan.nested[nested++] as Plan));
+    else if (op.kind === "txn") responses.push(executeOps(store, plan.nested[nested++] as Plan));
   }
   return { kind: "txn", succeeded: plan.succeeded, responses };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { runAll, type Steps, seededRandom } from "../../src/base/index.js";
 import type { KeyValue, RangeRequest, RangeResult } from "../../src/etcd/api/index.js";
-import type { Mvcc } from "../../src/mvcc/index.js";
+import { hasDeferred, type Mvcc, readDeferred } from "../../src/mvcc/index.js";
 import { b, codeOr, compact, del, fresh, get, plain, put, txn } from "./kit.js";
 
 const KEYS = 3_000;
@@ -64,6 +64,20 @@ describe("a long range", () => {
     const range: RangeResult = { kind: "range", kvs, more: false, count: kvs.length };
     const inner = { kind: "txn", succeeded: true, responses: [{ ...range, kvs: [] }] };
     expect(plain(disturbed(mvcc, mvcc.readTxnSteps(request)).responses)).toEqual(plain([range, inner]));
+  });
+
+  test("in a transaction that writes is read after apply, and sees the writes before it only", () => {
+    const { mvcc } = filled();
+    const before = oneByOne(mvcc);
+    const [first, second] = before.map((kv) => Buffer.from(kv.key).toString()) as [string, string];
+    const all = get("k", "l");
+    const outcome = mvcc.apply(txn({ success: [all, del(first), all, put(second, "new"), all] }));
+    if (outcome.kind !== "ok" || outcome.result.kind !== "txn") throw new Error("the transaction was refused");
+    expect(hasDeferred(outcome.result)).toBe(true);
+    const expected = [before, before.slice(1), oneByOne(mvcc)];
+    mvcc.apply(del("k", "l"));
+    const seen = runAll(readDeferred(outcome.result)).responses.flatMap((op) => (op.kind === "range" ? [op.kvs] : []));
+    expect(plain(seen)).toEqual(plain(expected));
   });
 
   test("fails when its revision is compacted", () => {

@@ -1,7 +1,15 @@
 import type { Backend } from "../../backend/types.js";
 import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort, type Steps } from "../../base/index.js";
 import type { Soon } from "../../host/index.js";
-import { validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../mvcc/index.js";
+import {
+  hasDeferred,
+  readDeferred,
+  validateDelete,
+  validatePut,
+  validateRange,
+  validateRangeStream,
+  validateTxn,
+} from "../../mvcc/index.js";
 import type { Mvcc } from "../../mvcc/types.js";
 import type { Raft, RaftStatus } from "../../raft/types.js";
 import { CallKind } from "../../wire/gen/trimast-peer.js";
@@ -448,8 +456,23 @@ export class MemberApi implements EtcdApi {
   readonly #written = (applied: Applied): unknown => {
     if (applied.kind === "refused") throw new EtcdError(applied.code);
     if (applied.kind !== "ok") throw new EtcdError("memberNotFound");
-    return withHeader(applied.result, this.#member.header(applied.revision));
+    const { result } = applied;
+    const header = this.#member.header(applied.revision);
+    return result.kind === "txn" && hasDeferred(result) ? this.#withRanges(result, header) : withHeader(result, header);
   };
+  async #withRanges(applied: TxnResult, header: ResponseHeader): Promise<WithHeader<TxnResult>> {
+    const appliedBy = this.#member.mvcc;
+    try {
+      const result = await this.#longReads.run({}, (mvcc) => {
+        if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
+        return readDeferred(applied);
+      });
+      return { ...result, header };
+    } catch (error) {
+      // The transaction is committed. Only a timeout tells clients that it may have been.
+      throw error instanceof EtcdError ? new EtcdError("timeout", { cause: error }) : error;
+    }
+  }
 
   #members(): WithHeader<MembersResult> {
     const { clusterId, memberId: self, raftTerm } = this.#member.header();

@@ -34,6 +34,14 @@ test("a put is acknowledged while long ranges run, and a compaction does not fai
   for (const read of await Promise.all(reads)) expect([read.kvs.length, read.count]).toEqual([KEYS, KEYS]);
 });
 
+test("a transaction that writes gets its long range, with the revision of the write", async () => {
+  const write = putRequest({ key: utf8("written"), value: utf8("") });
+  const request: TxnRequest = { kind: "txn", compare: [], success: [write, ALL], failure: [] };
+  const [txn, later] = await Promise.all([store.api.txn({}, request), put("other")]);
+  expect(txn.header.revision).toBe(later.header.revision - 1);
+  expect({ ...txn.responses[1], kvs: [] }).toEqual({ kind: "range", kvs: [], more: false, count: KEYS });
+});
+
 test("a long range ends when its client has gone", async () => {
   const abort = new AbortController();
   const read = store.api.range({ signal: abort.signal }, { ...ALL, serializable: true });
