@@ -8,7 +8,7 @@ import { sharedMemory } from "../../src/wire/socket/index.js";
 import { until } from "../kit/until.js";
 import { Raw } from "../wire/raw.js";
 import { ask, client, PROTOCOLS, type Protocol } from "./clients.js";
-import { ERRORS, Field, LIMITS, textResponse } from "./field.js";
+import { ERRORS, Field, LIMITS, Streamed, textResponse } from "./field.js";
 
 const MB = 1024 * 1024;
 async function open(connectionsBytesMax = LIMITS.connectionsBytesMax): Promise<Field> {
@@ -88,6 +88,19 @@ describe("the memory limit over HTTP/1.1", () => {
     await until("all were served", async () => served === 4);
     expect((await ask(clientOf("HTTP/1.1", field), { method: "POST", path: "/echo", body: "x" })).code).toBe(200);
     expect(Math.round(sharedMemory(40 * MB).total / MB)).toBe(32);
+  });
+
+  test("does not count a chunked body that has arrived against a response that lasts", async () => {
+    const field = await open(9 * MB);
+    const watch = new Streamed();
+    field.on("/watch", async (request) => {
+      await request.body();
+      return watch.answer();
+    });
+    const socket = silentReader(field, "POST /watch HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n");
+    await until("it is counted", async () => sharedMemory(9 * MB).total === LIMITS.bodyBytesMax);
+    socket.write("0\r\n\r\n");
+    await until("it is not counted any more", async () => watch.sink !== undefined && sharedMemory(9 * MB).total === 0);
   });
 
   test("lets large uploads wait for room, while small ones pass", async () => {

@@ -9,7 +9,7 @@ class Http1Holder implements Holder {
   readonly memory: SharedMemory;
   readonly #socket: Socket;
   notedBytes = UNCOUNTED;
-  bodyBytes = 0;
+  #bodyBytes = 0;
 
   constructor(socket: Socket, memory: SharedMemory) {
     this.#socket = socket;
@@ -17,7 +17,15 @@ class Http1Holder implements Holder {
   }
   /** Not the sum: what waits in the socket is mostly a part of a counted body. */
   get heldBytes(): number {
-    return Math.max(this.bodyBytes, this.#socket.writableLength);
+    return Math.max(this.#bodyBytes, this.#socket.writableLength);
+  }
+  holdUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
+    message.once("close", () => this.#hold(-bytes));
+    this.#hold(bytes);
+  }
+  #hold(bytes: number): void {
+    this.#bodyBytes += bytes;
+    this.memory.note(this);
   }
   letGo(): void {
     this.#socket.destroy();
@@ -42,30 +50,21 @@ export function noteUnsent(socket: Duplex): void {
 
 /** Counts bytes until the response has been sent. */
 export function holdUntilSent(response: ServerResponse, bytes: number): void {
-  const holder = bytes < COUNTED_BYTES_MIN ? undefined : HOLDERS.get(response.req.socket);
-  if (holder === undefined) return;
-  response.once("close", () => {
-    holder.bodyBytes -= bytes;
-    holder.memory.note(holder);
-  });
-  holder.bodyBytes += bytes;
-  holder.memory.note(holder);
+  if (bytes >= COUNTED_BYTES_MIN) HOLDERS.get(response.req.socket)?.holdUntilClosed(response, bytes);
 }
 
 /** Calls `read` when there is room for the request's body, which is counted from then on. Meanwhile TCP holds the client back. */
 export function whenRoomForBody(response: ServerResponse, bytesMax: number, read: () => void): void {
-  const bytes = Math.min(announcedBytes(response.req), bytesMax);
-  const holder = bytes < COUNTED_BYTES_MIN ? undefined : HOLDERS.get(response.req.socket);
+  const request = response.req;
+  const isUnknown = request.headers["transfer-encoding"] !== undefined && !request.complete;
+  const bytes = isUnknown ? bytesMax : Math.min(Number(request.headers["content-length"] ?? request.readableLength), bytesMax);
+  const holder = bytes < COUNTED_BYTES_MIN ? undefined : HOLDERS.get(request.socket);
   if (holder === undefined) return read();
   holder.memory.whenRoom(bytes, () => {
-    if (!response.writableEnded) holdUntilSent(response, bytes);
+    // A chunked body counts as the largest one only while it arrives: most are small, and a watch's response lasts for hours.
+    if (!response.writableEnded) holder.holdUntilClosed(isUnknown ? request : response, bytes);
     read();
   });
-}
-/** A chunked body may be of any size, unless it has arrived already. */
-function announcedBytes({ headers, complete, readableLength }: IncomingMessage): number {
-  if (headers["transfer-encoding"] === undefined) return Number(headers["content-length"] ?? 0);
-  return complete ? readableLength : Number.POSITIVE_INFINITY;
 }
 
 /** Resolves when the response accepts data again, or is closed. */
