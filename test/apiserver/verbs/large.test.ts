@@ -3,7 +3,15 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { BODY_BYTES_MAX } from "../../../src/apiserver/verbs/index.js";
 import { YAML_TOKENS_MAX } from "../../../src/base/yaml/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { encodeProtobuf, type KindSchema, kindSchema } from "../../../src/kube/schema/index.js";
+import {
+  allKinds,
+  encodeListFrame,
+  encodeListItem,
+  encodeProtobuf,
+  fieldAt,
+  type KindSchema,
+  kindSchema,
+} from "../../../src/kube/schema/index.js";
 import { BODY_MESSAGES_MAX } from "../../../src/kube/schema/limits.js";
 import { ask, client, PROTOCOLS, type Protocol } from "../../http/clients.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
@@ -97,4 +105,15 @@ describe("a large body", () => {
     const got = await post("/api/v1/namespaces/large/pods", PROTOBUF, body);
     expect([got.code, got.body.toString()]).toEqual([400, expect.stringContaining("too many messages")]);
   });
+});
+
+test("every kind of list can be written in pieces of protobuf", () => {
+  const lists = [...allKinds()].filter((kind) => kind.protobuf && kind.gvk.kind.endsWith("List") && fieldAt(kind.root, ["items"]));
+  expect(lists.length).toBeGreaterThan(50);
+  for (const kind of lists) {
+    const list = { kind: kind.gvk.kind, apiVersion: "v1", metadata: { resourceVersion: "1" } };
+    const item = encodeListItem({}, kind);
+    const [head, tail] = encodeListFrame(list, kind, item.length);
+    expect(Buffer.concat([head, item, tail]), kind.gvk.kind).toEqual(encodeProtobuf({ ...list, items: [{}] }, kind));
+  }
 });

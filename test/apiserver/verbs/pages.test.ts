@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
 import fc from "fast-check";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX } from "../../../src/apiserver/storage/limits.js";
+import { encodeContinue } from "../../../src/apiserver/verbs/continue-token.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject, RestClient } from "../../../src/kube/client/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
@@ -81,6 +82,22 @@ describe("the pages of a list", () => {
     const before = await storePages();
     expect([...first.items, ...(await list(path, { continue: first.metadata.continue })).items]).toEqual(whole.items);
     expect(await storePages()).toBe(before + 1);
+  });
+
+  test("show one revision after the token of a 410 too, although a selector reads several pages of the store", async () => {
+    const { path, maps } = await newMaps();
+    await Promise.all(Array.from({ length: 501 }, (_, i) => maps.create({ metadata: { name: `m${i}` } })));
+    const { range } = at.etcd;
+    const spy = vi.spyOn(at.etcd, "range").mockImplementation(async (context, request) => {
+      const result = await range(context, request);
+      if (result.more) await maps.create({ metadata: { name: "z", labels: { color: "red" } } });
+      return result;
+    });
+    onTestFinished(() => spy.mockRestore());
+    const token = encodeContinue({ revision: -1, from: "a" }, "");
+    expect((await list(path, { continue: token, labelSelector: "color=red" })).items).toEqual([]);
+    spy.mockRestore();
+    expect((await list(path, { labelSelector: "color=red" })).items.length).toBe(1);
   });
 
   test("expire with the store's history, although the cache knows the revision", async () => {

@@ -1,0 +1,41 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync } from "node:fs";
+import { connect } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { DESCRIPTORS_RESERVED } from "../../src/wire/socket/limits.js";
+import { PROGRAM } from "../kit/api.js";
+import { Workshop } from "../kit/command-line.js";
+import { has, STARTED_MS_MAX } from "../kit/etcd.js";
+import { freePorts } from "../kit/ports.js";
+import { until } from "../kit/until.js";
+import { Raw } from "../wire/raw.js";
+
+const FILES_MAX = 400;
+
+test.skipIf(!has("prlimit"))("clients cannot take the descriptors that the log needs", async () => {
+  const at = new Workshop();
+  const [port = 0, peerPort] = await freePorts(2);
+  const [client, peer] = [port, peerPort].map((one) => `http://127.0.0.1:${one}`);
+  const flags = [`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-peer-urls=${peer}`];
+  const program = [process.execPath, PROGRAM, "etcd", `--data-dir=${at.path("e")}`, ...flags, `--initial-advertise-peer-urls=${peer}`];
+  const member = spawn("prlimit", [`--nofile=${FILES_MAX}:${FILES_MAX}`, ...program], { stdio: "ignore" });
+  const exited = once(member, "exit");
+  const clients: Raw[] = [];
+  onTestFinished(async () => {
+    for (const one of clients) one.end();
+    member.kill("SIGKILL");
+    await exited;
+    await at.close();
+  });
+  const isServed = async (): Promise<boolean> => (await fetch(`${client}/health`)).ok;
+  await until("it serves", isServed, STARTED_MS_MAX);
+
+  const request = Buffer.from("GET /version HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+  for (let i = 0; i < FILES_MAX; i++) clients.push(new Raw(connect(port, "127.0.0.1")).say(request));
+  await until("each is served or refused", async () => clients.every((one) => one.isOver || one.bytes.length > 0));
+  expect(readdirSync(`/proc/${member.pid}/fd`).length).toBeLessThan(FILES_MAX - DESCRIPTORS_RESERVED + 10);
+
+  for (const one of clients) one.end();
+  await until("it serves again", isServed);
+});
