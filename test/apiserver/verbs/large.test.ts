@@ -108,7 +108,9 @@ describe("a large body", () => {
 });
 
 test("every kind of list can be written in pieces of protobuf", () => {
-  const lists = [...allKinds()].filter((kind) => kind.protobuf && kind.gvk.kind.endsWith("List") && fieldAt(kind.root, ["items"]));
+  const lists = allKinds()
+    .flatMap((gvk) => kindSchema(gvk) ?? [])
+    .filter((kind) => kind.protobuf && kind.gvk.kind.endsWith("List") && fieldAt(kind.root, ["items"]));
   expect(lists.length).toBeGreaterThan(50);
   for (const kind of lists) {
     const list = { kind: kind.gvk.kind, apiVersion: "v1", metadata: { resourceVersion: "1" } };
