@@ -114,7 +114,7 @@ const inTime = (transport: Transport, time: VirtualTime): Transport => ({
   request: (request) => time.during(transport.request(request)),
 });
 
-function identifiersOf(random: Random): Identifiers {
+export function identifiersOf(random: Random): Identifiers {
   return {
     below: (bound) => random.below(bound),
     uuid: () => {

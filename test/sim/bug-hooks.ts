@@ -13,8 +13,8 @@ export interface BugHooks {
   readonly caughtAs?: RegExp;
   /** A seed that caught it. Tests try it first, and then all from 1. */
   readonly seed?: number;
-  /** It is a bug of liveness, which the seeds of `--sick` catch. */
-  readonly isSick?: boolean;
+  /** Whose seeds catch it. Default: safety. */
+  readonly scenario?: "liveness" | "kubernetes";
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Raft;

@@ -11,7 +11,7 @@ export const LIVENESS_BUGS = {
   lateAnswerDropped: {
     says: "a read takes only the answer to its last round",
     caughtAs: /no service|did not settle/,
-    isSick: true,
+    scenario: "liveness",
     member: ({ reads }) => {
       const [nextRound, answered] = [reads.nextRound.bind(reads), reads.answered.bind(reads)];
       let last: number | undefined;
@@ -26,15 +26,23 @@ export const LIVENESS_BUGS = {
   sickLeaderStays: {
     says: "a leader whose disk hangs goes on leading",
     caughtAs: /no service|sick and silent/,
-    isSick: true,
+    scenario: "liveness",
     raft: (config, start) => without(createRaft(config, start), (event) => event.kind === "transferLeadership"),
   },
   sicknessUnseen: {
     says: "a member that is cut off leaves its watches open and silent",
     caughtAs: /sick and silent/,
-    isSick: true,
+    scenario: "liveness",
     member: ({ health }) => {
       health.check = () => {};
+    },
+  },
+  apiStaysWhenSick: {
+    says: "the API of a sick master keeps its clients",
+    caughtAs: /late|never/,
+    scenario: "kubernetes",
+    member: ({ health }) => {
+      health.onChange = () => ({ stop: () => {} });
     },
   },
 } as const satisfies Record<string, BugHooks>;

@@ -1,18 +1,19 @@
 import { parseArgs } from "node:util";
 import type { Bug } from "./bugs.js";
 import { lastRelease } from "./last-release.js";
-import { sweep } from "./sweep.js";
+import { SCENARIOS, type Scenario, sweep } from "./sweep.js";
 
-// `npm run sim -- --seeds N [--seed S] [--sick] [--bug NAME] [--verbose]`: N seeds from S (or S alone). Prints how often each fault struck, or the trace
-// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines. --sick: liveness instead of safety.
+// `npm run sim -- [safety|liveness|kubernetes] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone). Prints how often each fault struck, or the trace
+// of the first seed that breaks a rule; with --verbose all of it, and the members' log lines.
 const options = {
   seeds: { type: "string" },
   seed: { type: "string" },
   bug: { type: "string" },
   verbose: { type: "boolean" },
-  sick: { type: "boolean" },
 } as const;
-const { values } = parseArgs({ options });
+const { values, positionals } = parseArgs({ options, allowPositionals: true });
+const [scenario = "safety"] = positionals;
+if (!Object.hasOwn(SCENARIOS, scenario)) throw new Error(`no scenario ${scenario}; there are: ${Object.keys(SCENARIOS).join(", ")}`);
 const from = Number(values.seed ?? 1);
 const count = Number(values.seeds ?? (values.seed === undefined ? 300 : 1));
 const counts = new Map<string, number>();
@@ -22,7 +23,7 @@ const found = await sweep({
   from,
   to: from + count - 1,
   counts,
-  isSick: values.sick ?? false,
+  scenario: scenario as Scenario,
   bug: values.bug as Bug | undefined,
   isVerbose: values.verbose ?? false,
   progress: (seed) => {

@@ -37,20 +37,25 @@ describe("whole clusters in virtual time", () => {
 
   test(`in ${SICK_SEEDS} seeds with a sick minority the healthy members serve in time, and the sick ones say so`, REAL, async () => {
     const counts = new Map<string, number>();
-    const found = await sweep({ from: 1, to: SICK_SEEDS, counts, isSick: true });
+    const found = await sweep({ from: 1, to: SICK_SEEDS, counts, scenario: "liveness" });
     expect(found?.report ?? "clean").toBe("clean");
     const wanted = Object.keys(SICKNESSES).flatMap((name) => [`${name} leader`, `${name} follower`]);
     expect(wanted.filter((sickness) => !counts.has(sickness))).toEqual([]);
+  });
+
+  test("with each sickness of their master, a client, its informer and a node go on at another, and a pod runs", REAL, async () => {
+    const found = await sweep({ from: 1, to: 2 * Object.keys(SICKNESSES).length, scenario: "kubernetes" });
+    expect(found?.report ?? "clean").toBe("clean");
   });
 });
 
 describe("canaries: each way to break a member is caught", () => {
   for (const bug of Object.keys(BUGS).filter((name): name is Bug => name !== "none")) {
-    const { says, seed, caughtAs = /./, isSick = false } = BUGS[bug];
+    const { says, seed, caughtAs = /./, scenario } = BUGS[bug];
     test(says, REAL, async ({ skip }) => {
       if (bug === "stampedTooNew" && lastRelease() === undefined) skip("this clone lacks the last release");
-      const known = seed === undefined ? undefined : await sweep({ from: seed, to: seed, bug, isSick });
-      const found = known ?? (await sweep({ from: 1, to: CANARY_SEEDS_MAX, bug, isSick }));
+      const known = seed === undefined ? undefined : await sweep({ from: seed, to: seed, bug, scenario });
+      const found = known ?? (await sweep({ from: 1, to: CANARY_SEEDS_MAX, bug, scenario }));
       expect(found?.message ?? `not caught in ${CANARY_SEEDS_MAX} seeds`).toMatch(found === undefined ? "caught by a checker" : caughtAs);
     });
   }

@@ -1,5 +1,9 @@
+import { runKubernetesSeed } from "./kubernetes.js";
 import { runSickSeed } from "./liveness.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
+
+export const SCENARIOS = { safety: runSeed, liveness: runSickSeed, kubernetes: runKubernetesSeed } as const;
+export type Scenario = keyof typeof SCENARIOS;
 
 export interface Found {
   readonly seed: number;
@@ -9,8 +13,8 @@ export interface Found {
 }
 
 export interface SweepOptions extends SeedOptions {
-  /** Seeds of liveness instead of those of safety. */
-  readonly isSick?: boolean;
+  /** Default: safety. */
+  readonly scenario?: Scenario | undefined;
   readonly from: number;
   readonly to: number;
   /** How often each fault struck is added to this. */
@@ -21,15 +25,15 @@ export interface SweepOptions extends SeedOptions {
 const TRACE_LINES = 60;
 
 /** Plays seeds from..to until one breaks a rule. */
-export async function sweep({ from, to, counts, progress, isSick = false, ...options }: SweepOptions): Promise<Found | undefined> {
+export async function sweep({ from, to, counts, progress, scenario = "safety", ...options }: SweepOptions): Promise<Found | undefined> {
   for (let seed = from; seed <= to; seed++) {
-    const { violation, trace, counts: struck } = await (isSick ? runSickSeed : runSeed)(seed, options);
+    const { violation, trace, counts: struck } = await SCENARIOS[scenario](seed, options);
     for (const [name, count] of struck) counts?.set(name, (counts.get(name) ?? 0) + count);
     progress?.(seed);
     if (violation === undefined) continue;
     const { message, stack, name } = violation;
     const lines = options.isVerbose ? trace : trace.slice(-TRACE_LINES);
-    const report = `${lines.join("\n")}\nseed ${seed}: ${name === "Violation" ? message : stack}\nagain with: npm run sim --${isSick ? " --sick" : ""} --seed ${seed} --verbose`;
+    const report = `${lines.join("\n")}\nseed ${seed}: ${name === "Violation" ? message : stack}\nagain with: npm run sim -- ${scenario} --seed ${seed} --verbose`;
     return { seed, message, report };
   }
   return undefined;

@@ -1,0 +1,159 @@
+import { AsideGate } from "../../src/apiserver/aside.js";
+import { type RunningApiServer, startApiServer } from "../../src/apiserver/index.js";
+import { LOOPS, linksOf, signerOf, temporaryPki } from "../../src/cluster/index.js";
+import type { Clock, Log } from "../../src/host/index.js";
+import { ApiServers, loopbackTransport, loopbackUser, RestClient, type Transport, TransportError, type TransportRequest } from "../../src/kube/client/index.js";
+import { LOOK_MS, READY_MS_MAX, SILENT_AFTER_LOOKS } from "../../src/kube/client/limits.js";
+import { releaseLeases, startLoops } from "../../src/master/loops/index.js";
+import { StepAside } from "../../src/master/step-aside.js";
+import { identifiersOf } from "../../src/testing/virtual.js";
+import type { Stage } from "./stage.js";
+import type { Node } from "./world.js";
+
+export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
+const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
+const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
+const LATENCY_MS = 1;
+const READYZ = { method: "GET", path: "/readyz", headers: {}, body: undefined, signal: undefined, stream: false };
+
+let keys: ReturnType<typeof temporaryPki> | undefined;
+
+interface Master {
+  readonly life: number;
+  readonly api: RunningApiServer;
+  /** As a socket gets there: through the gate that a sick master closes. */
+  readonly door: Transport;
+}
+
+/** An apiserver with its loops on each member, put together as a master does. Sockets, TLS and HTTP/2 are left to chaos. */
+export class Masters {
+  readonly #stage: Stage;
+  readonly #masters = new Map<string, Master>();
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  async start(node: Node): Promise<void> {
+    keys ??= temporaryPki({ notBefore: new Date(Date.UTC(2000, 0, 1)), days: 36_500 });
+    const { clock, life, member, name } = node;
+    const random = this.#stage.world.random.fork(`api ${name} ${life}`);
+    const host = { clock, random, log: SILENT };
+    const api = await startApiServer({
+      ...host,
+      etcd: node.api,
+      ids: identifiersOf(random.fork("ids")),
+      dial: () => Promise.reject(new Error("nothing is dialled here")),
+      tokenKey: keys.serviceAccountKey,
+      kubeletClient: keys.kubeletClient,
+      caPem: keys.ca,
+      advertise: ADVERTISED,
+      isSick: () => member.health.sickness !== undefined,
+      tls: { key: "", cert: "", ca: keys.ca },
+      listen: [],
+    });
+    await api.ready;
+    const gate = new AsideGate();
+    const door = loopbackTransport({ identity: ADMIN, handle: (request) => gate.pass(request, (passed) => api.server.handle(passed)) });
+    this.#masters.set(name, { life, api, door });
+    const loops = startLoops({ host, loops: LOOPS.filter((loop) => loop !== "registry"), api, name, links: linksOf(member), caPem: keys.ca, signer: signerOf(keys) });
+    const others = this.#stage.world.nodes.map((each) => each.name).filter((other) => other !== name);
+    let ready: string | undefined;
+    new StepAside({
+      health: member.health,
+      host,
+      askOthers: async () => {
+        const found = await this.#findReady(others);
+        ready = found.ready;
+        return ready !== undefined ? "ready" : found.silent.length > 0 ? "unknown" : "none";
+      },
+      sendAway: ({ endsWatches }) => endsWatches && gate.endWatches(),
+      stepAside: (why) => {
+        this.#stage.world.note(`${name} steps aside: ${why}`);
+        gate.stepAside(why);
+        loops.setAside(true);
+        releaseLeases(this.client(clock, [ready]), name).catch(() => {});
+      },
+      comeBack: () => {
+        gate.comeBack();
+        loops.setAside(false);
+      },
+    });
+  }
+
+  isServing(node: Node): boolean {
+    return this.#masters.get(node.name)?.life === node.life;
+  }
+
+  /** It chooses among the masters as a node does, and begins at the first. */
+  client(clock: Clock, names: readonly string[], onRequest = (_sent: TransportRequest): void => {}): RestClient {
+    const servers = new ApiServers(names[0], names.slice(1));
+    const doubt = (name: string, why: "silent" | "unreachable" | "aside") => servers.doubt(name, why, (all) => this.#findReady(all));
+    const request: Transport["request"] = async (sent) => {
+      onRequest(sent);
+      for (let failovers = 0; ; failovers++) {
+        const name = servers.current;
+        const connection = this.#connect(name, servers, () => doubt(name, "silent"));
+        if (connection === undefined) await doubt(name, "unreachable");
+        const response = await connection?.request(sent);
+        const isAside = response?.header("trimast-aside") !== undefined;
+        if (isAside) await doubt(name, "aside");
+        if ((response === undefined || isAside) && failovers === 0) continue;
+        if (response === undefined) throw new TransportError("ECONNREFUSED", `${name} is down`);
+        return response;
+      }
+    };
+    return new RestClient({ transport: { request, close: () => {} }, clock, userAgent: "simulator" });
+  }
+
+  /** One request's way. It breaks when the master dies, or when it is silent and another one was chosen. */
+  #connect(name: string, servers: ApiServers | undefined, onSilent: () => void): Pick<Transport, "request"> | undefined {
+    const stage = this.#stage;
+    const node = stage.world.nodes.find((each) => each.name === name) as Node;
+    const master = this.#masters.get(name);
+    if (master?.life !== node.life) return undefined;
+    return {
+      request: async (sent) => {
+        const state = { isOver: false };
+        const broken = (async (): Promise<never> => {
+          for (let silent = 0; !state.isOver && master.life === node.life && !(node.clock.paused && servers?.current !== name); ) {
+            await stage.sleep(LOOK_MS);
+            silent = node.clock.paused ? silent + 1 : 0;
+            if (silent >= SILENT_AFTER_LOOKS) onSilent();
+          }
+          throw new TransportError("ECONNRESET", `the connection to ${name} broke`);
+        })();
+        broken.catch(() => {});
+        const arrived = new Promise<void>((resolve) => stage.later(LATENCY_MS, () => node.clock.deliver(resolve)));
+        const response = await Promise.race([arrived.then(() => master.door.request(sent)), broken]);
+        state.isOver = !sent.stream;
+        const chunks = async function* () {
+          const source = response.chunks()[Symbol.asyncIterator]();
+          try {
+            for (let next = await Promise.race([source.next(), broken]); !next.done; next = await Promise.race([source.next(), broken])) yield next.value;
+          } finally {
+            state.isOver = true;
+            void source.return?.();
+          }
+        };
+        return { status: response.status, header: response.header, bytes: response.bytes, chunks };
+      },
+    };
+  }
+
+  async #findReady(names: readonly string[]) {
+    const found = { ready: undefined as string | undefined, unready: [] as string[], silent: [...names] };
+    for (const name of names) {
+      const answered = (status?: number): void => {
+        found.silent = found.silent.filter((each) => each !== name);
+        if (status === 200) found.ready ??= name;
+        else if (status !== undefined) found.unready.push(name);
+      };
+      const connection = this.#connect(name, undefined, () => {});
+      if (connection === undefined) answered();
+      else connection.request(READYZ).then(({ status }) => answered(status), () => {});
+    }
+    await this.#stage.waitFor(READY_MS_MAX, () => found.ready !== undefined || found.silent.length === 0);
+    return { ...found };
+  }
+}
