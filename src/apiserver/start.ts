@@ -6,7 +6,7 @@ import { actionFor } from "./actions/index.js";
 import { AdmissionChain, admissionPlugins } from "./admission/index.js";
 import { type Admission, admissionParts } from "./admission-parts.js";
 import { Aggregator, aggregatorParts, type FrontProxyTls, Registrar, TrustKeeper, trustData } from "./aggregation/index.js";
-import { AsideGate } from "./aside.js";
+import { AsideGate } from "./aside-gate.js";
 import type { AuditParts } from "./audit/index.js";
 import type { AuthenticationConfig } from "./authentication/index.js";
 import { authenticating } from "./authenticators.js";
@@ -37,6 +37,7 @@ import { withPasswords } from "./registry-clients.js";
 import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.js";
 import { ApiServer, type PathHandler } from "./server.js";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, serviceHooks } from "./services/index.js";
+import { adopt, type SteppingAside, steppingAside } from "./stepping-aside.js";
 import { Cacher, Compactor, ObjectStore } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
@@ -91,7 +92,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust"> {
   /** The server is not ready while this returns true. Absent: the store is elsewhere. */
   readonly isSick?: (() => boolean) | undefined;
 }
-export interface RunningApiServer {
+export interface RunningApiServer extends SteppingAside {
   /** Signs what a service account's token says. */
   readonly signToken: (claims: object) => string;
   readonly server: ApiServer;
@@ -116,11 +117,6 @@ export interface RunningApiServer {
   requestsElsewhere(): number;
   /** One more socket: the shared front, once it is free. */
   listen(at: ListenAt): Promise<Listener>;
-  /** Leaves its clients to other masters until `comeBack`: ends their connections and watches, refuses requests, leaves the endpoints. */
-  stepAside(why: string): void;
-  comeBack(): void;
-  /** Asks clients to connect again, but goes on serving. */
-  sendAway(what: { readonly endsWatches: boolean }): void;
   stop(): Promise<void>;
 }
 
@@ -397,47 +393,6 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       encryption?.stop();
       await Promise.all(listeners.map((l) => l.close()));
       await tracer?.close();
-    },
-  };
-}
-
-/** A listener that comes later is among `listeners` until it is closed. */
-function adopt(listener: Listener, listeners: Listener[], gate: AsideGate): Listener {
-  listener.leaving.isLasting = gate.isAside;
-  listeners.push(listener);
-  const close = (): Promise<void> => {
-    if (listeners.includes(listener)) listeners.splice(listeners.indexOf(listener), 1);
-    return listener.close();
-  };
-  return { ...listener, close };
-}
-
-function steppingAside(
-  gate: AsideGate,
-  listeners: readonly Listener[],
-  addresses: ApiAddresses,
-): Pick<RunningApiServer, "stepAside" | "comeBack" | "sendAway"> {
-  const setAside = (isAside: boolean): void => {
-    for (const { leaving } of listeners) leaving.isLasting = isAside;
-    addresses.setAside(isAside);
-  };
-  // GOAWAY comes before the end of a watch, or the client would resume on the same connection.
-  const endConnections = (): void => {
-    for (const { leaving } of listeners) leaving.sendAway();
-  };
-  return {
-    stepAside: (why) => {
-      setAside(true);
-      endConnections();
-      gate.stepAside(why);
-    },
-    comeBack: () => {
-      setAside(false);
-      gate.comeBack();
-    },
-    sendAway: ({ endsWatches }) => {
-      endConnections();
-      if (endsWatches) gate.endWatches();
     },
   };
 }

@@ -71,7 +71,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   ready();
   // After `ready`, because the process that started this one waits for the nodes.
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
-  metrics = await serveUsage(args.kubeconfig, { ...at, pods: () => nodes.bound() });
+  metrics = await serveUsage(args.kubeconfig, { ...at, pods: () => nodes.bound() }, masters.servers);
 }
 const STOP_MS_MAX = 2_000;
 

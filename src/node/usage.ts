@@ -1,6 +1,6 @@
 import { createNodeClock, createNodeLog, createNodeRandom } from "../host/node/index.js";
 import type { Pod } from "../kube/api/index.js";
-import { httpsTransport, RestClient, readKubeconfig } from "../kube/client/index.js";
+import { type ApiServers, httpsTransport, RestClient, readKubeconfig } from "../kube/client/index.js";
 import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../kubelet/index.js";
 import { selfSigned } from "../pki/index.js";
 import { followKubeconfig } from "./credentials.js";
@@ -13,8 +13,8 @@ export interface UsageEndpoint {
 }
 
 /** Serves metrics.k8s.io for all nodes, including those of other processes. None without the cluster's authority, which authenticates its clients. */
-export async function serveUsage(kubeconfig: string, endpoint: UsageEndpoint): Promise<MetricsServer | undefined> {
-  const access = readKubeconfig(kubeconfig);
+export async function serveUsage(kubeconfig: string, endpoint: UsageEndpoint, servers?: ApiServers): Promise<MetricsServer | undefined> {
+  const access = { ...readKubeconfig(kubeconfig), ...(servers && { servers }) };
   if (access.ca === undefined) return undefined;
   const clock = createNodeClock();
   const log = createNodeLog({});

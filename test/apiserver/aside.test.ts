@@ -10,6 +10,7 @@ import type { EtcdApi } from "../../src/etcd/api/index.js";
 import { createNodeClock } from "../../src/host/node/index.js";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { ApiServers, fromKubeconfig, httpsTransport, InformerFactory, RestClient, type Transport } from "../../src/kube/client/index.js";
+import { Front } from "../../src/master/front.js";
 import { type MemoryMember, openInMemory, SILENT } from "../../src/testing/member.js";
 import { until } from "../kit/until.js";
 
@@ -163,4 +164,33 @@ test("the endpoints of kubernetes are the servers' own addresses, without one th
   await until("one is", async () => (await listed()) === "192.0.2.2", 8_000);
   first.comeBack();
   await until("both are again", async () => (await listed()) === "192.0.2.1,192.0.2.2");
+});
+
+test("a shared address that was not inherited goes to the other master, and can be taken again", async () => {
+  const free = await wire({ port: 0 });
+  free.close();
+  const holders = new Set<RunningApiServer>();
+  const frontOf = (api: RunningApiServer): Front => {
+    const held = (fd: number | undefined): void => void (fd === undefined ? holders.delete(api) : holders.add(api));
+    const front = new Front({
+      api,
+      host: { clock, log: SILENT },
+      at: { host: "127.0.0.1", port: free.port },
+      fd: undefined,
+      joins: false,
+      held,
+    });
+    undo.push(() => front.stop());
+    return front;
+  };
+  const holds = (api: RunningApiServer) => until("it alone holds the address", () => holders.size === 1 && holders.has(api));
+  const one = frontOf(first);
+  await holds(first);
+  const other = frontOf(second);
+  one.setAside(true);
+  await holds(second);
+  one.setAside(false);
+  other.setAside(true);
+  await holds(first);
+  await clientOf(free.port).client.json({ method: "GET", path: NAMESPACE });
 });
