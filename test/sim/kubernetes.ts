@@ -4,14 +4,14 @@ import { RESOURCES } from "../../src/kube/api/index.js";
 import { InformerFactory, type RestClient } from "../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import { HollowNodes, hollowNode } from "../../src/kubelet/index.js";
-import { Masters, SILENT } from "./masters.js";
+import { Masters } from "./masters.js";
 import { Operator } from "./operator.js";
 import { Violation } from "./record.js";
 import type { ScenarioResult, SeedOptions } from "./scenario.js";
 import { SICKNESSES, type SicknessName } from "./sicknesses.js";
 import { Stage } from "./stage.js";
 import { CALM, pick } from "./weather.js";
-import { type Node, World } from "./world.js";
+import { type Node, SILENT, World } from "./world.js";
 
 const PROMISED_MS = 3_000;
 /** A pod needs the scheduler and a node after the API. */
@@ -76,7 +76,13 @@ class Story {
     const label = `${sickness} ${sick === stage.leader ? "leader" : "follower"}${hasLoops ? " with loops" : ""}`;
     stage.world.note(`${sick.name}: ${label}`);
     this.counts.set(label, 1);
-    SICKNESSES[sickness].begin({ stage, node: sick, others: nodes.filter((node) => node !== sick), electionMs: 1_000, random: this.#random });
+    SICKNESSES[sickness].begin({
+      stage,
+      node: sick,
+      others: nodes.filter((node) => node !== sick),
+      electionMs: 1_000,
+      random: this.#random,
+    });
     const factor = SLOW.includes(sickness) ? 3 : 1;
     const takeoverMs = sickness === "paused" && hasLoops ? LEASE_MS : 0;
     await this.#runPod(client, "during", { seenMs: PROMISED_MS * factor, runsMs: (PROMISED_MS + POD_MS) * factor + takeoverMs });
@@ -97,7 +103,10 @@ class Story {
     const pod = { metadata: { name }, spec: { containers: [{ name: "c", image: "c" }] } };
     stage.spawn(async () => {
       while (!this.#phases.has(name)) {
-        await client.resource(RESOURCES.pods, "default").create(pod).catch((error) => stage.world.note(`creating ${name}: ${error.message}`));
+        await client
+          .resource(RESOURCES.pods, "default")
+          .create(pod)
+          .catch((error) => stage.world.note(`creating ${name}: ${error.message}`));
         await stage.sleep(100);
       }
     });

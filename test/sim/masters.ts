@@ -1,8 +1,16 @@
-import { AsideGate } from "../../src/apiserver/aside.js";
+import { AsideGate } from "../../src/apiserver/aside-gate.js";
 import { type RunningApiServer, startApiServer } from "../../src/apiserver/index.js";
 import { LOOPS, linksOf, signerOf, temporaryPki } from "../../src/cluster/index.js";
-import type { Clock, Log } from "../../src/host/index.js";
-import { ApiServers, loopbackTransport, loopbackUser, RestClient, type Transport, TransportError, type TransportRequest } from "../../src/kube/client/index.js";
+import type { Clock } from "../../src/host/index.js";
+import {
+  ApiServers,
+  loopbackTransport,
+  loopbackUser,
+  RestClient,
+  type Transport,
+  TransportError,
+  type TransportRequest,
+} from "../../src/kube/client/index.js";
 import { LOOK_MS, READY_MS_MAX, SILENT_AFTER_LOOKS } from "../../src/kube/client/limits.js";
 import { releaseLeases, startLoops } from "../../src/master/loops/index.js";
 import { StepAside } from "../../src/master/step-aside.js";
@@ -10,7 +18,6 @@ import { identifiersOf } from "../../src/testing/virtual.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
 
-export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 const LATENCY_MS = 1;
@@ -38,7 +45,7 @@ export class Masters {
     keys ??= temporaryPki({ notBefore: new Date(Date.UTC(2000, 0, 1)), days: 36_500 });
     const { clock, life, member, name } = node;
     const random = this.#stage.world.random.fork(`api ${name} ${life}`);
-    const host = { clock, random, log: SILENT };
+    const host = { clock, random, log: this.#stage.world.logOf(node) };
     const api = await startApiServer({
       ...host,
       etcd: node.api,
@@ -56,7 +63,15 @@ export class Masters {
     const gate = new AsideGate();
     const door = loopbackTransport({ identity: ADMIN, handle: (request) => gate.pass(request, (passed) => api.server.handle(passed)) });
     this.#masters.set(name, { life, api, door });
-    const loops = startLoops({ host, loops: LOOPS.filter((loop) => loop !== "registry"), api, name, links: linksOf(member), caPem: keys.ca, signer: signerOf(keys) });
+    const loops = startLoops({
+      host,
+      loops: LOOPS.filter((loop) => loop !== "registry"),
+      api,
+      name,
+      links: linksOf(member),
+      caPem: keys.ca,
+      signer: signerOf(keys),
+    });
     const others = this.#stage.world.nodes.map((each) => each.name).filter((other) => other !== name);
     let ready: string | undefined;
     new StepAside({
@@ -72,7 +87,9 @@ export class Masters {
         this.#stage.world.note(`${name} steps aside: ${why}`);
         gate.stepAside(why);
         loops.setAside(true);
-        releaseLeases(this.client(clock, [ready]), name).catch(() => {});
+        releaseLeases(this.client(clock, [ready]), name).catch((error) =>
+          this.#stage.world.note(`${name} keeps its Leases: ${error.message}`),
+        );
       },
       comeBack: () => {
         gate.comeBack();
@@ -125,12 +142,16 @@ export class Masters {
         })();
         broken.catch(() => {});
         const arrived = new Promise<void>((resolve) => stage.later(LATENCY_MS, () => node.clock.deliver(resolve)));
-        const response = await Promise.race([arrived.then(() => master.door.request(sent)), broken]);
+        const response = await Promise.race([
+          arrived.then(() => master.door.request({ ...sent, wantsValue: false, shared: false })),
+          broken,
+        ]);
         state.isOver = !sent.stream;
         const chunks = async function* () {
           const source = response.chunks()[Symbol.asyncIterator]();
           try {
-            for (let next = await Promise.race([source.next(), broken]); !next.done; next = await Promise.race([source.next(), broken])) yield next.value;
+            for (let next = await Promise.race([source.next(), broken]); !next.done; next = await Promise.race([source.next(), broken]))
+              yield next.value;
           } finally {
             state.isOver = true;
             void source.return?.();
@@ -151,7 +172,11 @@ export class Masters {
       };
       const connection = this.#connect(name, undefined, () => {});
       if (connection === undefined) answered();
-      else connection.request(READYZ).then(({ status }) => answered(status), () => {});
+      else
+        connection.request(READYZ).then(
+          ({ status }) => answered(status),
+          () => {},
+        );
     }
     await this.#stage.waitFor(READY_MS_MAX, () => found.ready !== undefined || found.silent.length === 0);
     return { ...found };

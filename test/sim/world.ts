@@ -238,7 +238,7 @@ export class World {
     const random = this.random.fork(`${node.name} life ${life}`);
     const wrapWal = (wal: Wal): Wal => bug.wal?.(wal) ?? wal;
     const limits = { firstSegmentBytes: this.weather.segmentBytes, segmentBytes: this.weather.segmentBytes };
-    const log = this.#options.isVerbose ? this.#logOf(node) : SILENT;
+    const log = this.logOf(node);
     return {
       host: { clock, random, disk: this.#watchedDisk(node), net: this.net.host(node.name, clock), log },
       config: this.#config(node, random.fork("config")),
@@ -279,7 +279,8 @@ export class World {
     return disk;
   }
 
-  #logOf(node: Node): Log {
+  logOf(node: Node): Log {
+    if (!this.#options.isVerbose) return SILENT;
     const line = (message: string, fields?: object): void =>
       this.note(`  ${node.name}: ${message} ${Object.values(fields ?? {}).join(" ")}`);
     const log: Log = { debug: () => {}, info: line, warn: line, error: line, with: () => log };
@@ -335,4 +336,4 @@ function founder(i: number): Member {
   return { id: memberId(BigInt(i + 1)), name: `m${i + 1}`, peerUrls: [`http://m${i + 1}:2380`], clientUrls: [], isLearner: false };
 }
 
-const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
+export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
