@@ -90,7 +90,8 @@ export class Nemesis {
 
   reached(node: Node, step: BackendStep): void {
     if (step === "replaced") this.#stage.later(0, () => this.#stage.spawn(async () => void (await this.#clients.read(node, "k0", true))));
-    if (this.#takesChance()) this.#doom(node, step === "replaced" ? 6 : 3, "crashInInstallation");
+    if (step === "beginReplace" && this.#takesChance()) node.faults.failingWrites = 1;
+    else if (this.#takesChance()) this.#doom(node, step === "replaced" ? 6 : 3, "crashInInstallation");
   }
 
   #takesChance(): boolean {
