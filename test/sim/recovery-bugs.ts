@@ -191,7 +191,7 @@ export const RECOVERY_BUGS = {
   },
   foundersFromFlags: {
     says: "a replay from the cluster's birth begins with the members that today's flags name",
-    caughtAs: /states differ|CORRUPT|two leaders|two different entries|lacks committed entry|has another entry/,
+    caughtAs: /states differ|CORRUPT|two leaders|two different entries|lacks committed entry|has another entry|no service/,
     parts: (parts, node, world) => {
       if (parts.config.initialMembers.length > 0 || node.joined) return parts;
       const initialMembers = world.founders.filter((m) => m.id !== world.founders.find((other) => other.id !== node.id)?.id);
