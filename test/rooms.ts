@@ -550,6 +550,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "registry/catalog",
       "host",
       "host/node",
+      "kube/api",
       "kube/client",
       "apiserver",
       "controllers",

@@ -21,7 +21,8 @@ const access = fromKubeconfig(keys.kubeconfig("https://127.0.0.1"), { directory:
 const tls = { ca: keys.ca, cert: access.cert, key: access.key };
 const undo: (() => unknown)[] = [];
 /** Of the first server's store. */
-const state = { isSick: false, hangs: false, hanging: 0 };
+const state = { isSick: false, hangs: false };
+const hanging: (() => void)[] = [];
 let store: MemoryMember;
 let first: RunningApiServer;
 let second: RunningApiServer;
@@ -39,14 +40,17 @@ async function serve(etcd: EtcdApi, ip: string, isSick?: () => boolean): Promise
 beforeAll(async () => {
   store = await openInMemory();
   const range: EtcdApi["range"] = (context, request) =>
-    state.hangs ? new Promise(() => state.hanging++) : store.api.range(context, request);
+    state.hangs
+      ? new Promise<void>((resolve) => hanging.push(resolve)).then(() => store.api.range(context, request))
+      : store.api.range(context, request);
   const etcd = new Proxy(store.api, { get: (own, name) => (name === "range" ? range : Reflect.get(own, name)?.bind(own)) });
   first = await serve(etcd, "192.0.2.1", () => state.isSick);
   second = await serve(store.api, "192.0.2.2");
 }, 60_000);
 afterEach(async () => {
   for (const one of undo.splice(0).reverse()) await one();
-  Object.assign(state, { isSick: false, hangs: false, hanging: 0 });
+  Object.assign(state, { isSick: false, hangs: false });
+  for (const resume of hanging.splice(0)) resume();
   first.comeBack();
 });
 afterAll(async () => {
@@ -146,7 +150,7 @@ test("waiting and new requests are refused, watches with 429, and connections en
   const idle = await getByHttp1(NAMESPACE, agent);
   state.hangs = true;
   const waiting = getByHttp1(`${NAMESPACE}/secrets/none`, new Agent({ keepAlive: true }));
-  await until("it waits for the store", () => state.hanging > 0);
+  await until("it waits for the store", () => hanging.length > 0);
   const ended = Promise.all([once(session, "goaway"), once(idle.socket, "close")]);
   stepAside();
   await ended;
