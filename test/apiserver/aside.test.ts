@@ -10,6 +10,7 @@ import type { EtcdApi } from "../../src/etcd/api/index.js";
 import { createNodeClock } from "../../src/host/node/index.js";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { ApiServers, fromKubeconfig, httpsTransport, InformerFactory, RestClient, type Transport } from "../../src/kube/client/index.js";
+import { Front } from "../../src/master/front.js";
 import { type MemoryMember, openInMemory, SILENT } from "../../src/testing/member.js";
 import { until } from "../kit/until.js";
 
@@ -20,7 +21,8 @@ const access = fromKubeconfig(keys.kubeconfig("https://127.0.0.1"), { directory:
 const tls = { ca: keys.ca, cert: access.cert, key: access.key };
 const undo: (() => unknown)[] = [];
 /** Of the first server's store. */
-const state = { isSick: false, hangs: false, hanging: 0 };
+const state = { isSick: false, hangs: false };
+const hanging: (() => void)[] = [];
 let store: MemoryMember;
 let first: RunningApiServer;
 let second: RunningApiServer;
@@ -38,14 +40,17 @@ async function serve(etcd: EtcdApi, ip: string, isSick?: () => boolean): Promise
 beforeAll(async () => {
   store = await openInMemory();
   const range: EtcdApi["range"] = (context, request) =>
-    state.hangs ? new Promise(() => state.hanging++) : store.api.range(context, request);
+    state.hangs
+      ? new Promise<void>((resolve) => hanging.push(resolve)).then(() => store.api.range(context, request))
+      : store.api.range(context, request);
   const etcd = new Proxy(store.api, { get: (own, name) => (name === "range" ? range : Reflect.get(own, name)?.bind(own)) });
   first = await serve(etcd, "192.0.2.1", () => state.isSick);
   second = await serve(store.api, "192.0.2.2");
 }, 60_000);
 afterEach(async () => {
   for (const one of undo.splice(0).reverse()) await one();
-  Object.assign(state, { isSick: false, hangs: false, hanging: 0 });
+  Object.assign(state, { isSick: false, hangs: false });
+  for (const resume of hanging.splice(0)) resume();
   first.comeBack();
 });
 afterAll(async () => {
@@ -145,7 +150,7 @@ test("waiting and new requests are refused, watches with 429, and connections en
   const idle = await getByHttp1(NAMESPACE, agent);
   state.hangs = true;
   const waiting = getByHttp1(`${NAMESPACE}/secrets/none`, new Agent({ keepAlive: true }));
-  await until("it waits for the store", () => state.hanging > 0);
+  await until("it waits for the store", () => hanging.length > 0);
   const ended = Promise.all([once(session, "goaway"), once(idle.socket, "close")]);
   stepAside();
   await ended;
@@ -163,4 +168,33 @@ test("the endpoints of kubernetes are the servers' own addresses, without one th
   await until("one is", async () => (await listed()) === "192.0.2.2", 8_000);
   first.comeBack();
   await until("both are again", async () => (await listed()) === "192.0.2.1,192.0.2.2");
+});
+
+test("a shared address that was not inherited goes to the other master, and can be taken again", async () => {
+  const free = await wire({ port: 0 });
+  free.close();
+  const holders = new Set<RunningApiServer>();
+  const frontOf = (api: RunningApiServer): Front => {
+    const held = (fd: number | undefined): void => void (fd === undefined ? holders.delete(api) : holders.add(api));
+    const front = new Front({
+      api,
+      host: { clock, log: SILENT },
+      at: { host: "127.0.0.1", port: free.port },
+      fd: undefined,
+      joins: false,
+      held,
+    });
+    undo.push(() => front.stop());
+    return front;
+  };
+  const holds = (api: RunningApiServer) => until("it alone holds the address", () => holders.size === 1 && holders.has(api));
+  const one = frontOf(first);
+  await holds(first);
+  const other = frontOf(second);
+  one.setAside(true);
+  await holds(second);
+  one.setAside(false);
+  other.setAside(true);
+  await holds(first);
+  await clientOf(free.port).client.json({ method: "GET", path: NAMESPACE });
 });
