@@ -1,7 +1,7 @@
 import { crc32c, type Random, seededRandom } from "../../src/base/index.js";
 import { SimClock } from "../../src/host/sim/index.js";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { InformerFactory, type RestClient } from "../../src/kube/client/index.js";
+import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
+import { InformerFactory, type Lease, type RestClient } from "../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import { HollowNodes, hollowNode } from "../../src/kubelet/index.js";
 import { Masters } from "./masters.js";
@@ -69,8 +69,8 @@ class Story {
     });
     this.#startClients(client, this.#masters.client(this.#clock, order));
     await this.#runPod(client, "before", { seenMs: START_MS_MAX, runsMs: START_MS_MAX });
-    const holders = await client.resource(RESOURCES.leases, "kube-system").list();
-    const hasLoops = holders.items.some(({ spec }) => spec.holderIdentity === sick.name);
+    const holders = await client.resource<Lease>(RESOURCES.leases, "kube-system").list();
+    const hasLoops = holders.items.some(({ spec }) => spec?.holderIdentity === sick.name);
     const lists = this.#lists;
 
     const label = `${sickness} ${sick === stage.leader ? "leader" : "follower"}${hasLoops ? " with loops" : ""}`;
@@ -93,8 +93,8 @@ class Story {
     const host = { clock: this.#clock, random: this.#random.fork("clients"), log: SILENT };
     new HollowNodes({ ...host, client: nodeClient, nodes: [hollowNode("node-1", 0)], version: KUBERNETES_VERSION }).start();
     const informers = new InformerFactory({ ...host, client });
-    const seen = ({ metadata, status }): void => void this.#phases.set(metadata.name, status?.phase);
-    informers.of(RESOURCES.pods).addHandlers({ add: seen, update: (_, pod) => seen(pod) });
+    const seen = ({ metadata, status }: Pod): void => void this.#phases.set(metadata.name, status?.phase);
+    informers.of<Pod>(RESOURCES.pods).addHandlers({ add: seen, update: (_, pod) => seen(pod) });
     informers.start();
   }
 

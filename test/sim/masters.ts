@@ -1,5 +1,6 @@
 import { AsideGate } from "../../src/apiserver/aside-gate.js";
 import { type RunningApiServer, startApiServer } from "../../src/apiserver/index.js";
+import { present } from "../../src/base/index.js";
 import { LOOPS, linksOf, signerOf, temporaryPki } from "../../src/cluster/index.js";
 import type { Clock } from "../../src/host/index.js";
 import {
@@ -43,12 +44,13 @@ export class Masters {
 
   async start(node: Node): Promise<void> {
     keys ??= temporaryPki({ notBefore: new Date(Date.UTC(2000, 0, 1)), days: 36_500 });
-    const { clock, life, member, name } = node;
+    const { clock, life, name } = node;
+    const [member, etcd] = [present(node.member, "a member"), present(node.api, "its API")];
     const random = this.#stage.world.random.fork(`api ${name} ${life}`);
     const host = { clock, random, log: this.#stage.world.logOf(node) };
     const api = await startApiServer({
       ...host,
-      etcd: node.api,
+      etcd,
       ids: identifiersOf(random.fork("ids")),
       dial: () => Promise.reject(new Error("nothing is dialled here")),
       tokenKey: keys.serviceAccountKey,
@@ -87,7 +89,7 @@ export class Masters {
         this.#stage.world.note(`${name} steps aside: ${why}`);
         gate.stepAside(why);
         loops.setAside(true);
-        releaseLeases(this.client(clock, [ready]), name).catch((error) =>
+        releaseLeases(this.client(clock, [present(ready, "a ready master")]), name).catch((error) =>
           this.#stage.world.note(`${name} keeps its Leases: ${error.message}`),
         );
       },
@@ -104,7 +106,7 @@ export class Masters {
 
   /** It chooses among the masters as a node does, and begins at the first. */
   client(clock: Clock, names: readonly string[], onRequest = (_sent: TransportRequest): void => {}): RestClient {
-    const servers = new ApiServers(names[0], names.slice(1));
+    const servers = new ApiServers(present(names[0], "a master"), names.slice(1));
     const doubt = (name: string, why: "silent" | "unreachable" | "aside") => servers.doubt(name, why, (all) => this.#findReady(all));
     const request: Transport["request"] = async (sent) => {
       onRequest(sent);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { NO_LEASE, utf8 } from "../../src/base/index.js";
 import { putRequest, rangeRequest } from "../../src/etcd/api/index.js";
-import { MemberApi } from "../../src/etcd/member/index.js";
+import { MemberApi, type StoreMember } from "../../src/etcd/member/index.js";
 import { CALM } from "./weather.js";
 import { type Node, World } from "./world.js";
 
@@ -10,39 +10,41 @@ import { type Node, World } from "./world.js";
 const FAR_AND_NARROW = { delayMs: 300, bytesPerMs: 200 };
 const MEGABYTE = 1024 * 1024;
 
+type Running = Node & { member: StoreMember; api: MemberApi };
+
 async function cluster(settings = {}, seed = 7) {
   const weather = { ...CALM, settings: { ...CALM.settings, ...settings }, segmentBytes: MEGABYTE };
   const world = new World({ seed, members: 3, weather });
-  for (const node of world.nodes) void world.start(node);
-  await world.run(120_000, () => world.nodes.every(({ member }) => member?.state.appliedIndex > 1));
-  const leader = world.nodes.find(({ member }) => member?.isLeader);
-  const [follower, other] = world.nodes.filter((node) => node !== leader);
-  const outcome = async (call, ms = 60_000) => {
-    const ended = { value: undefined };
+  const nodes = world.nodes as Running[];
+  for (const node of nodes) void world.start(node);
+  await world.run(120_000, () => nodes.every(({ member }) => member?.state.appliedIndex > 1));
+  const leader = nodes.find(({ member }) => member.isLeader) as Running;
+  const [follower, other] = nodes.filter((node) => node !== leader) as [Running, Running];
+  const outcome = async <T extends object>(call: PromiseLike<T>, ms = 60_000): Promise<T & { error?: string }> => {
+    const ended: { value?: object } = {};
     call.then(
       (answer) => Object.assign(ended, { value: answer ?? {} }),
       (error) => Object.assign(ended, { value: { error: error.code ?? error } }),
     );
     await world.run(world.nowMs + ms, () => ended.value !== undefined);
     if (world.violation) throw world.violation;
-    return ended.value ?? { error: "no answer" };
+    return (ended.value ?? { error: "no answer" }) as T;
   };
-  const eachWay = (node: Node, set) => {
-    for (const { name } of world.nodes)
-      for (const [from, to] of [
-        [name, node.name],
-        [node.name, name],
-      ])
-        set(from, to);
+  const eachWay = (node: Node, set: (from: string, to: string) => void) => {
+    for (const { name } of nodes) {
+      set(name, node.name);
+      set(node.name, name);
+    }
   };
   return {
     world,
+    nodes,
     leader,
     follower,
     other,
     outcome,
-    put: (node: Node, key: string, bytes = 1) => outcome(node.api.put({}, putRequest({ key: utf8(key), value: new Uint8Array(bytes) }))),
-    shape: (node: Node, shape) => eachWay(node, (from, to) => world.net.shape(from, to, shape)),
+    put: (node: Running, key: string, bytes = 1) => outcome(node.api.put({}, putRequest({ key: utf8(key), value: new Uint8Array(bytes) }))),
+    shape: (node: Node, shape: typeof FAR_AND_NARROW) => eachWay(node, (from, to) => world.net.shape(from, to, shape)),
     cutOff: (node: Node) => eachWay(node, (from, to) => world.net.setHole(from, to, true)),
   };
 }
@@ -120,11 +122,11 @@ describe("a member that is 600 ms away at 200 kB/s", () => {
   });
 
   test("stays the leader where all are as far, and everybody reads and renews", async () => {
-    const { world, leader, outcome, put, shape } = await cluster();
+    const { nodes, leader, outcome, put, shape } = await cluster();
     const { id } = await outcome(leader.api.leaseGrant({}, { id: NO_LEASE, ttl: 60 }));
     const { term } = leader.member.status;
-    for (const node of world.nodes) shape(node, FAR_AND_NARROW);
-    for (const node of [...world.nodes, ...world.nodes]) {
+    for (const node of nodes) shape(node, FAR_AND_NARROW);
+    for (const node of [...nodes, ...nodes]) {
       expect(await put(node, "k")).not.toHaveProperty("error");
       expect(await outcome(node.api.range({}, rangeRequest({ key: utf8("k") })))).toMatchObject({ count: 1 });
       expect(await outcome(node.api.leaseKeepAlive({}, id))).toMatchObject({ ttl: 60 });
@@ -136,7 +138,7 @@ describe("a member that is 600 ms away at 200 kB/s", () => {
 
 test("a request of 20 MB passes a leader whose own limit is smaller", async () => {
   const { world, leader, follower, put } = await cluster();
-  world.weather.settings.requestBytesMax = 20 * MEGABYTE;
+  Object.assign(world.weather.settings, { requestBytesMax: 20 * MEGABYTE });
   world.crash(follower, "kill");
   void world.start(follower);
   await world.run(world.nowMs + 3_000);
@@ -165,11 +167,11 @@ describe("require-leader at a member that is cut off", () => {
     await world.run(world.nowMs + 2_500);
     const { api } = follower;
     const calls = [
-      ...methodsOf(MemberApi.prototype).map((name) => [api, name]),
-      ...methodsOf(Object.getPrototypeOf(api.auth)).map((name) => [api.auth, name]),
+      ...methodsOf(MemberApi.prototype).map((name) => [api, name] as const),
+      ...methodsOf(Object.getPrototypeOf(api.auth)).map((name) => [api.auth, name] as const),
     ];
     const answers = new Set();
-    for (const [on, name] of calls) answers.add((await outcome((async () => on[name]({ requireLeader: true }))())).error);
+    for (const [on, name] of calls) answers.add((await outcome((async () => Reflect.get(on, name)({ requireLeader: true }))())).error);
     expect([calls.length > 35, answers]).toEqual([true, new Set(["noLeader"])]);
     expect(await outcome(api.range({}, rangeRequest({ key: utf8("k"), serializable: true })))).toMatchObject({ count: 0 });
   });

@@ -40,6 +40,12 @@ export interface Client {
 
 const accessOf = ({ kubeconfig }: Subject) => fromKubeconfig(readFileSync(kubeconfig, "utf8"), { directory: dirname(kubeconfig) });
 
+/** What is read of a Deployment. */
+interface Answer {
+  readonly metadata: { readonly generation: number };
+  readonly status: Readonly<Record<"observedGeneration" | "replicas" | "updatedReplicas" | "readyReplicas", number>>;
+}
+
 interface Call {
   readonly server?: string;
   readonly method: string;
@@ -49,7 +55,7 @@ interface Call {
 }
 
 /** On a connection of its own. Rejects unless the answer is a success. */
-export function call(subject: Subject, { server, method, path, body, signal }: Call) {
+export function call(subject: Subject, { server, method, path, body, signal }: Call): Promise<Answer> {
   const { server: shared, ca, cert, key, token } = accessOf(subject);
   const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
   const headers = { "content-type": type, ...(token && { authorization: `Bearer ${token()}` }) };
@@ -84,7 +90,7 @@ export function beat(session: Session): Promise<void> {
 
 /** Clients of the store begin at the sick member. */
 const sickFirst = ({ subject, patient }: Session): string[] =>
-  [patient.sick, patient.partner, patient.healthy].map((at) => subject.stores[at]);
+  [patient.sick, patient.partner, patient.healthy].map((at) => subject.stores[at] as string);
 
 async function ownStoreClient(session: Session): Promise<void> {
   const client = new RemoteEtcd({ endpoints: sickFirst(session) });

@@ -41,7 +41,7 @@ export async function startOurs(): Promise<Subject> {
     hasLoops: true,
     apiAt: (member) => api.servers[member] as string,
     can: (sickness) => sickness !== "full disk" || hasDisks,
-    loopsAt: async () => NAMES.indexOf((await api.request("GET", CONTROLLERS_LEASE)).json().spec.holderIdentity),
+    loopsAt: async () => NAMES.indexOf(JSON.parse((await api.request("GET", CONTROLLERS_LEASE)).text).spec.holderIdentity),
     sicken: async (sickness, patient) => {
       paused = sickness === "paused" ? NAMES[patient.sick] : undefined;
       await sicken(api, sickness, patient);

@@ -10,7 +10,7 @@ export const PROMISED_MS = 3_000;
 export interface SickOptions {
   /** A sickness lasts until every client was served again, but at least and at most so long. */
   readonly sickMs: { readonly min: number; readonly max: number };
-  readonly sicknesses?: readonly Sickness[];
+  readonly sicknesses?: readonly Sickness[] | undefined;
   readonly places?: readonly Place[];
   readonly progress: (line: string) => void;
 }
