@@ -109,15 +109,18 @@ describe("the memory limit over HTTP/1.1", () => {
     const stalled = [1, 2].map(() => silentReader(field, `POST /echo HTTP/1.1\r\nHost: a\r\nContent-Length: ${2 * MB}\r\n\r\nx`));
     await until("they are counted", async () => memory.total === 4 * MB);
     let begun = false;
+    let isRead = false;
     field.on("/large", async (request) => {
       begun = true;
-      return textResponse(200, String((await request.body()).length));
+      const { length } = await request.body();
+      isRead = true;
+      return textResponse(200, String(length));
     });
     const large = ask(clientOf("HTTP/1.1", field), { method: "POST", path: "/large", body: Buffer.alloc(MB) });
     await until("it has arrived", async () => begun);
     const small = { method: "POST", path: "/echo", headers: { "content-length": "20000" }, body: Buffer.alloc(20_000) };
     expect((await ask(clientOf("HTTP/1.1", field), small)).code).toBe(200);
-    expect(Math.round(memory.total / MB)).toBe(4);
+    expect([isRead, Math.round(memory.total / MB)]).toEqual([false, 4]);
     for (const socket of stalled) socket.destroy();
     expect((await large).body.toString()).toBe(String(MB));
     await until("nothing is counted", async () => memory.total === 0);

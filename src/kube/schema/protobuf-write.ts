@@ -207,15 +207,15 @@ export function encodeProtobuf(object: KubeObject | JsonObject, kind: KindSchema
 /** What follows the object: an empty content encoding and content type. */
 const FRAME_TAIL = Uint8Array.of(3 * 8 + LENGTH, 0, 4 * 8 + LENGTH, 0);
 
-/** The bytes before and after the items of a list, which take `itemsBytes`. `list` has none; they are the last field of every list. */
+/** The bytes before and after the items of a list, which take `itemsBytes`. `list` has none: they follow its other fields. */
 export const encodeListFrame = (list: KubeObject, kind: KindSchema, itemsBytes: number): readonly [head: Bytes, tail: Bytes] => [
   writeFrame(new BackWriter(), list as JsonObject, kind, itemsBytes),
   FRAME_TAIL,
 ];
 /** One item as it is written within a list of this kind. */
 export function encodeListItem(item: Json, kind: KindSchema): Bytes {
-  const items = builtinRoot(kind).wire.at(-1);
-  check(items !== undefined && items.kind !== "inline" && items.field.name === "items", "the items are the last field of a list");
+  const items = builtinRoot(kind).wire.find((one) => one.kind !== "inline" && one.field.name === "items");
+  check(items !== undefined && items.kind !== "inline", "a list has items");
   const w = new BackWriter();
   writeField(w, items.field, [item]);
   return w.bytes();

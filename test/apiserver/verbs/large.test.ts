@@ -5,6 +5,7 @@ import { YAML_TOKENS_MAX } from "../../../src/base/yaml/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import {
   allKinds,
+  decodeProtobuf,
   encodeListFrame,
   encodeListItem,
   encodeProtobuf,
@@ -116,6 +117,7 @@ test("every kind of list can be written in pieces of protobuf", () => {
     const list = { kind: kind.gvk.kind, apiVersion: "v1", metadata: { resourceVersion: "1" } };
     const item = encodeListItem({}, kind);
     const [head, tail] = encodeListFrame(list, kind, item.length);
-    expect(Buffer.concat([head, item, tail]), kind.gvk.kind).toEqual(encodeProtobuf({ ...list, items: [{}] }, kind));
+    const inOnePiece = encodeProtobuf({ ...list, items: [{}] }, kind);
+    expect(decodeProtobuf(Buffer.concat([head, item, tail]), kind)).toEqual(decodeProtobuf(inOnePiece, kind));
   }
 });
