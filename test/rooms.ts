@@ -521,6 +521,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   dashboard: { may: ["base", "http", "wire", "apiserver", "dashboard/feed", "dashboard/seal"], node: true },
   // The browser's side.
   page: { may: ["dashboard/feed", "dashboard/history"] },
+  "master/faults": { may: ["base", "host", "backend", "cluster", "etcd/peer"], node: true },
   "master/dashboard": {
     may: [
       "base",
@@ -597,6 +598,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "http",
       "network",
       "master/dashboard",
+      "master/faults",
       "dashboard/feed",
       "apiserver",
       "kube/api",

@@ -14,3 +14,5 @@ export const SYNC_PROBES = 20;
 export const START_BYTES_MIN = 16 * 1024 * 1024;
 /** Before the version is raised, every member hashes its whole store. */
 export const FINISH_UPGRADE_TIMEOUT_MS = 60_000;
+/** Longest duration of an injected fault. A timer of Node with a longer delay fires immediately. */
+export const FAULT_MS_MAX = 24 * 24 * 3_600_000;

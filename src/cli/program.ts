@@ -296,8 +296,24 @@ function addFaults(program: Command, out: Out, done: Done): void {
     .description("delay everything between a master and the others, such as 200ms")
     .option("--for <duration>", "heal by itself after it, such as 10s")
     .action(async (name, delay, flags) => done(await (await faults()).slow([name], delay, flags, out)));
+  const timed = (usage: string): Command =>
+    choosesCluster(program.command(usage)).option("--for <duration>", "heal by itself after it, such as 10s");
+  timed("cut <from> <to>")
+    .description("cut the link between two masters; both still reach the others")
+    .option("--one-way", "only what the first sends to the second is lost")
+    .action(async (from, to, flags) => done(await (await faults()).cut([from, to], flags, out)));
+  timed("disk <name>")
+    .description("make a master's disk slow, or let it hang")
+    .option("--slow <delay>", "each sync of its log and state takes so much longer, such as 300ms")
+    .option("--hang", "writes and syncs wait until the disk is healed")
+    .action(async (name, flags) => done(await (await faults()).disk(name, flags, out)));
+  timed("clock <name> <offset>")
+    .description("let a master's wall clock jump, such as +5m or -5m")
+    // -5m looks like an option. A real unknown option is still refused, as an argument too many.
+    .allowUnknownOption()
+    .action(async (name, offset, flags) => done(await (await faults()).clock(name, offset, flags, out)));
   choosesCluster(program.command("heal"))
-    .description("end all partitions and delays")
+    .description("end all injected faults: of links, disks and clocks")
     .action(async (flags) => done(await (await faults()).heal(flags, out)));
 }
 

@@ -20,6 +20,8 @@ export interface MasterStatus {
   readonly upMs: number;
   readonly walBytes: number;
   readonly faults: readonly PeerFaultView[];
+  /** Missing before 0.4.0. */
+  readonly ownFaults?: OwnFaults;
   readonly peers: readonly {
     readonly name: string;
     readonly up: boolean;
@@ -48,6 +50,22 @@ export interface PeerFaultView {
   readonly peer: string;
   readonly drop: boolean;
   readonly delayMs: number;
+  /** With `drop`: only what goes to the peer is lost. */
+  readonly isOneWay?: boolean;
+}
+
+export type DiskFault = { readonly kind: "hang" } | { readonly kind: "slow"; readonly delayMs: number };
+/** Injected into a master's disk and wall clock. */
+export interface OwnFaults {
+  readonly disk?: DiskFault;
+  readonly clockOffsetMs?: number;
+}
+
+/** Requests by their paths. They are not fields of `FaultRequest`, because a master before 0.4.0 would ignore those; it refuses these. */
+export interface FaultRequests {
+  readonly "/faults/one-way": { readonly peer: string; readonly forMs?: number };
+  readonly "/faults/disk": { readonly fault: DiskFault; readonly forMs?: number };
+  readonly "/faults/clock": { readonly offsetMs: number; readonly forMs?: number };
 }
 
 /** POST /faults. `forMs`: the master ends the fault by itself, even if the client that requested it is gone. Peers by name. */

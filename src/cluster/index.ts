@@ -38,12 +38,15 @@ export { type ContainerNode, containerNodeNames, containerNodes, firstName } fro
 export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.js";
 export {
   type ClusterMember,
+  type DiskFault,
   type FaultRequest,
+  type FaultRequests,
   type MasterFailure,
   type MasterMessage,
   type MasterProgram,
   type MasterStatus,
   type NamesRequest,
+  type OwnFaults,
   type PeerFaultView,
   type ProbeAnswer,
   SERVE,

@@ -30,6 +30,8 @@ export interface ApiArguments {
   readonly tracingConfig?: string;
   readonly schedulerConfig?: string;
   readonly bootstrapSigner?: boolean;
+  /** Shared memory: how far `trimast clock` has moved the wall clock. */
+  readonly clockOffsetMs?: Float64Array;
 }
 
 /** To the thread. */

@@ -8,6 +8,7 @@ import type { Log, LogFields, LogLevel } from "../host/index.js";
 import { collectByLoad, createNodeClock, createNodeRandom } from "../host/node/index.js";
 import { serveApi } from "./api.js";
 import type { ApiArguments, ApiNews, ApiOrder } from "./api-messages.js";
+import { offsetClock } from "./faults/index.js";
 
 /**
  * The thread of a master in which the API and the loops run. The store has the main thread to itself: reading a large object may take a second,
@@ -78,7 +79,7 @@ let links: ToldLinks | undefined;
 let running: Promise<RunningApiServer> | undefined;
 
 function begin({ paths, down }: Extract<ApiOrder, { readonly kind: "begin" }>): Promise<RunningApiServer> {
-  const clock = createNodeClock();
+  const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
   links = new ToldLinks(down);
   const { name, loops, schedulerConfig, bootstrapSigner = false, dashboard, dashboardFd, ...serving } = args;
   return serveApi({

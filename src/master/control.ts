@@ -2,6 +2,7 @@ import { check, filled, hexId, type MemberId, memberId } from "../base/index.js"
 import {
   type ControlServer,
   type FaultRequest,
+  type FaultRequests,
   type MasterStatus,
   type PeerFaultView,
   type ProbeAnswer,
@@ -13,11 +14,13 @@ import {
 } from "../cluster/index.js";
 import type { StoreFrame } from "../dashboard/feed/index.js";
 import { PUBLISHED_SPEAKS, type StoreMember } from "../etcd/member/index.js";
+import type { MasterFaults } from "./faults/index.js";
 
 export interface ControlOptions {
   readonly socket: string;
   readonly name: string;
   readonly member: StoreMember;
+  readonly faults: MasterFaults;
   /** The client port is not open yet, because the member started without a state. */
   readonly isWaiting?: () => boolean;
   readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
@@ -26,13 +29,21 @@ export interface ControlOptions {
 
 /** What people and the supervisor ask of one master while it runs. */
 export async function openControl(options: ControlOptions): Promise<ControlServer> {
-  const faults = new Faults(options.member);
   return serveControl(options.socket, {
     "GET /status": () => statusOf(options),
     "GET /store": () => storeOf(options.member),
     "POST /faults": (body) => {
-      faults.apply(body as FaultRequest);
+      setLinks(options, body as FaultRequest);
       return { faults: faultsOf(options.member) };
+    },
+    "POST /faults/one-way": (body) => cutOneWay(options, body as FaultRequests["/faults/one-way"]),
+    "POST /faults/disk": (body) => {
+      const { fault, forMs } = body as FaultRequests["/faults/disk"];
+      options.faults.setDisk(fault, forMs);
+    },
+    "POST /faults/clock": (body) => {
+      const { offsetMs, forMs } = body as FaultRequests["/faults/clock"];
+      options.faults.setClock(offsetMs, forMs);
     },
     "POST /probe": () => probe(options),
     "POST /start": (body) => options.start(body as StartOthersRequest),
@@ -46,7 +57,7 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
 
 export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
 
-export function statusOf({ member, name, isWaiting }: ControlOptions): MasterStatus {
+export function statusOf({ member, name, isWaiting, faults }: ControlOptions): MasterStatus {
   const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
   const cpu = process.cpuUsage();
@@ -67,6 +78,7 @@ export function statusOf({ member, name, isWaiting }: ControlOptions): MasterSta
     upMs: Math.round(process.uptime() * 1_000),
     walBytes: member.walBytes(),
     faults: faultsOf(member),
+    ownFaults: faults.own,
     peers: member.peers.views().map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages) })),
     members: member.state.members.list().map(({ name, peerUrls, isLearner }) => ({ name, peerUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
@@ -107,32 +119,18 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
   return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };
 }
 
-/** Injected faults with their end: a partition heals even if the command that made it has been killed. */
-class Faults {
-  readonly #member: StoreMember;
-  readonly #ends = new Map<MemberId, NodeJS.Timeout>();
-
-  constructor(member: StoreMember) {
-    this.#member = member;
+function setLinks({ member, faults }: ControlOptions, request: FaultRequest): void {
+  if ("clear" in request) return faults.heal(member.peers);
+  const { peers, drop, delayMs, forMs } = request;
+  for (const { id, fault } of member.peers.views()) {
+    if (peers !== "all" && !peers.includes(nameOf(member, id))) continue;
+    const dropped = drop === undefined ? { drop: false, ...fault } : { drop };
+    faults.setLink(member.peers, id, { ...dropped, delayMs: delayMs ?? fault?.delayMs ?? 0 }, forMs);
   }
+}
 
-  apply(request: FaultRequest): void {
-    const views = this.#member.peers.views();
-    if ("clear" in request) {
-      for (const v of views) this.#set(v.id, undefined);
-      return;
-    }
-    const wanted = request.peers;
-    const chosen = wanted === "all" ? views : views.filter((v) => wanted.includes(nameOf(this.#member, v.id)));
-    for (const v of chosen) {
-      this.#set(v.id, { drop: request.drop ?? v.fault?.drop ?? false, delayMs: request.delayMs ?? v.fault?.delayMs ?? 0 });
-      if (request.forMs !== undefined) this.#ends.set(v.id, setTimeout(() => this.#set(v.id, undefined), request.forMs).unref());
-    }
-  }
-
-  #set(id: MemberId, fault: { readonly drop: boolean; readonly delayMs: number } | undefined): void {
-    clearTimeout(this.#ends.get(id));
-    this.#ends.delete(id);
-    this.#member.setFault(id, fault);
-  }
+function cutOneWay({ member, faults }: ControlOptions, { peer, forMs }: FaultRequests["/faults/one-way"]): void {
+  const view = member.peers.views().find(({ id }) => nameOf(member, id) === peer);
+  if (view === undefined) throw new Error(`${peer} is no member of the cluster`);
+  faults.setLink(member.peers, view.id, { drop: true, isOneWay: true, delayMs: view.fault?.delayMs ?? 0 }, forMs);
 }

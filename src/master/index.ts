@@ -1,5 +1,6 @@
 export type { MasterArguments } from "../cluster/index.js";
 export { BackupUnreadable } from "./backup-record.js";
+export { MasterFaults } from "./faults/index.js";
 export { type ProxyOptions, startProxy } from "./grpc-proxy.js";
 export { clusterIdOf, memberIdOf } from "./ids.js";
 export { type Imported, type ImportOptions, importEtcd } from "./import.js";

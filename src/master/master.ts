@@ -32,6 +32,7 @@ import type { ApiArguments } from "./api-messages.js";
 import { type ApiThread, laterApiThread, startApiThread } from "./api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { openClientPorts, servingOf } from "./client-ports.js";
+import { MasterFaults, offsetClock } from "./faults/index.js";
 import { warnOfEtcd } from "./foreign.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
@@ -71,6 +72,8 @@ export interface MasterOptions {
   readonly apiFd?: number;
   readonly dashboard?: string;
   readonly dashboardFd?: number;
+  /** Through it the caller slows this master's disk, moves its clock and cuts its links. */
+  readonly faults?: MasterFaults;
   /** Resolves when a master with `apiFd` may begin its API. */
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
@@ -95,13 +98,16 @@ export interface RunningMaster {
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
-export async function startMaster(options: MasterOptions): Promise<RunningMaster> {
+type StartOptions = MasterOptions & { readonly faults: MasterFaults };
+
+export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
+  const options: StartOptions = { ...given, faults: given.faults ?? new MasterFaults() };
   const spec = options.cluster.masters.find((m) => m.name === options.name);
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
   refuseUnfinishedRestore(options.dataDir);
   refuseBeyondLimits(spec, options.cluster.store);
-  const disk = await createNodeDisk(options.dataDir);
+  const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
   const thread = apiThread(options, spec);
@@ -115,11 +121,12 @@ export async function startMaster(options: MasterOptions): Promise<RunningMaster
 }
 
 /** Loads its program while the store opens; undefined for a master without an API. */
-function apiThread(options: MasterOptions, spec: MasterSpec): ApiThread | undefined {
+function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
   const { log, fatal, loaded = () => {} } = options;
   const args = apiArguments(options, spec);
   if (args === undefined) loaded(true);
-  const thread = args && { args, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
+  const { clockOffsetMs } = options.faults;
+  const thread = args && { args: { ...args, clockOffsetMs }, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
   return thread && (options.mayServe === undefined ? startApiThread(thread) : laterApiThread(thread, options.mayServe));
 }
 
@@ -131,11 +138,11 @@ const AS_ROOT = { user: "root" } as const;
 const MEMBER_LIST_PATH = "/etcdserverpb.Cluster/MemberList";
 
 async function run(
-  options: MasterOptions,
+  options: StartOptions,
   spec: MasterSpec,
   at: { readonly disk: Host["disk"]; readonly lock: DiskLock; readonly thread: ApiThread | undefined },
 ): Promise<RunningMaster> {
-  const clock = createNodeClock();
+  const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   // A joining member knows only the others' peer addresses (--initial-cluster), and asks them for its own id.
   const asked: { memberList?: (request: Bytes) => Promise<Bytes> } = {};
   const log = options.log.with({ member: spec.name });
@@ -184,6 +191,7 @@ async function run(
     frontFd: () => at.thread?.frontFd(),
     stop: async (how = { transfer: true }) => {
       renewal?.stop();
+      options.faults.setDisk(undefined);
       await at.thread?.stop();
       await member.stop(how);
       await Promise.all(clientPorts.map((p) => p.close()));
@@ -199,7 +207,7 @@ interface MemberParts {
   readonly metrics: Metrics;
 }
 
-function openMember(options: MasterOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
+function openMember(options: StartOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
   const { log, disk } = host;
   const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   return StoreMember.open({
@@ -207,7 +215,7 @@ function openMember(options: MasterOptions, { host, config, guard, metrics }: Me
     config,
     walDirectory: WAL_DIRECTORY,
     beforeBirth: () => guard.beforeBirth(),
-    openBackend: async () => metrics.timedBackend(await openLevelBackend({ log, disk, ...backendAt })),
+    openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
     discardBackend: async () => void (await setAside(disk, backendAt.directory)),
     openWal: async (from) => {
       const opened = await openWal(from);
@@ -216,7 +224,7 @@ function openMember(options: MasterOptions, { host, config, guard, metrics }: Me
     createWal: async (from) => metrics.timedWal(await createWal(from)),
     createRaft,
     beginLoad,
-    auth: createAuth(options.cluster.store),
+    auth: createAuth(options.cluster.store, () => host.clock.wallMs()),
     mvccRange: { from: MVCC_FROM, to: MVCC_TO },
     sha256: newSha256,
     sha1: (data: Bytes) => sha1(data),

@@ -17,6 +17,7 @@ import type { Log } from "../host/index.js";
 import { collectByLoad, createNodeLog, optimizeLater } from "../host/node/index.js";
 import { WalCorrupt, WalTooNew } from "../wal/index.js";
 import { nameOf, openControl } from "./control.js";
+import { MasterFaults } from "./faults/index.js";
 import { DirectoryLocked, type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
 
@@ -38,6 +39,7 @@ export async function runMaster(
   };
   const running: { master?: RunningMaster; control?: ControlServer } = {};
   const stop = stopper(running);
+  const faults = new MasterFaults();
   process.on("SIGTERM", () => stop({ transfer: true }));
   process.on("SIGINT", () => stop({ transfer: true }));
   if (args.attached) process.on("disconnect", () => stop({ transfer: false }));
@@ -48,7 +50,7 @@ export async function runMaster(
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
     const start = (request: StartOthersRequest) => startOthers(request, { clusterDir: args.clusterDir, frontFd: frontFd() });
     const isWaiting = (): boolean => running.master === undefined;
-    running.control = await openControl({ socket: args.controlSocket, name: args.name, member, isWaiting, start, stop });
+    running.control = await openControl({ socket: args.controlSocket, name: args.name, member, faults, isWaiting, start, stop });
     controlled();
   };
   // The wait lasts as long as the others are down: `status` must be able to tell.
@@ -57,7 +59,7 @@ export async function runMaster(
     tell({ kind: "waiting" });
     return control(member);
   };
-  const master = await startMaster({ ...args, ...mayServe, log, loaded, waiting, fatal: (error) => die(log, error), removed });
+  const master = await startMaster({ ...args, ...mayServe, log, faults, loaded, waiting, fatal: (error) => die(log, error), removed });
   running.master = master;
   const { member } = master;
   await control(member);

@@ -43,16 +43,21 @@ export async function kill(who: string, flags: KillFlags, out: Out): Promise<Exi
   return EXIT.done;
 }
 
+/** A master's name for a name, `leader` or `follower`. `taken`: followers that the command has chosen already. */
+export function resolveName(view: ClusterView, who: string, taken: readonly string[] = []): string {
+  const { leader } = view.quorum;
+  const isRole = who === "leader" || (who === "follower" && !view.members.some((m) => m.name === who));
+  const nodes = view.nodes?.map((node) => node.name);
+  if (!isRole) return masterName(view.file.spec, who, nodes);
+  if (leader === null) throw new CliError("TE0203", "there is no leader now", { fix: "trimast wait --for=leader" });
+  if (who === "leader") return leader;
+  const follower = view.members.find((m) => m.state === "running" && m.status?.role === "follower" && !taken.includes(m.name));
+  if (follower === undefined) throw new CliError("TE0203", "no such follower runs on this machine", { fix: "trimast status" });
+  return follower.name;
+}
+
 export function chosen(view: ClusterView, who: string): MemberView {
-  const name =
-    who === "leader"
-      ? view.quorum.leader
-      : masterName(
-          view.file.spec,
-          who,
-          view.nodes?.map((node) => node.name),
-        );
-  if (name === null) throw new CliError("TE0203", "there is no leader now", { fix: "trimast wait --for=leader" });
+  const name = resolveName(view, who);
   const member = view.members.find((m) => m.name === name);
   if (member?.state === "removed") throw new CliError("TE0203", `${name} was removed from the cluster`, { fix: "trimast status" });
   if (member?.process === undefined && (member?.state === "connected" || member?.state === "unreachable"))

@@ -85,6 +85,8 @@ export interface Fault {
   readonly members: readonly [string, string];
   readonly drop: boolean;
   readonly delayMs: number;
+  /** Only what this one sends is lost. */
+  readonly onlyFrom?: string;
 }
 
 /** Injected faults, each pair once. */
@@ -94,10 +96,26 @@ export function faultsIn(view: ClusterView): readonly Fault[] {
     for (const f of m.status?.faults ?? []) {
       const pair = [m.name, f.peer].sort() as [string, string];
       const before = faults.get(pair.join());
-      faults.set(pair.join(), { members: pair, drop: f.drop || before?.drop === true, delayMs: Math.max(f.delayMs, before?.delayMs ?? 0) });
+      const drop = f.drop || before?.drop === true;
+      const onlyFrom = f.drop ? (f.isOneWay && !before?.drop ? m.name : undefined) : before?.onlyFrom;
+      const delayMs = Math.max(f.delayMs, before?.delayMs ?? 0);
+      faults.set(pair.join(), { members: pair, drop, delayMs, ...(onlyFrom === undefined ? {} : { onlyFrom }) });
     }
   }
   return [...faults.values()];
+}
+
+function describeFault({ members, drop, delayMs, onlyFrom }: Fault): string {
+  if (onlyFrom !== undefined) return `what ${onlyFrom} sends to ${members.find((name) => name !== onlyFrom)} is lost`;
+  return `${members.join(" and ")} are ${drop ? "cut off from each other" : `slowed by ${delayMs} ms`}`;
+}
+
+function describeOwnFaults({ name, status }: MemberView): readonly string[] {
+  const { disk, clockOffsetMs: ms } = status?.ownFaults ?? {};
+  return [
+    ...(disk === undefined ? [] : [`the disk of ${name} ${disk.kind === "hang" ? "hangs" : `is slowed by ${disk.delayMs} ms`}`]),
+    ...(ms === undefined ? [] : [`the clock of ${name} is ${Math.abs(ms) / 1_000} s ${ms > 0 ? "ahead" : "behind"}`]),
+  ];
 }
 
 /** Components with processes of their own that do not run, while masters do. Nodes with containers are known by their own names. */
@@ -143,9 +161,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   if (livingMasters(view.file).length > 0)
     for (const { name, state } of view.nodes ?? [])
       if (state === "down") broken.push({ what: `${name} is down`, fix: `trimast start ${name}` });
-  for (const f of faultsIn(view)) {
-    const pair = f.members.join(" and ");
-    broken.push({ what: f.drop ? `${pair} are cut off from each other` : `${pair} are slowed by ${f.delayMs} ms`, fix: "trimast heal" });
-  }
+  for (const what of [...faultsIn(view).map(describeFault), ...view.members.flatMap(describeOwnFaults)])
+    broken.push({ what, fix: "trimast heal" });
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }

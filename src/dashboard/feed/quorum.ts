@@ -37,6 +37,8 @@ export interface MemberNow {
   readonly upMs: number;
   readonly walBytes: number;
   readonly links: readonly LinkFrame[];
+  /** A fault was injected into its disk or its clock. */
+  readonly hasOwnFault?: boolean;
 }
 /** From this member to another one. */
 export interface LinkFrame {
@@ -49,7 +51,21 @@ export interface LinkFrame {
 }
 
 /** POST /masters/NAME with one of these, or /nodes/NAME with those that a node knows. */
-export const ACTS = ["kill", "pause", "resume", "cut", "slow", "heal", "start", "restart"] as const;
+export const ACTS = [
+  "kill",
+  "pause",
+  "resume",
+  "cut",
+  "slow",
+  "cutLink",
+  "cutOneWay",
+  "slowDisk",
+  "hangDisk",
+  "jumpClock",
+  "heal",
+  "start",
+  "restart",
+] as const;
 export type Act = (typeof ACTS)[number];
 export type NodeAct = Extract<Act, "kill" | "start" | "restart">;
 export const isAct = (text: string): text is Act => (ACTS as readonly string[]).includes(text);

@@ -81,6 +81,8 @@ export interface PeerAddress {
 export interface PeerFault {
   readonly drop: boolean;
   readonly delayMs: number;
+  /** With `drop`: only what this member sends vanishes. */
+  readonly isOneWay?: boolean;
 }
 
 export type CallOutcome = Answer | "unreachable";
@@ -116,6 +118,7 @@ interface Peer {
   sentBytes: number;
   receivedBytes: number;
   dropped: number;
+  heardFrames: number;
   /** Raft messages that were sent, by kind. */
   readonly messages: Map<Message["kind"], number>;
 }
@@ -133,6 +136,8 @@ export interface PeerView {
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly droppedFrames: number;
+  /** Frames of the peer that arrived on any link, and that no injected fault dropped. */
+  readonly heardFrames: number;
   readonly messages: ReadonlyMap<Message["kind"], number>;
   readonly fault: PeerFault | undefined;
 }
@@ -184,6 +189,7 @@ export class Peers {
       sentBytes: 0,
       receivedBytes: 0,
       dropped: 0,
+      heardFrames: 0,
       messages: new Map(),
     };
     this.#peers.set(m.id, peer);
@@ -202,6 +208,7 @@ export class Peers {
       sentBytes: p.sentBytes,
       receivedBytes: p.receivedBytes,
       droppedFrames: p.dropped,
+      heardFrames: p.heardFrames,
       messages: p.messages,
       fault: p.fault,
     }));
@@ -260,7 +267,7 @@ export class Peers {
           return;
         }
         from.receivedBytes += bytes.length;
-        this.#withFault(from, () => this.#onIncoming(from as Peer, link, frame));
+        this.#withFault(from, "in", () => this.#onIncoming(from as Peer, link, frame));
       },
       onClose: () => {
         this.#links.delete(link);
@@ -330,6 +337,7 @@ export class Peers {
 
   #onIncoming(peer: Peer, link: Link, frame: Frame): void {
     if (this.#stopped) return;
+    peer.heardFrames++;
     if (frame.batch) this.#onBatch(peer, frame.batch.message.map(fromWire));
     else if (frame.call) {
       const number = frame.call.number;
@@ -342,7 +350,7 @@ export class Peers {
   }
 
   #reply(peer: Peer, link: Link, frame: FrameInit): void {
-    this.#withFault(peer, () => link.send(Frame.bytes(frame)));
+    this.#withFault(peer, "out", () => link.send(Frame.bytes(frame)));
   }
 
   #onBatch(peer: Peer, messages: readonly (Message | "malformed")[]): void {
@@ -379,7 +387,8 @@ export class Peers {
     if (frame === undefined) return link.close();
     if (peer.state.kind === "dialling") return this.#greeted(peer, link, frame.hello);
     peer.receivedBytes += bytes.length;
-    this.#withFault(peer, () => {
+    this.#withFault(peer, "in", () => {
+      peer.heardFrames++;
       if (frame.answer) this.#settle(peer, frame.answer.number, frame.answer);
       else if (frame.snapshotAnswer) this.#options.handlers.snapshotAnswer(peer.id, frame.snapshotAnswer);
     });
@@ -487,17 +496,19 @@ export class Peers {
       if (outcome !== "sent") peer.dropped++;
       return outcome === "sent";
     }
-    this.#withFault(peer, () => link.send(bytes));
+    this.#withFault(peer, "out", () => link.send(bytes));
     return true;
   }
 
-  #withFault(peer: Peer, run: () => void): void {
+  #withFault(peer: Peer, way: "in" | "out", run: () => void): void {
     const fault = peer.fault;
     if (fault === undefined) return run();
-    if (fault.drop || peer.delayed >= DELAYED_FRAMES_MAX) {
+    const isLost = fault.drop && (way === "out" || fault.isOneWay !== true);
+    if (isLost || peer.delayed >= DELAYED_FRAMES_MAX) {
       peer.dropped++;
       return;
     }
+    if (fault.isOneWay && fault.delayMs === 0) return run();
     peer.delayed++;
     this.#options.clock.after(fault.delayMs, () => {
       peer.delayed--;

@@ -24,12 +24,12 @@ const JWT_TTL_MS = 5 * 60_000;
 const TOKEN_TTL_MS = 300_000;
 
 /** The costly and secret part of auth on this machine. Throws AuthOptionsError for options or keys that cannot be used. */
-export const createAuth = (settings: AuthSettings): AuthParts => ({
+export const createAuth = (settings: AuthSettings, wallMs: () => number = Date.now): AuthParts => ({
   passwords: createPasswords(settings.bcryptCost),
-  tokens: tokensOf(settings),
+  tokens: tokensOf(settings, wallMs),
 });
 
-function tokensOf({ authToken, authTokenTtlMs }: AuthSettings): Tokens {
+function tokensOf({ authToken, authTokenTtlMs }: AuthSettings, wallMs: () => number): Tokens {
   const [kind = "", ...given] = authToken.split(",");
   const options = optionsOf(given);
   switch (kind) {
@@ -38,7 +38,7 @@ function tokensOf({ authToken, authTokenTtlMs }: AuthSettings): Tokens {
     case "jwt": {
       const file = (name: string): Buffer | undefined => readOption(options.get(name));
       const [publicKey, privateKey] = [file("pub-key"), file("priv-key")];
-      return createJwt({ method: options.get("sign-method") ?? "", ttlMs: ttlOf(options.get("ttl")), publicKey, privateKey });
+      return createJwt({ method: options.get("sign-method") ?? "", ttlMs: ttlOf(options.get("ttl")), publicKey, privateKey }, wallMs);
     }
     case "":
       // No tokens at all: only certificates identify users.

@@ -3,6 +3,7 @@ import {
   containerNodes,
   controlPost,
   type FaultRequest,
+  type FaultRequests,
   killNode,
   livingMasters,
   readClusterFile,
@@ -21,12 +22,14 @@ export class ActRefused extends Error {
 export interface Asked {
   readonly act: Act;
   readonly name: string;
-  /** For `slow`. */
+  /** For `slow` and `slowDisk`. */
   readonly delayMs?: number;
+  /** For `cutLink` and `cutOneWay`: the link's other end. */
+  readonly peer?: string;
 }
 
 /** Does to one master what the command line's verb of that name does. */
-export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS }: Asked): Promise<void> {
+export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS, peer }: Asked): Promise<void> {
   const file = readClusterFile(dataDir);
   if (file?.spec.masters.some((m) => m.name === name) !== true) throw new ActRefused(`no master named ${name}`);
   const others = file.spec.masters.map((m) => m.name).filter((n) => n !== name);
@@ -41,6 +44,16 @@ export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS }: A
       return bothWays(file, { name, others, fault: { drop: true } });
     case "slow":
       return inject(file, [name], { peers: "all", delayMs });
+    case "cutLink":
+      return bothWays(file, { name, others: [otherEnd(others, peer)], fault: { drop: true } });
+    case "cutOneWay":
+      return injectInto(file, name, "/faults/one-way", { peer: otherEnd(others, peer) });
+    case "slowDisk":
+      return injectInto(file, name, "/faults/disk", { fault: { kind: "slow", delayMs } });
+    case "hangDisk":
+      return injectInto(file, name, "/faults/disk", { fault: { kind: "hang" } });
+    case "jumpClock":
+      return injectInto(file, name, "/faults/clock", { offsetMs: JUMP_MS });
     case "heal":
       return inject(file, [name, ...others], { clear: true });
     case "start":
@@ -50,6 +63,23 @@ export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS }: A
   }
 }
 const SLOW_MS = 200;
+const JUMP_MS = 5 * 60_000;
+
+function otherEnd(others: readonly string[], peer: string | undefined): string {
+  if (peer === undefined || !others.includes(peer)) throw new ActRefused(`"peer" must be one of ${others.join(", ")}`);
+  return peer;
+}
+
+async function injectInto<Path extends keyof FaultRequests>(
+  file: ClusterFile,
+  name: string,
+  path: Path,
+  request: FaultRequests[Path],
+): Promise<void> {
+  const master = livingMasters(file).find((m) => m.name === name);
+  if (master === undefined) throw new ActRefused(`${name} does not run on this machine`);
+  await controlPost(master.socket, path, request);
+}
 
 /** The same for a node that runs containers. */
 export async function actOnNode(dataDir: string, { act, name }: Asked): Promise<void> {

@@ -1,7 +1,7 @@
 import type { PathHandler } from "../../apiserver/index.js";
 import { utf8, utf8Text } from "../../base/index.js";
 import { controlPost, controlSocketPath, kubeconfigPath, type ProbeAnswer } from "../../cluster/index.js";
-import { isAct } from "../../dashboard/feed/index.js";
+import { ACTS, isAct } from "../../dashboard/feed/index.js";
 import type { Sources } from "../../dashboard/index.js";
 import type { EtcdApi } from "../../etcd/api/index.js";
 import type { BytesResponse } from "../../http/types.js";
@@ -77,15 +77,15 @@ const PULSE_MS_MAX = 2_000;
 
 async function order(act: typeof actOn, { dataDir }: PathParts, name: string, body: string): Promise<BytesResponse> {
   const asked = askedIn(body);
-  if (asked === undefined) return refused(400, 'POST {"act": "kill"}, or pause, resume, cut, slow, heal, start, restart');
+  if (asked === undefined) return refused(400, `POST {"act": "kill"}, or ${ACTS.slice(1).join(", ")}`);
   await act(dataDir, { ...asked, name });
   return json(200, {});
 }
 function askedIn(text: string): Omit<Parameters<typeof actOn>[1], "name"> | undefined {
   try {
-    const { act, delayMs } = JSON.parse(text) as { readonly act?: unknown; readonly delayMs?: unknown };
+    const { act, delayMs, peer } = JSON.parse(text) as Readonly<Partial<Record<"act" | "delayMs" | "peer", unknown>>>;
     if (typeof act !== "string" || !isAct(act)) return undefined;
-    return typeof delayMs === "number" && delayMs > 0 ? { act, delayMs } : { act };
+    return { act, ...(typeof delayMs === "number" && delayMs > 0 ? { delayMs } : {}), ...(typeof peer === "string" ? { peer } : {}) };
   } catch {
     return undefined;
   }

@@ -33,6 +33,7 @@ const nowOf = (s: MasterStatus, rssBytes: number): MemberNow => ({
   cpuMicros: s.cpuMicros,
   upMs: s.upMs,
   walBytes: s.walBytes,
+  ...(Object.keys(s.ownFaults ?? {}).length > 0 ? { hasOwnFault: true } : {}),
   links: s.peers.map(({ name, up, sent = {} }): LinkFrame => {
     const fault = s.faults.find((f) => f.peer === name);
     return { to: name, up, isCut: fault?.drop === true, delayMs: fault?.delayMs ?? 0, sent };

@@ -29,7 +29,12 @@ export function Ring({ frame, chosen, choose }: RingProps) {
   const at = new Map(members.map((m, i) => [m.name, placeOf(i, members.length)]));
   const lines = new Map<string, LinkFrame & { readonly from: string }>();
   // Both ends tell of a connection; one of them may be down.
-  for (const m of members) for (const link of m.now?.links ?? []) lines.set([m.name, link.to].sort().join(" "), { from: m.name, ...link });
+  for (const m of members)
+    for (const link of m.now?.links ?? []) {
+      const pair = [m.name, link.to].sort().join(" ");
+      // Only the sender knows of a cut in one direction.
+      if (!lines.get(pair)?.isCut) lines.set(pair, { from: m.name, ...link });
+    }
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be a drawing.
     <svg class="ring" viewBox={`0 0 ${SIZE} ${SIZE}`} role="group" aria-label="Masters and their connections">

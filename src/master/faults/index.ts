@@ -1,0 +1,2 @@
+export { offsetClock } from "./clock.js";
+export { MasterFaults } from "./faults.js";
