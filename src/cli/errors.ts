@@ -216,6 +216,12 @@ export const ERRORS = {
     "The condition that was waited for did not come true before the timeout.",
     "trimast status",
   ),
+  TE0403: row(
+    EXIT.quorumLost,
+    "not served in time",
+    "The masters that were asked are silent, slow or cut off from the others. Whether the cluster has a quorum is unknown from here. A write may still be carried out.",
+    "trimast status",
+  ),
   TE0501: row(EXIT.failed, "no endpoint answers", "None of the client addresses takes a connection.", "trimast status"),
   TE0502: row(EXIT.failed, "the store refused the request", "The store's own words are above; they are etcd's.", "trimast kv --help"),
   TE0503: row(EXIT.usage, "the API refused the request", "Its own words are above.", "trimast kubectl get pods --all-namespaces"),

@@ -16,3 +16,5 @@ export const START_BYTES_MIN = 16 * 1024 * 1024;
 export const FINISH_UPGRADE_TIMEOUT_MS = 60_000;
 /** Longest duration of an injected fault. A timer of Node with a longer delay fires immediately. */
 export const FAULT_MS_MAX = 24 * 24 * 3_600_000;
+/** After a request has failed, each member gets so long to say whether it has a leader. */
+export const DIAGNOSIS_TIMEOUT_MS = 1_000;

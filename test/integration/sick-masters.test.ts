@@ -1,4 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { leaseId, utf8, utf8Text } from "../../src/base/index.js";
+import { putRequest, rangeRequest } from "../../src/etcd/api/index.js";
+import { RemoteEtcd } from "../../src/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { until } from "../kit/until.js";
 
@@ -41,5 +44,87 @@ describe("faults as commands", () => {
     expect(await trimast("cut", "follower", "follower")).toMatch(/nothing passes between (m\d) and (?!\1)m\d/);
     for (const args of ["cut m1 m1", "disk m1", "clock m1 +5m --bogus"])
       expect((await at.run([...args.split(" "), ...D])).code, args).toBe(2);
+  });
+});
+
+const WATCH = {
+  rangeEnd: new Uint8Array(),
+  startRevision: 0,
+  progressNotify: false,
+  prevKv: false,
+  filters: [],
+  fragment: false,
+  watchId: 0n,
+};
+const urlOf = (name: string): string => at.clusterFile("d").spec.masters.find((m) => m.name === name)?.clientUrls[0] ?? "";
+async function nameOf(role: string): Promise<string> {
+  const { members } = JSON.parse(await trimast("status", "-o", "json")) as { members: { name: string; role: string }[] };
+  return members.find((m) => m.role === role)?.name ?? "";
+}
+const clientFrom = (first: string): RemoteEtcd => new RemoteEtcd({ endpoints: [...new Set([first, "m1", "m2", "m3"])].map(urlOf) });
+
+describe("our client leaves its first endpoint", () => {
+  test.each([
+    { role: "follower", fault: ["pause"], undo: "resume" },
+    { role: "leader", fault: ["pause"], undo: "resume" },
+    { role: "follower", fault: ["partition"] },
+    { role: "leader", fault: ["partition"] },
+    { role: "follower", fault: ["disk", "--hang"] },
+    { role: "follower", fault: ["kill"], undo: "start" },
+  ])("$role, $fault", async ({ role, fault, undo }) => {
+    const victim = await nameOf(role);
+    const api = clientFrom(victim);
+    const key = utf8(`${role} ${fault}`);
+    const seen: string[] = [];
+    let isCreated = false;
+    const stream = api.watch(
+      {},
+      {
+        deliver: ({ created, events }) => {
+          isCreated ||= created;
+          seen.push(...events.map(({ kv }) => `${kv.version} ${utf8Text(kv.value)}`));
+        },
+        closed: (error) => void seen.push(`closed: ${error?.message}`),
+      },
+    );
+    try {
+      stream.create({ ...WATCH, key });
+      await until("the watcher is created", () => isCreated);
+      const { id } = await api.leaseGrant({}, { id: leaseId(0n), ttl: 600 });
+      let count = 0;
+      const put = () => api.put({}, putRequest({ key, value: utf8(String(++count)) }));
+      await put();
+      await trimast(...fault, victim);
+      const [read, renewal] = await Promise.all([api.range({}, rangeRequest({ key })), api.leaseKeepAlive({}, id), until("a put", put)]);
+      expect([read.count, renewal.ttl]).toEqual([1, 600]);
+      await put();
+      await until("the watch has the last write", () => seen.at(-1)?.endsWith(` ${count}`));
+      // Versions count the writes that were carried out: the watch has each once, and none was carried out twice.
+      expect(seen.map((line) => Number(line.split(" ")[0]))).toEqual(seen.map((_, i) => i + 1));
+      expect(new Set(seen.map((line) => line.split(" ")[1])).size).toBe(seen.length);
+    } finally {
+      stream.close();
+      api.close();
+      if (undo !== undefined) await trimast(undo, victim);
+    }
+  });
+
+  test("kv is served beside a paused master, and claims no lost quorum for its silence", async () => {
+    await trimast("pause", "m1");
+    try {
+      await trimast("kv", "put", "beside", "1", "--timeout", "30s");
+      const { code, stderr } = await at.run(["kv", "get", "beside", "--timeout", "300ms", "--endpoints", urlOf("m1"), ...D]);
+      expect([code, stderr]).toEqual([4, expect.stringContaining("TE0403")]);
+      expect(stderr).not.toContain("force-new-cluster");
+    } finally {
+      await trimast("resume", "m1");
+    }
+  });
+
+  test("without any quorum serializable reads go on, and kv knows", async () => {
+    await trimast("partition", "m1");
+    await trimast("cut", "m2", "m3");
+    await until("kv says so", async () => (await at.run(["kv", "put", "a", "3", "--timeout", "300ms", ...D])).stderr.includes("TE0401"));
+    await trimast("kv", "get", "a", "--serializable");
   });
 });

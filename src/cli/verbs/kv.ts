@@ -30,6 +30,7 @@ import {
 } from "../kv-values.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
+import { isQuorumLost } from "../quorum-lost.js";
 import { dataDirOf, pick } from "../resolve.js";
 import { secretOf } from "../secrets.js";
 import { durationOf } from "./faults.js";
@@ -85,7 +86,7 @@ export function userOf(flags: KvFlags): Credentials | undefined {
   return { name: user.slice(0, at), password: user.slice(at + 1) };
 }
 
-const QUORUM_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
+const UNSERVED_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
@@ -96,23 +97,26 @@ interface Call {
 
 export async function withStore(flags: KvFlags, run: (call: Call) => Promise<ExitCode>): Promise<ExitCode> {
   const endpoints = endpointsOf(flags);
-  const api = new RemoteEtcd(remotesFor(flags)(endpoints));
+  const remotes = remotesFor(flags);
+  const api = new RemoteEtcd(remotes(endpoints));
   const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
   try {
     return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
   } catch (error) {
-    throw explained(error, endpoints, timeoutMs);
+    const failure = explained(error, endpoints, timeoutMs);
+    const isLate = failure instanceof CliError && failure.code === "TE0403";
+    throw isLate && (await isQuorumLost(endpoints, remotes)) ? new CliError("TE0401", failure.message, { cause: error }) : failure;
   } finally {
     api.close();
   }
 }
 
 export function explained(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
-  if (error instanceof EtcdError && QUORUM_CODES.has(error.code)) return new CliError("TE0401", error.message, { cause: error });
+  if (error instanceof EtcdError && UNSERVED_CODES.has(error.code)) return new CliError("TE0403", error.message, { cause: error });
   if (!(error instanceof RemoteError)) return error;
   if (error.code === UNAVAILABLE) return new CliError("TE0501", `no answer from ${endpoints.join(", ")}`, { cause: error });
   if (error.code === DEADLINE_EXCEEDED)
-    return new CliError("TE0401", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
+    return new CliError("TE0403", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
   return new CliError("TE0502", error.message, { cause: error });
 }
 

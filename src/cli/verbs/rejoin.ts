@@ -166,7 +166,7 @@ function explain({ dataDir, master }: Target, error: unknown): unknown {
       fix: "if that one is gone for good: etcdctl member remove ID, then again",
       cause: error,
     });
-  if (!(error instanceof CliError && (error.code === "TE0401" || error.code === "TE0501"))) return error;
+  if (!(error instanceof CliError && (error.code === "TE0403" || error.code === "TE0501"))) return error;
   const force = `trimast master --name NAME --data-dir ${quoted(dataDir)} --force-new-cluster`;
   return new CliError("TE0401", `the other masters have no quorum: ${error.message}`, {
     fix: `start them. If a majority is lost for good, stop all, run ${force} for the one with the newest data, then ${rejoinCommand(dataDir, master.name)}`,

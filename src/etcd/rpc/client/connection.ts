@@ -1,100 +1,70 @@
-import { isIP } from "node:net";
-import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { asBuffer } from "../../../base/index.js";
-import { endpointOf } from "../../../host/index.js";
-import { type AuthenticateResponse, AuthService } from "../../../wire/gen/etcd-rpc.js";
+import { asBuffer, utf8 } from "../../../base/index.js";
+import type { Clock } from "../../../host/index.js";
+import { type AuthenticateResponse, AuthService, KVService } from "../../../wire/gen/etcd-rpc.js";
 import { Reader as ReaderClass } from "../../../wire/index.js";
-import { type CallContext, type Credentials, isUnavailable, RemoteError } from "../../api/index.js";
+import { type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
 import { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
+import { type ChannelOptions, clientOf } from "./channel.js";
+import { Endpoints } from "./endpoints.js";
+import { PROBE_MS_MAX, STREAM_SILENCE_MS, TRIES_PER_ENDPOINT } from "./limits.js";
 import { deferred, isStaleLogin, Login } from "./login.js";
+import { neverSent, type Outcome, UnaryCall } from "./unary.js";
 
 /** Calls that were refused for their token or its age, the first included. */
 const LOGIN_ATTEMPTS = 4;
+/** The key that `etcdctl endpoint health` reads. */
+const PROBE = { key: utf8("health"), countOnly: true } as const;
 
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** PEM contents. Without any of them the system's authorities are trusted. */
-export interface RemoteTls {
-  readonly ca?: Uint8Array;
-  readonly cert?: Uint8Array;
-  readonly key?: Uint8Array;
-  /** Certificates are not verified, for servers that made their own. */
-  readonly insecureSkipVerify?: boolean;
-}
+/** The machine's own time: a caller's `nowMs` only says how to read its deadlines. */
+export const CLOCK: Pick<Clock, "after" | "monotonicMs"> = {
+  monotonicMs: () => performance.now(),
+  after: (delayMs, run) => {
+    const timer = setTimeout(run, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
 
-export interface ConnectionOptions {
+export interface ConnectionOptions extends ChannelOptions {
   readonly endpoints: readonly string[];
   readonly nowMs: () => number;
-  readonly receiveBytesMax?: number;
-  /** For https and unixs endpoints; given, endpoints without a scheme are taken for https. */
-  readonly tls?: RemoteTls;
   /** Where auth is on: a token is fetched with it, and again when it is no longer taken. */
   readonly user?: Credentials;
 }
 
-function targetOf(url: string): string {
-  const endpoint = endpointOf(url);
-  if (endpoint.kind === "unix") return `unix:${endpoint.path}`;
-  return endpoint.host.includes(":") ? `[${endpoint.host}]:${endpoint.port}` : `${endpoint.host}:${endpoint.port}`;
+interface Request<Q, A> {
+  readonly method: ClientMethod<Q, A>;
+  readonly context: CallContext;
+  readonly request: Q;
 }
 
-function credentialsOf(url: string, tls: RemoteTls | undefined): grpc.ChannelCredentials {
-  const secure = endpointOf(url).secure || (tls !== undefined && !/^[a-z]+:\/\//.test(url));
-  if (!secure) return grpc.credentials.createInsecure();
-  const pem = (bytes: Uint8Array | undefined): Buffer | null => (bytes === undefined ? null : asBuffer(bytes));
-  const { ca, cert, key, insecureSkipVerify } = tls ?? {};
-  const unverified = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
-  const host = hostOf(url);
-  const verified = { checkServerIdentity: (_name: string, shown: PeerCertificate) => checkServerIdentity(host, shown) };
-  return grpc.credentials.createSsl(pem(ca), pem(key), pem(cert), insecureSkipVerify ? unverified : verified);
-}
-
-function hostOf(url: string): string {
-  const endpoint = endpointOf(url);
-  return endpoint.kind === "unix" ? LOCALHOST : endpoint.host;
-}
-const LOCALHOST = "localhost";
-/** RFC 6066: an address is no server name, and node warns of each. The certificate is held against the address all the same. */
-const targetName = (url: string): grpc.ChannelOptions =>
-  isIP(hostOf(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": targetOf(url) };
-
-const clientOf = (endpoint: string, { tls, receiveBytesMax }: ConnectionOptions): grpc.Client =>
-  new grpc.Client(targetOf(endpoint), credentialsOf(endpoint, tls), {
-    ...targetName(endpoint),
-    "grpc.max_receive_message_length": receiveBytesMax ?? -1,
-    "grpc.max_send_message_length": -1,
-    "grpc.initial_reconnect_backoff_ms": 50,
-    "grpc.max_reconnect_backoff_ms": 1_000,
-  });
-
-/** A gRPC connection to one of several endpoints; calls that may be repeated move to the next when one is away. */
+/** gRPC connections to several endpoints. Calls go to a healthy one; those that may be repeated move on when it is away or silent. */
 export class Connection implements Calls {
-  readonly #given: ConnectionOptions;
-  #endpoints: readonly string[];
-  #clients: readonly grpc.Client[];
+  readonly #endpoints: Endpoints<grpc.Client>;
+  readonly #probes = new Set<{ cancel(): void }>();
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
-  #at = 0;
 
   constructor(options: ConnectionOptions) {
     this.#nowMs = options.nowMs;
     if (options.user !== undefined) {
       this.#login = new Login(options.user, async (context, user) => (await this.authenticate(context, user)).token);
     }
-    this.#given = options;
-    this.#endpoints = options.endpoints;
-    this.#clients = options.endpoints.map((endpoint) => clientOf(endpoint, options));
+    const open = (url: string): grpc.Client => clientOf(url, options);
+    this.#endpoints = new Endpoints(options.endpoints, { clock: CLOCK, open, probe: (client) => this.#probe(client) });
+  }
+
+  /** How often a stream that broke is opened again; 0 if there is no other endpoint to go to. */
+  get resumesMax(): number {
+    const { count, isClosed } = this.#endpoints;
+    return count === 1 || isClosed ? 0 : count * TRIES_PER_ENDPOINT;
   }
 
   /** Goes on with these endpoints; false: they are the same. Streams to one that is gone end when it ends them. */
   moveTo(endpoints: readonly string[]): boolean {
-    const before = new Map(this.#endpoints.map((endpoint, i) => [endpoint, this.#clients[i] as grpc.Client]));
-    if (endpoints.length === before.size && endpoints.every((endpoint) => before.has(endpoint))) return false;
-    this.#clients = endpoints.map((endpoint) => before.get(endpoint) ?? clientOf(endpoint, this.#given));
-    this.#endpoints = endpoints;
-    for (const [endpoint, client] of before) if (!endpoints.includes(endpoint)) client.close();
-    return true;
+    return this.#endpoints.moveTo(endpoints);
   }
 
   /** `repeatable`: a read, which may be asked again elsewhere; a write whose outcome is unknown is never repeated. */
@@ -124,39 +94,44 @@ export class Connection implements Calls {
     return context.token === undefined ? this.#login : undefined;
   }
 
-  async #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, repeatable: boolean): Promise<A> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.#once(method, context, request);
-      } catch (error) {
-        const again = attempt < this.#clients.length * 2 && isUnavailable(error) && (repeatable || neverSent(error));
-        if (!again) throw error;
-        this.#at++;
-      }
-    }
-  }
-
-  #client(): grpc.Client {
-    return this.#clients[this.#at % this.#clients.length] as grpc.Client;
-  }
-
-  #once<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q): Promise<A> {
+  #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, isRepeatable: boolean): Promise<A> {
     return new Promise((resolve, reject) => {
-      const cancel = (): void => call.cancel();
-      const call = this.#client().makeUnaryRequest(
-        method.path,
-        identity,
-        identity,
-        asBuffer(method.request.bytes(request)),
-        this.#metadata(context),
-        this.#options(context),
-        (error, answer) => {
-          context.signal?.removeEventListener("abort", cancel);
-          if (error) reject(fromStatus(error));
-          else resolve(method.response.decode(ReaderClass.create(answer as Buffer)));
-        },
-      );
-      context.signal?.addEventListener("abort", cancel, { once: true });
+      const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) => this.#once(client, { method, context, request }, done);
+      const options = {
+        endpoints: this.#endpoints,
+        clock: CLOCK,
+        isRepeatable,
+        signal: context.signal,
+        leftMs: this.#leftMs(context),
+        send,
+      };
+      new UnaryCall(options, (outcome) => ("answer" in outcome ? resolve(outcome.answer) : reject(outcome.error)));
+    });
+  }
+
+  #once<Q, A>(client: grpc.Client, { method, context, request }: Request<Q, A>, done: (outcome: Outcome<A>) => void): { cancel(): void } {
+    const bytes = asBuffer(method.request.bytes(request));
+    return client.makeUnaryRequest(
+      method.path,
+      identity,
+      identity,
+      bytes,
+      this.#metadata(context),
+      this.#options(context),
+      (error, answer) =>
+        done(error ? { error: fromStatus(error) } : { answer: method.response.decode(ReaderClass.create(answer as Buffer)) }),
+    );
+  }
+
+  /** A linearizable read passes only at a member that has a quorum and applies. A sick member of Trimast refuses it without waiting. */
+  #probe(client: grpc.Client): Promise<boolean> {
+    const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_MS_MAX };
+    return new Promise((resolve) => {
+      const call = this.#once(client, { method: KVService.range, context, request: PROBE }, (outcome) => {
+        this.#probes.delete(call);
+        resolve("answer" in outcome || !isUnfit(outcome.error));
+      });
+      this.#probes.add(call);
     });
   }
 
@@ -164,34 +139,40 @@ export class Connection implements Calls {
   async *serverStream<Q, A>(method: ClientMethod<Q, A>, asked: CallContext, request: Q): AsyncGenerator<A> {
     const context = await this.#freshly(asked);
     for (let attempt = 1; ; attempt++) {
+      const endpoint = this.#endpoints.current;
       let hasAnswered = false;
       try {
-        for await (const answer of this.#streamOnce(method, context, request)) {
+        for await (const answer of this.#streamOnce(endpoint.channel, { method, context, request })) {
           hasAnswered = true;
           yield answer;
         }
         return;
       } catch (error) {
-        if (hasAnswered || attempt >= this.#clients.length * 2 || !isUnavailable(error)) throw error;
-        this.#at++;
+        if (hasAnswered || attempt >= this.#endpoints.count * TRIES_PER_ENDPOINT || !isUnavailable(error)) throw error;
+        this.#endpoints.failed(endpoint);
       }
     }
   }
-  async *#streamOnce<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q): AsyncGenerator<A> {
+  async *#streamOnce<Q, A>(client: grpc.Client, { method, context, request }: Request<Q, A>): AsyncGenerator<A> {
     const bytes = asBuffer(method.request.bytes(request));
-    const call = this.#client().makeServerStreamRequest(
-      method.path,
-      identity,
-      identity,
-      bytes,
-      this.#metadata(context),
-      this.#options(context),
-    );
+    const call = client.makeServerStreamRequest(method.path, identity, identity, bytes, this.#metadata(context), this.#options(context));
+    let waitsSinceMs = CLOCK.monotonicMs();
+    let isLeft = false;
+    const release = this.#endpoints.use(() => {
+      if (CLOCK.monotonicMs() - waitsSinceMs < STREAM_SILENCE_MS) return;
+      isLeft = true;
+      call.cancel();
+    });
     try {
-      for await (const answer of call) yield method.response.decode(ReaderClass.create(answer as Buffer));
+      for await (const answer of call) {
+        waitsSinceMs = Number.POSITIVE_INFINITY;
+        yield method.response.decode(ReaderClass.create(answer as Buffer));
+        waitsSinceMs = CLOCK.monotonicMs();
+      }
     } catch (error) {
-      throw fromStatus(error as grpc.ServiceError);
+      throw isLeft ? new EtcdError("timeoutConnectionLost") : fromStatus(error as grpc.ServiceError);
     } finally {
+      release();
       call.cancel();
     }
   }
@@ -213,14 +194,28 @@ export class Connection implements Calls {
     let sent: Buffer[] | undefined = [];
     let open = true;
     let tries = 0;
+    let release = (): void => {};
     const close = (error: Error | undefined): void => {
       if (!open) return;
       open = false;
+      release();
       on.closed(error);
     };
     const begin = (): grpc.ClientDuplexStream<Buffer, Buffer> => {
       tries++;
-      const begun = this.#client().makeBidiStreamRequest(method.path, identity, identity, this.#metadata(context), this.#options(context));
+      const endpoint = this.#endpoints.current;
+      const begun = endpoint.channel.makeBidiStreamRequest(
+        method.path,
+        identity,
+        identity,
+        this.#metadata(context),
+        this.#options(context),
+      );
+      release();
+      release = this.#endpoints.use(() => {
+        close(new EtcdError("timeoutConnectionLost"));
+        begun.cancel();
+      });
       for (const bytes of sent ?? []) begun.write(bytes);
       begun.on("data", (bytes: Buffer) => {
         sent = undefined;
@@ -228,8 +223,8 @@ export class Connection implements Calls {
       });
       begun.on("error", (status: grpc.ServiceError) => {
         const error = fromStatus(status);
-        if (isUnavailable(error)) this.#at++;
-        if (open && sent !== undefined && neverSent(error) && tries < this.#clients.length) call = begin();
+        if (isUnavailable(error)) this.#endpoints.failed(endpoint);
+        if (open && sent !== undefined && neverSent(error) && tries < this.#endpoints.count && !this.#endpoints.isClosed) call = begin();
         else close(error);
       });
       // One that failed and was replaced ends, too.
@@ -247,6 +242,7 @@ export class Connection implements Calls {
       end: () => void (open && call.end()),
       cancel: () => {
         open = false;
+        release();
         call.cancel();
       },
       pause: () => void call.pause(),
@@ -255,7 +251,8 @@ export class Connection implements Calls {
   }
 
   close(): void {
-    for (const client of this.#clients) client.close();
+    this.#endpoints.close();
+    for (const probe of this.#probes) probe.cancel();
   }
 
   #metadata(context: CallContext): grpc.Metadata {
@@ -265,12 +262,20 @@ export class Connection implements Calls {
     return metadata;
   }
   #options(context: CallContext): grpc.CallOptions {
-    if (context.deadlineMonotonicMs === undefined) return {};
-    return { deadline: Date.now() + Math.max(0, context.deadlineMonotonicMs - this.#nowMs()) };
+    const leftMs = this.#leftMs(context);
+    return leftMs === undefined ? {} : { deadline: Date.now() + leftMs };
+  }
+  #leftMs({ deadlineMonotonicMs }: CallContext): number | undefined {
+    return deadlineMonotonicMs === undefined ? undefined : Math.max(0, deadlineMonotonicMs - this.#nowMs());
   }
 }
 
 const fromStatus = (error: grpc.ServiceError): Error =>
   errorOf(error.code ?? grpc.status.UNKNOWN, error.details ?? error.message, { cause: error });
-/** grpc-js's words for a call that never left: no connection could be made. */
-const neverSent = (error: unknown): boolean => error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
+
+/** Any other refusal of a probe, such as for missing credentials, comes from a member that serves. */
+function isUnfit(error: unknown): boolean {
+  if (isUnavailable(error)) return true;
+  if (error instanceof EtcdError) return error.code === "corrupt" || error.code === "notForLearner" || error.code === "contextDeadline";
+  return error instanceof RemoteError && (error.code === GRPC.deadlineExceeded || error.code === GRPC.cancelled);
+}
