@@ -18,3 +18,5 @@ export const FINISH_UPGRADE_TIMEOUT_MS = 60_000;
 export const FAULT_MS_MAX = 24 * 24 * 3_600_000;
 /** After a request has failed, each member gets so long to say whether it has a leader. */
 export const DIAGNOSIS_TIMEOUT_MS = 1_000;
+/** `heal` waits so long for sick masters to recover before it reports on them. */
+export const RECOVERY_MS_MAX = 3_000;

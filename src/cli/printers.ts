@@ -1,5 +1,16 @@
 import { filled } from "../base/index.js";
-import { brokenNow, type ClusterView, hasQuorum, type MemberView, majority } from "../cluster/members/index.js";
+import { livingSupervisor } from "../cluster/index.js";
+import {
+  brokenNow,
+  type ClusterView,
+  hasQuorum,
+  isUnknown,
+  lagOf,
+  linkTroubles,
+  type MemberView,
+  majority,
+  verdictOf,
+} from "../cluster/members/index.js";
 import { inDirectory } from "./hints.js";
 import { useKubeconfig } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
@@ -8,6 +19,7 @@ import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style
 export function statusJson(view: ClusterView) {
   return {
     quorum: view.quorum,
+    verdict: verdictOf(view),
     members: view.members.map((m) => ({
       name: m.name,
       pid: m.process?.pid ?? null,
@@ -20,7 +32,10 @@ export function statusJson(view: ClusterView) {
       peerUrl: m.peerUrl,
       rssBytes: m.rssBytes,
       ...filled({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
+      ...filled({ sickness: m.status?.sickness, lag: lagOf(m, view), syncMs: m.status?.syncMs }),
     })),
+    links: linkTroubles(view.members),
+    problems: problemsOf(view),
     ...filled({ versions: versionsOf(view) }),
     ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
   };
@@ -50,20 +65,26 @@ function nodeLines(style: Style, { nodes = [] }: ClusterView): readonly string[]
 }
 
 export function statusWide(style: Style, view: ClusterView): string {
-  const top = Math.max(0, ...view.members.map((m) => m.status?.commitIndex ?? 0));
   const head = ["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER"];
   const rows = view.members.map((m) => {
     const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
-    const lag = m.status ? String(Math.max(0, top - m.status.appliedIndex)) : "-";
-    const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status ? age(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
+    const lag = String(lagOf(m, view) ?? "-");
+    const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? age(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
     return [name, state, role, term, index, applied, ...extra, client, bare(m.peerUrl)];
   });
   return [table([head, ...rows]), "", ...nodeLines(style, view), ...quorumLines(style, view), ...upgradeLines(style, view)].join("\n");
 }
 
+function shownState(m: MemberView): string {
+  if (m.status?.repairing !== undefined) return "repairing";
+  if (m.status?.outOfService !== undefined) return "out of service";
+  if (m.status?.sickness !== undefined) return "sick";
+  return isUnknown(m) ? "unknown" : m.state;
+}
+
 function narrow(style: Style, m: MemberView): string[] {
   const s = m.status;
-  const shown = s?.repairing !== undefined ? "repairing" : s?.outOfService !== undefined ? "out of service" : m.state;
+  const shown = shownState(m);
   const isHealthy = shown === "running" || shown === "connected";
   const state = paint(style, isHealthy ? "green" : shown === "paused" || shown === "repairing" ? "yellow" : "red", shown);
   const text = (n: number | undefined): string => (n === undefined ? "-" : String(n));
@@ -73,7 +94,8 @@ function narrow(style: Style, m: MemberView): string[] {
 /** Clients take host:port for plain text; any other scheme must be named. */
 export const bare = (url: string): string => url.replace(/^http:\/\//, "");
 export const megabytes = (bytes: number): string => (bytes === 0 ? "-" : `${Math.round(bytes / 1024 / 1024)} MB`);
-const cpuShare = (m: MemberView): string => (m.status ? `${(m.status.cpuMicros / 10 / Math.max(1, m.status.upMs)).toFixed(1)}%` : "-");
+const cpuShare = (m: MemberView): string =>
+  m.status?.upMs ? `${(m.status.cpuMicros / 10 / Math.max(1, m.status.upMs)).toFixed(1)}%` : "-";
 export function age(ms: number): string {
   const s = Math.floor(ms / 1_000);
   if (s < 60) return `${s}s`;
@@ -81,17 +103,27 @@ export function age(ms: number): string {
   return s < 86_400 ? `${Math.floor(s / 3_600)}h` : `${Math.floor(s / 86_400)}d`;
 }
 
+/** That the masters of a stopped cluster are down is no problem. */
+const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
+  brokenNow(view).filter(({ what }) => verdictOf(view) !== "stopped" || !what.endsWith(" is down"));
+/** An `up` that still runs holds the directory. */
+const startFix = ({ file }: ClusterView): string => (livingSupervisor(file) === undefined ? "trimast up" : "trimast start --all");
+
 /** How much more may fail, and what is broken now. */
 export function quorumLines(style: Style, view: ClusterView): string[] {
   const { members, up, canLose, leader, term } = view.quorum;
   const lines: string[] = [];
-  const running = view.members.filter((m) => m.state === "running" && m.status?.role !== "learner").length;
+  const running = view.members.filter((m) => (m.state === "running" || m.state === "connected") && m.status?.role !== "learner").length;
   const are = running > up ? "reach each other" : "up";
-  if (!hasQuorum(view.quorum))
+  const verdict = verdictOf(view);
+  if (verdict === "stopped") lines.push(warn(style, `stopped   start: ${inDirectory(startFix(view), view.dataDir)}`));
+  else if (verdict === "unknown")
+    lines.push(bad(style, `${up} of ${members} known to be up: whether there is a quorum is unknown from here`));
+  else if (verdict === "noQuorum")
     lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes wait; ${majority(members)} are needed.`));
   else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
   else lines.push((canLose > 0 ? ok : warn)(style, `${up} of ${members} ${are}, ${leader} leads in term ${term}: ${margin(canLose)}`));
-  for (const b of brokenNow(view)) lines.push(warn(style, `${b.what}   fix: ${inDirectory(b.fix, view.dataDir)}`));
+  for (const b of problemsOf(view)) lines.push(warn(style, `${b.what}   fix: ${inDirectory(b.fix, view.dataDir)}`));
   return lines;
 }
 export const margin = (canLose: number): string => (canLose > 0 ? `can lose ${canLose} more` : "losing one more stops writes");
@@ -159,6 +191,8 @@ export interface KillFacts {
 export function killText(style: Style, f: KillFacts, view: ClusterView, autoRestart: boolean): string {
   const { members, up, canLose } = view.quorum;
   const at = (ms: number): string => `t=+${Math.round(ms)} ms`;
+  if (verdictOf(view) === "unknown")
+    return warn(style, inDirectory(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));
   if (!hasQuorum(view.quorum)) {
     return [
       bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL). ${up} of ${members} up: NO QUORUM. Serializable reads go on; writes wait.`),

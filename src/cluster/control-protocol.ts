@@ -22,12 +22,12 @@ export interface MasterStatus {
   readonly faults: readonly PeerFaultView[];
   /** Missing before 0.4.0. */
   readonly ownFaults?: OwnFaults;
-  readonly peers: readonly {
+  readonly peers: readonly (Partial<LinkState> & {
     readonly name: string;
     readonly up: boolean;
     /** Raft messages that were sent since the start, by kind; missing from older masters. */
     readonly sent?: Readonly<Record<string, number>>;
-  }[];
+  })[];
   readonly alarms: readonly string[];
   /** The cluster's members, as far as this member has applied the log; missing from older masters. */
   readonly members?: readonly ClusterMember[];
@@ -37,12 +37,30 @@ export interface MasterStatus {
   readonly outOfService?: string;
   /** `blockers`: members that run an earlier release, or are not connected to this one. */
   readonly versions?: { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] };
+  /** Why it cannot serve as the others may. This and the following are missing before 0.4.0. */
+  readonly sickness?: "noLeader" | "behind" | "diskStalled" | "repairing" | "dataDiffers";
+  /** How long the latest syncs of its log took, the one under way included; missing if there was none of late. */
+  readonly syncMs?: number;
+  /** It has just started: what the others report of their links to it may be from before. */
+  readonly isStarting?: boolean;
+}
+
+/** What a master has measured of its link to a peer. */
+export interface LinkState {
+  /** Nothing has arrived from the peer for two election timeouts. */
+  readonly isSilent: boolean;
+  /** For as long, there has been no connection on which to send to it. */
+  readonly cannotConnect: boolean;
+  readonly roundTripMs?: number;
+  readonly isSlow?: boolean;
 }
 
 export interface ClusterMember {
   /** "" until it has started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
+  /** Missing before 0.4.0. */
+  readonly clientUrls?: readonly string[];
   readonly isLearner: boolean;
 }
 

@@ -41,6 +41,7 @@ export {
   type DiskFault,
   type FaultRequest,
   type FaultRequests,
+  type LinkState,
   type MasterFailure,
   type MasterMessage,
   type MasterProgram,

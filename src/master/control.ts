@@ -15,12 +15,20 @@ import {
 import type { StoreFrame } from "../dashboard/feed/index.js";
 import { PUBLISHED_SPEAKS, type StoreMember } from "../etcd/member/index.js";
 import type { MasterFaults } from "./faults/index.js";
+import type { LinkWatch } from "./link-watch.js";
+import type { Metrics } from "./metrics.js";
 
-export interface ControlOptions {
-  readonly socket: string;
+/** A member, and what its master knows about it. */
+export interface WatchedMember {
   readonly name: string;
   readonly member: StoreMember;
   readonly faults: MasterFaults;
+  readonly links: LinkWatch;
+  readonly metrics: Pick<Metrics, "syncMs">;
+}
+
+export interface ControlOptions extends WatchedMember {
+  readonly socket: string;
   /** The client port is not open yet, because the member started without a state. */
   readonly isWaiting?: () => boolean;
   readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
@@ -57,9 +65,17 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
 
 export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
 
-export function statusOf({ member, name, isWaiting, faults }: ControlOptions): MasterStatus {
+export function statusOf({
+  member,
+  name,
+  isWaiting,
+  faults,
+  links,
+  metrics,
+}: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
   const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
+  const { syncMs } = metrics;
   const cpu = process.cpuUsage();
   return {
     name,
@@ -79,10 +95,14 @@ export function statusOf({ member, name, isWaiting, faults }: ControlOptions): M
     walBytes: member.walBytes(),
     faults: faultsOf(member),
     ownFaults: faults.own,
-    peers: member.peers.views().map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages) })),
-    members: member.state.members.list().map(({ name, peerUrls, isLearner }) => ({ name, peerUrls, isLearner })),
+    peers: member.peers
+      .views()
+      .map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
+    members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
-    ...filled({ repairing, outOfService: member.outOfService }),
+    ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
+    ...filled({ syncMs: syncMs && Math.round(syncMs) }),
+    isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };
 }
@@ -119,8 +139,11 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
   return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };
 }
 
-function setLinks({ member, faults }: ControlOptions, request: FaultRequest): void {
-  if ("clear" in request) return faults.heal(member.peers);
+function setLinks({ member, faults, links }: ControlOptions, request: FaultRequest): void {
+  if ("clear" in request) {
+    links.forget();
+    return faults.heal(member.peers);
+  }
   const { peers, drop, delayMs, forMs } = request;
   for (const { id, fault } of member.peers.views()) {
     if (peers !== "all" && !peers.includes(nameOf(member, id))) continue;

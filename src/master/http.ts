@@ -118,7 +118,7 @@ async function unhealthy({ member, api }: Served, query: URLSearchParams): Promi
   for (const { alarm } of member.mvcc.alarms()) if (!excluded.has(alarm.toUpperCase())) return `ALARM ${alarm.toUpperCase()}`;
   const serializable = query.get("serializable") === "true";
   if (!serializable && member.status.leader === 0n) return "RAFT NO LEADER";
-  const fault = await readFault(api, serializable);
+  const fault = await (serializable ? readFault(api, true) : quorumFault(member, api));
   return fault === undefined ? "" : `RANGE ERROR:${fault}`;
 }
 
@@ -129,7 +129,7 @@ type Check = (at: Served) => Promise<string | undefined>;
 const CHECKS = {
   data_corruption: async ({ member }) => (member.mvcc.alarms().some((a) => a.alarm === "corrupt") ? "alarm activated: CORRUPT" : undefined),
   serializable_read: ({ api }) => readFault(api, true),
-  linearizable_read: ({ api }) => readFault(api, false),
+  linearizable_read: ({ member, api }) => quorumFault(member, api),
   non_learner: async ({ member }) => (member.isLearner ? "not supported for learner" : undefined),
 } as const satisfies Record<string, Check>;
 type CheckName = keyof typeof CHECKS;
@@ -158,6 +158,19 @@ async function runChecks(at: Served, type: string, names: readonly CheckName[], 
   // Failed checks are always listed, passed ones only with ?verbose.
   if (faults.some((f) => f !== undefined)) return failure(503, lines.join(""));
   return answer(200, `${query.has("verbose") ? lines.join("") : ""}ok\n`, NOSNIFF);
+}
+
+/** A sick member says so without waiting for a read to time out, also to a probe that is already waiting. */
+function quorumFault({ health }: StoreMember, api: EtcdApi): Promise<string | undefined> {
+  const sick = (): string => `the member is sick: ${health.sickness}`;
+  if (health.sickness !== undefined) return Promise.resolve(sick());
+  return new Promise((resolve) => {
+    const watch = health.onChange(() => resolve(sick()));
+    void readFault(api, false).then((fault) => {
+      watch.stop();
+      resolve(fault);
+    });
+  });
 }
 
 async function readFault(api: EtcdApi, serializable: boolean): Promise<string | undefined> {

@@ -32,12 +32,14 @@ import type { ApiArguments } from "./api-messages.js";
 import { type ApiThread, laterApiThread, startApiThread } from "./api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { openClientPorts, servingOf } from "./client-ports.js";
+import { statusOf, type WatchedMember } from "./control.js";
 import { MasterFaults, offsetClock } from "./faults/index.js";
 import { warnOfEtcd } from "./foreign.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
 import { sha1 } from "./ids.js";
 import { type Identity, WAL_DIRECTORY } from "./join.js";
+import { LinkWatch } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
 import { publishWhenPossible, refuseBeyondLimits } from "./publish.js";
 import { securityOf } from "./security.js";
@@ -78,6 +80,8 @@ export interface MasterOptions {
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
+  /** The member is open. The start goes on after this, and may still fail. */
+  readonly opened?: (watched: WatchedMember) => void;
   /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
   /** The member cannot go on; the process must end. */
@@ -164,8 +168,10 @@ async function run(
   const member = await openMember(options, { host, config, guard, metrics });
   await guard.opened(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
+  const watched = { name: spec.name, member, metrics, faults: options.faults, links: new LinkWatch(member) };
+  options.opened?.(watched);
   const api = new MasterApi(member);
-  const methods = [...metrics.counted(etcdMethods(api)), ...adminMethods(member, api)];
+  const methods = [...metrics.counted(etcdMethods(api)), ...adminMethods(member, api, () => statusOf(watched))];
   const serving = {
     ...observed(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: config.requestBytesMax + GRPC_OVERHEAD_BYTES,
@@ -191,6 +197,7 @@ async function run(
     frontFd: () => at.thread?.frontFd(),
     stop: async (how = { transfer: true }) => {
       renewal?.stop();
+      watched.links.stop();
       options.faults.setDisk(undefined);
       await at.thread?.stop();
       await member.stop(how);
@@ -207,10 +214,17 @@ interface MemberParts {
   readonly metrics: Metrics;
 }
 
-function openMember(options: StartOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
+async function openMember(options: StartOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
   const { log, disk } = host;
   const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
-  return StoreMember.open({
+  let member: StoreMember | undefined;
+  const late = (ms: number): void => {
+    metrics.loopLag.observe(ms);
+    if (ms <= config.heartbeatMs || member?.isLeader !== true || member.peers.views().length === 0) return;
+    metrics.lateHeartbeats++;
+    log.warn("leader failed to send out heartbeat on time", { lateMs: Math.round(ms), heartbeatMs: config.heartbeatMs });
+  };
+  member = await StoreMember.open({
     host,
     config,
     walDirectory: WAL_DIRECTORY,
@@ -231,8 +245,9 @@ function openMember(options: StartOptions, { host, config, guard, metrics }: Mem
     fatal: options.fatal,
     removed: () => guard.removed(),
     roundTrip: (to, ms) => metrics.roundTrip(to, ms),
-    late: (ms) => metrics.loopLag.observe(ms),
+    late,
   });
+  return member;
 }
 
 /** The dashboard's address for a master that `up` did not start. */

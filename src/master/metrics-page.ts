@@ -48,6 +48,15 @@ const SERVER: readonly Row[] = [
     ({ member }) => member.waiters.size,
   ),
   counter("etcd_server_proposals_failed_total", "Requests that ended without an outcome.", ({ member }) => member.counters.proposalsFailed),
+  counter("etcd_server_slow_apply_total", "Reads and writes of keys that took more than 100 ms.", ({ metrics }) => metrics.slowRequests),
+  counter(
+    "etcd_server_heartbeat_send_failures_total",
+    "Times that the leader's timers ran more than a heartbeat late.",
+    ({ metrics }) => metrics.lateHeartbeats,
+  ),
+  gauge("trimast_store_sick", "1 while this member cannot serve as the others may.", ({ member }) =>
+    flag(member.health.sickness !== undefined),
+  ),
   counter("etcd_server_slow_read_indexes_total", "Read rounds that had to be asked again.", ({ member }) => member.reads.slow),
   counter("etcd_server_read_indexes_failed_total", "Linearizable reads that found no leader in time.", ({ member }) => member.reads.failed),
   gauge("etcd_server_quota_backend_bytes", "Size at which writes are refused.", ({ member }) => member.quotaBytes),

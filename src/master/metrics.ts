@@ -23,11 +23,20 @@ export interface CallCounts {
 /** Those of the Prometheus libraries, which queries expect. */
 const CALL_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
+/** etcd's default of --warning-apply-duration. */
+const SLOW_REQUEST_MS = 100;
+/** A disk is judged by so many syncs, if they are not older than this. */
+const RECENT_SYNCS = 3;
+const RECENT_SYNC_MS_MAX = 30_000;
+
 /** Counters that no other part of a master keeps. */
 export class Metrics {
   readonly walSync = new Histogram(doubling(0.001, 14));
   readonly backendCommit = new Histogram(doubling(0.001, 14));
   readonly loopLag = new Histogram(doubling(1, 12));
+  /** Requests that took longer than etcd's limit for a warning. */
+  slowRequests = 0;
+  lateHeartbeats = 0;
   readonly health = { success: 0, failures: 0 };
   readonly checks = new Map<string, { readonly labels: Labels; count: number }>();
   readonly calls = new Map<string, CallCounts>();
@@ -35,6 +44,17 @@ export class Metrics {
   readonly roundTrips = new Map<MemberId, Histogram>();
   /** Bytes of all client ports. Set when they are open. */
   traffic: () => Traffic = () => ({ receivedBytes: 0, sentBytes: 0 });
+
+  readonly #syncsMs: number[] = [];
+  #syncedAtMs = 0;
+  #syncingSinceMs: number | undefined;
+
+  /** The shortest of the latest syncs of the log, so that one outlier does not count; or the one under way, if it has taken longer. */
+  get syncMs(): number | undefined {
+    const now = performance.now();
+    const recent = this.#syncsMs.length > 0 && now - this.#syncedAtMs < RECENT_SYNC_MS_MAX ? Math.min(...this.#syncsMs) : undefined;
+    return this.#syncingSinceMs === undefined ? recent : Math.max(recent ?? 0, now - this.#syncingSinceMs);
+  }
 
   /** The same methods, counted. */
   counted(methods: readonly RpcMethod[]): readonly RpcMethod[] {
@@ -63,7 +83,9 @@ export class Metrics {
     const counts = this.calls.get(path);
     if (counts === undefined) return;
     counts.handled[code] = (counts.handled[code] ?? 0) + 1;
-    if (tookMs !== undefined) counts.seconds.observe(tookMs / 1_000);
+    if (tookMs === undefined) return;
+    counts.seconds.observe(tookMs / 1_000);
+    if (tookMs > SLOW_REQUEST_MS && counts.labels["grpc_service"] === "etcdserverpb.KV") this.slowRequests++;
   }
   roundTrip(to: MemberId, ms: number): void {
     const seconds = this.roundTrips.get(to) ?? new Histogram(doubling(0.0001, 16));
@@ -79,8 +101,17 @@ export class Metrics {
 
   timedWal(wal: Wal): Wal {
     const append = wal.append.bind(wal);
-    wal.append = (batch) => (batch.sync ? timed(this.walSync, () => append(batch)) : append(batch));
+    wal.append = (batch) => (batch.sync ? this.#synced(() => append(batch)) : append(batch));
     return wal;
+  }
+  async #synced(append: () => Promise<void>): Promise<void> {
+    const beganMs = performance.now();
+    this.#syncingSinceMs = beganMs;
+    await append();
+    this.#syncingSinceMs = undefined;
+    this.#syncedAtMs = performance.now();
+    this.walSync.observe((this.#syncedAtMs - beganMs) / 1_000);
+    if (this.#syncsMs.push(this.#syncedAtMs - beganMs) > RECENT_SYNCS) this.#syncsMs.shift();
   }
   timedBackend(backend: Backend): Backend {
     const checkpoint = backend.checkpoint.bind(backend);

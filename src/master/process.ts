@@ -11,13 +11,12 @@ import {
   type StartOthersRequest,
   StartRefused,
 } from "../cluster/index.js";
-import { CannotRecover, type StoreMember, WrongDirectory } from "../etcd/member/index.js";
+import { CannotRecover, WrongDirectory } from "../etcd/member/index.js";
 import { writeFailureOf } from "../host/folders/index.js";
 import type { Log } from "../host/index.js";
 import { collectByLoad, createNodeLog, optimizeLater } from "../host/node/index.js";
 import { WalCorrupt, WalTooNew } from "../wal/index.js";
-import { nameOf, openControl } from "./control.js";
-import { MasterFaults } from "./faults/index.js";
+import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { DirectoryLocked, type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
 
@@ -37,32 +36,34 @@ export async function runMaster(
     // The flags are the same for all threads: the one with the larger heap sets them.
     if (isAlone) collectByLoad();
   };
-  const running: { master?: RunningMaster; control?: ControlServer } = {};
+  const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);
-  const faults = new MasterFaults();
   process.on("SIGTERM", () => stop({ transfer: true }));
   process.on("SIGINT", () => stop({ transfer: true }));
   if (args.attached) process.on("disconnect", () => stop({ transfer: false }));
   const removed = (): void => stop({ transfer: true });
   const mayServe = args.apiFd === undefined ? {} : { mayServe: toldToServe() };
-  const control = async (member: StoreMember): Promise<void> => {
-    if (args.controlSocket === undefined || running.control !== undefined) return;
+  const control = async (): Promise<void> => {
+    if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
     const start = (request: StartOthersRequest) => startOthers(request, { clusterDir: args.clusterDir, frontFd: frontFd() });
     const isWaiting = (): boolean => running.master === undefined;
-    running.control = await openControl({ socket: args.controlSocket, name: args.name, member, faults, isWaiting, start, stop });
+    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, start, stop });
     controlled();
   };
   // The wait lasts as long as the others are down: `status` must be able to tell.
-  const waiting = (member: StoreMember): Promise<void> => {
+  const waiting = (): Promise<void> => {
     log.info("waiting for the state from the other members: no client is served until then", { member: args.name });
     tell({ kind: "waiting" });
-    return control(member);
+    return control();
   };
-  const master = await startMaster({ ...args, ...mayServe, log, faults, loaded, waiting, fatal: (error) => die(log, error), removed });
+  const opened = (watched: WatchedMember): void => {
+    running.watched = watched;
+  };
+  const master = await startMaster({ ...args, ...mayServe, log, opened, loaded, waiting, fatal: (error) => die(log, error), removed });
   running.master = master;
   const { member } = master;
-  await control(member);
+  await control();
   const report = (): void => {
     const { leader, term } = member.status;
     tell({ kind: "leader", leader: nameOf(member, leader), term });

@@ -6,8 +6,8 @@ import { memberColour, PLAIN, styleFor, table, textWidth } from "../../src/cli/s
 import { logLine } from "../../src/cli/up-report.js";
 import { explain } from "../../src/cli/verbs/explain.js";
 import { holds } from "../../src/cli/verbs/wait.js";
-import { ConfigError, type MasterStatus, shippedCluster } from "../../src/cluster/index.js";
-import { type ClusterView, type MemberView, quorumOf } from "../../src/cluster/members/index.js";
+import { ConfigError, type LinkState, type MasterStatus, shippedCluster } from "../../src/cluster/index.js";
+import { askEverywhere, type ClusterView, type MemberView, quorumOf } from "../../src/cluster/members/index.js";
 
 const STATUS: MasterStatus = {
   name: "m1",
@@ -55,6 +55,9 @@ describe("status", () => {
   test("json has the published shape", () => {
     expect(statusJson(ONE_DOWN)).toEqual({
       quorum: { members: 3, up: 2, canLose: 0, leader: "m2", term: 7 },
+      verdict: "quorum",
+      links: [],
+      problems: [{ what: "m3 is down", fix: "trimast start m3" }],
       members: [
         {
           name: "m1",
@@ -67,6 +70,7 @@ describe("status", () => {
           clientUrl: "http://127.0.0.1:2379",
           peerUrl: "http://127.0.0.1:2380",
           rssBytes: 73400320,
+          lag: 0,
         },
         {
           name: "m2",
@@ -79,6 +83,7 @@ describe("status", () => {
           clientUrl: "http://127.0.0.1:22379",
           peerUrl: "http://127.0.0.1:22380",
           rssBytes: 73400320,
+          lag: 0,
         },
         {
           name: "m3",
@@ -144,6 +149,72 @@ describe("status", () => {
         ! m1 and m2 are cut off from each other   fix: trimast heal
         ! m1 and m3 are slowed by 200 ms   fix: trimast heal"
     `);
+  });
+});
+
+describe("status does not lie", () => {
+  const LEADER = { role: "leader" } as const;
+  const linesOf = (of: ClusterView): string[] =>
+    statusText(PLAIN, of)
+      .split("\n\n")[1]
+      ?.split("\n")
+      .map((l) => l.slice(4).split("   fix")[0] ?? "") ?? [];
+  const CARRIES = "3 of 3 up, m2 leads in term 7: can lose 1 more";
+  const NO_MARGIN = "3 of 3 up, m2 leads in term 7: losing one more stops writes";
+  const peer = (state: Partial<LinkState>) => ({ peers: [{ name: "m3", up: true, ...state }] });
+
+  test.each<{ name: string; m1: Partial<MasterStatus>; m2?: Partial<MasterStatus>; m3?: Partial<MasterStatus>; says: string[] }>([
+    { name: "one direction is silent", m1: peer({ isSilent: true }), says: [NO_MARGIN, "nothing that m3 sends reaches m1"] },
+    { name: "a port is closed", m1: peer({ cannotConnect: true }), says: [NO_MARGIN, "m1 cannot connect to m3"] },
+    { name: "a master that has just started is not blamed", m1: peer({ isSilent: true }), m3: { isStarting: true }, says: [CARRIES] },
+    { name: "a slow link", m1: peer({ isSlow: true, roundTripMs: 640 }), says: [CARRIES, "a round trip between m1 and m3 takes 640 ms"] },
+    { name: "a slow disk", m1: { syncMs: 300 }, says: [CARRIES, "the disk of m1 is slow: a sync takes 300 ms"] },
+    {
+      name: "lag",
+      m1: {},
+      m2: { commitIndex: 6_020, appliedIndex: 6_020 },
+      m3: { appliedIndex: 6_020 },
+      says: [CARRIES, "m1 lags by 6000 entries"],
+    },
+    {
+      name: "a sick member carries nothing",
+      m1: { sickness: "behind", appliedIndex: 15 },
+      says: [NO_MARGIN, "m1 is sick: its reads do not end in time, and lags by 5 entries"],
+    },
+    {
+      name: "two disks hang",
+      m1: { sickness: "diskStalled", syncMs: 4_000 },
+      m3: { ownFaults: { disk: { kind: "hang" } } },
+      says: [expect.stringContaining("NO QUORUM"), "the disk of m1 does not answer: a sync has waited for 4000 ms", "the disk of m3 hangs"],
+    },
+  ])("$name", ({ m1, m2, m3, says }) => {
+    expect(linesOf(view(member(0, "running", m1), member(1, "running", { ...LEADER, ...m2 }), member(2, "running", m3)))).toEqual(says);
+  });
+
+  test("a cluster that is stopped has lost no quorum", () => {
+    expect(linesOf(view(member(0, "down"), member(1, "down"), member(2, "down")))).toEqual(["stopped   start: trimast up"]);
+  });
+
+  const elsewhere = (i: number): MemberView => ({ ...member(i, "down"), state: "unreachable" });
+  const OWN_DOWN = view(member(0, "down"), elsewhere(1), elsewhere(2));
+  test("silence on other machines is unknown", async () => {
+    expect(linesOf(await askEverywhere(OWN_DOWN, async () => undefined))[0]).toContain("unknown from here");
+  });
+  test("the others are asked while the master here is down, also those that were added later", async () => {
+    const members = ["m1", "m2", "m3", "m4", "m5"].map((name) => ({
+      name,
+      peerUrls: [`peer ${name}`],
+      clientUrls: [name],
+      isLearner: false,
+    }));
+    const byUrl: Record<string, string> = { [elsewhere(1).clientUrl]: "m2", m3: "m3", m4: "m4" };
+    const ask = async (url: string) =>
+      byUrl[url] ? { ...STATUS, name: byUrl[url], members, ...(byUrl[url] === "m2" ? LEADER : {}) } : undefined;
+    expect(linesOf(await askEverywhere(OWN_DOWN, ask))).toEqual([
+      "3 of 5 up, m2 leads in term 7: losing one more stops writes",
+      "m1 is down",
+      "no connection to m5 at peer m5: its state is unknown from here",
+    ]);
   });
 });
 

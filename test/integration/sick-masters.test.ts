@@ -128,3 +128,38 @@ describe("our client leaves its first endpoint", () => {
     await trimast("kv", "get", "a", "--serializable");
   });
 });
+
+describe("status", () => {
+  const json = async (...where: readonly string[]) =>
+    JSON.parse((await at.run(["status", "-o", "json", ...where])).stdout) as { links: object[]; quorum: { canLose: number } };
+
+  test("measures the direction of a broken link between followers, which raft does not use", async () => {
+    const leader = await nameOf("leader");
+    const [from = "", to = ""] = ["m1", "m2", "m3"].filter((name) => name !== leader);
+    await trimast("cut", from, to, "--one-way");
+    await until("the link is found", async () => (await json(...D)).links.length > 0);
+    expect(await json(...D)).toMatchObject({ links: [{ from, to, kind: "silent" }], quorum: { canLose: 0 } });
+  });
+
+  test("names a sick master, as its own probes and metrics do", async () => {
+    const name = await nameOf("follower");
+    await trimast("partition", name);
+    await statusSays(`${name} is sick: it has no contact with a leader`);
+    const page = async (path: string): Promise<string> => (await fetch(`${urlOf(name)}${path}`)).text();
+    expect(await page("/readyz")).toContain("[-]linearizable_read failed: the member is sick: noLeader");
+    expect(await page("/livez")).toBe("ok\n");
+    expect(await page("/metrics")).toContain("trimast_store_sick 1");
+  });
+
+  test("asks members that its data directory does not know", async () => {
+    const file = at.clusterFile("d");
+    const first = <T extends { name: string }>(all: readonly T[]): T[] => all.filter((m) => m.name === "m1");
+    at.write(
+      "other/cluster.json",
+      JSON.stringify({ ...file, masters: first(file.masters), spec: { ...file.spec, masters: first(file.spec.masters) } }),
+    );
+    const { stdout } = await at.run(["status", "--data-dir=other"]);
+    expect(stdout).toMatch(/m3 +connected +(follower|leader) +\d+/);
+    expect(stdout).toContain("3 of 3 up");
+  });
+});

@@ -1,9 +1,9 @@
 import { filled } from "../../base/index.js";
 import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type FaultRequests, parseDuration } from "../../cluster/index.js";
-import type { ClusterView, MemberView } from "../../cluster/members/index.js";
+import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { FAULT_MS_MAX } from "../limits.js";
+import { FAULT_MS_MAX, RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf, masterNames } from "../resolve.js";
@@ -132,7 +132,11 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
       { clear: true },
     ),
   );
-  return said("no injected faults any more", "trimast status", await observe(dataDir), out);
+  const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
+    const now = await observe(dataDir);
+    return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
+  });
+  return said("no injected faults any more", "trimast status", recovered ?? (await observe(dataDir)), out);
 }
 
 async function running(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {

@@ -1,4 +1,4 @@
-import { type ClusterView, hasQuorum } from "../../cluster/members/index.js";
+import { askEverywhere, type ClusterView, hasQuorum } from "../../cluster/members/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { statusJson, statusText, statusWide } from "../printers.js";
@@ -12,7 +12,10 @@ export interface StatusFlags {
 
 /** One screen: members, leader, faults, and how many more may fail. */
 export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
-  const view = await observe(dataDirOf(flags.dataDir, process.env));
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const here = await observe(dataDir);
+  // gRPC is loaded only if there is a member to ask.
+  const view = await askEverywhere(here, async (url) => (await import("../ask-member.js")).askMemberOf(dataDir, here.file)(url));
   out.print(await statusIn(flags.output ?? "text", view, out));
   return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;
 }

@@ -15,7 +15,7 @@ export interface WaitFlags {
   readonly dataDir?: string;
 }
 
-/** quorum: a majority is up; leader: and there is a leader; ready: every master is up and follows. */
+/** quorum: a majority is up; leader: and there is a leader; ready: every master is up, follows and is not sick. */
 export function holds(condition: Condition, view: ClusterView): boolean {
   switch (condition) {
     case "quorum":
@@ -25,7 +25,12 @@ export function holds(condition: Condition, view: ClusterView): boolean {
     case "ready":
       return (
         view.quorum.leader !== null &&
-        view.members.every((m) => m.state === "removed" || m.state === "connected" || m.status?.leader === view.quorum.leader)
+        view.members.every(
+          (m) =>
+            m.state === "removed" ||
+            m.state === "connected" ||
+            (m.status?.leader === view.quorum.leader && m.status.sickness === undefined),
+        )
       );
   }
 }

@@ -1,5 +1,7 @@
+export { type AskMember, askEverywhere } from "./everywhere.js";
 export { endMasters, MasterStuck, restartMasters, startHere, startMasters } from "./life.js";
-export { EXIT_TIMEOUT_MS } from "./limits.js";
+export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
+export { linkTroubles } from "./links.js";
 export {
   brokenNow,
   type ClusterView,
@@ -11,4 +13,5 @@ export {
   statusOf,
 } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
-export { hasQuorum, majority, type Quorum, quorumOf } from "./quorum.js";
+export { hasQuorum, isUnknown, majority, type Quorum, quorumOf, verdictOf } from "./quorum.js";
+export { lagOf } from "./store-faults.js";

@@ -20,11 +20,12 @@ import {
   viewOfNode,
 } from "../index.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
-import { clusterMembers, isSame, type Quorum, quorumOf } from "./quorum.js";
+import { describeLink, linkTroubles } from "./links.js";
+import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
 import { storeFaults } from "./store-faults.js";
 
 /** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
- *  another machine, and the master of this one has a connection to it; `unreachable` when not. */
+ *  another machine, and it answered or another member has a connection to it; `unreachable` when not. */
 export type MemberState = "running" | "paused" | "unreachable" | "down" | "removed" | "connected";
 
 export interface MemberView {
@@ -148,8 +149,11 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     if (m.state === "removed")
       broken.push({ what: `${m.name} was removed from the cluster`, fix: `none needed; to bring it back: trimast rejoin ${m.name}` });
     if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
-    if (m.state === "unreachable" && m.process === undefined)
-      broken.push({ what: `no connection to ${m.name} at ${m.peerUrl}`, fix: "see the log of its machine" });
+    if (isUnknown(m))
+      broken.push({
+        what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
+        fix: "see the log of its machine",
+      });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
     broken.push(...storeFaults(m, { view, isFull }));
   }
@@ -163,5 +167,8 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
       if (state === "down") broken.push({ what: `${name} is down`, fix: `trimast start ${name}` });
   for (const what of [...faultsIn(view).map(describeFault), ...view.members.flatMap(describeOwnFaults)])
     broken.push({ what, fix: "trimast heal" });
+  const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));
+  for (const link of linkTroubles(view.members))
+    if (!isInjected(link.from, link.to)) broken.push({ what: describeLink(link), fix: "check the network and the firewalls between them" });
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }

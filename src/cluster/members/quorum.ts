@@ -1,4 +1,5 @@
 import type { ClusterMember } from "../index.js";
+import { brokenLink } from "./links.js";
 import type { MemberView } from "./observe.js";
 
 export interface Quorum {
@@ -6,8 +7,8 @@ export interface Quorum {
   readonly members: number;
   /** The most of them that run and reach one that could lead. */
   readonly up: number;
-  /** How many of those up may still be lost, whichever they are; 0 also when there is no quorum. Those that repair themselves or
-   *  are out of service do not count. */
+  /** How many of those up may still be lost, whichever they are; 0 also when there is no quorum. Those that are sick, repair
+   *  themselves or are out of service do not count. */
   readonly canLose: number;
   readonly leader: string | null;
   readonly term: number;
@@ -15,6 +16,17 @@ export interface Quorum {
 
 export const majority = (members: number): number => Math.floor(members / 2) + 1;
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
+
+/** It is not on this machine, and neither it nor a member that is connected to it has answered. It may run all the same. */
+export const isUnknown = ({ state, process }: MemberView): boolean => state === "unreachable" && process === undefined;
+
+/** `unknown`: with the members that nothing is known of, there may be a majority. `stopped`: all are on this machine, and none runs. */
+export function verdictOf({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): Verdict {
+  if (hasQuorum(quorum)) return "quorum";
+  if (members.every((m) => m.state === "down" || m.state === "removed")) return "stopped";
+  return quorum.up + members.filter(isUnknown).length >= majority(quorum.members) ? "unknown" : "noQuorum";
+}
+export type Verdict = "quorum" | "noQuorum" | "unknown" | "stopped";
 
 /** Up to this number of voters, every combination of losses is tried. With more that would take too long. */
 const VOTERS_EXACT_MAX = 12;
@@ -32,13 +44,15 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
   const needed = majority(voters.length);
   const groupOf = (one: Voter, among: readonly Voter[]): number => among.filter((other) => other === one || reaches(one, other)).length;
   const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((one) => groupOf(one, among)));
-  const statuses = members.flatMap((m) => (m.state === "running" && m.status !== undefined ? [m.status] : []));
+  const statuses = members.flatMap((m) => (isUp(m) && m.status !== undefined ? [m.status] : []));
   // A leader without a quorum may still report itself as leader.
   const leading = up
     .filter((v) => v.view?.status?.role === "leader" && groupOf(v, up) >= needed)
     .sort((a, b) => (b.view?.status?.term ?? 0) - (a.view?.status?.term ?? 0))[0];
-  // A leader on another machine is only visible in the reports of the masters here.
-  const elsewhere = up.find((v) => v.view?.state === "connected" && statuses.some((s) => s.leader === v.name));
+  // A leader on another machine that was not asked is only visible in the reports of the others.
+  const elsewhere = up.find(
+    (v) => v.view?.state === "connected" && v.view.status === undefined && statuses.some((s) => s.leader === v.name),
+  );
   return {
     members: voters.length,
     up: largest(up),
@@ -50,13 +64,16 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
 
 /** The cluster's members, from the master that has applied the most entries; undefined while none answers. */
 export function clusterMembers(members: readonly MemberView[]): readonly ClusterMember[] | undefined {
-  const answering = members.filter((m) => m.state === "running" && (m.status?.members?.length ?? 0) > 0);
+  const answering = members.filter((m) => isUp(m) && (m.status?.members?.length ?? 0) > 0);
   return answering.sort((a, b) => (b.status?.appliedIndex ?? 0) - (a.status?.appliedIndex ?? 0))[0]?.status?.members;
 }
 
 export const isSame = (m: MemberView, member: ClusterMember): boolean => m.name === member.name || member.peerUrls.includes(m.peerUrl);
 
-const isWhole = ({ view }: Voter): boolean => view?.status?.repairing === undefined && view?.status?.outOfService === undefined;
+const isWhole = ({ view }: Voter): boolean =>
+  view?.status?.repairing === undefined && view?.status?.outOfService === undefined && view?.status?.sickness === undefined;
+/** It acknowledges no entry, so it is in no majority. */
+const hasNoDisk = ({ view }: Voter): boolean => view?.status?.sickness === "diskStalled" || view?.status?.ownFaults?.disk?.kind === "hang";
 
 const isUp = ({ state }: MemberView): boolean => state === "running" || state === "connected";
 
@@ -74,8 +91,11 @@ function votersOf(members: readonly MemberView[], reported: readonly ClusterMemb
 }
 
 function reaches(one: Voter, other: Voter): boolean {
-  const cuts = (from: Voter, to: Voter): boolean => from.view?.status?.faults.some((f) => f.drop && f.peer === to.name) ?? false;
-  return !cuts(one, other) && !cuts(other, one);
+  const cuts = ({ view }: Voter, to: Voter): boolean =>
+    view !== undefined &&
+    (view.status?.faults.some((f) => f.drop && f.peer === to.name) === true ||
+      (to.view !== undefined && brokenLink(view, to.view) !== undefined));
+  return !cuts(one, other) && !cuts(other, one) && !hasNoDisk(one) && !hasNoDisk(other);
 }
 
 /** How many may be lost, whichever they are, while `holds` stays true. */

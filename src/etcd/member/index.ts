@@ -10,6 +10,7 @@ export { type Findings, type OpenPlan, planOpen, type Refusal } from "./open.js"
 export type { AuthParts, AutoCompaction, MemberConfig, MemberParts, Tokens } from "./options.js";
 export { adviceFor, CannotRecover, WrongDirectory } from "./refusals.js";
 export { type Replay, replayEtcdEntries } from "./replay.js";
+export { roundTripMs } from "./round-trips.js";
 export { readMemberIdentity, type Survey, type SurveyParts, surveyMember } from "./survey.js";
 export { timesOf } from "./times.js";
 export { CLUSTER_VERSION, ETCD_VERSION, PUBLISHED_SPEAKS, SPEAKS, STORAGE_VERSION } from "./versions.js";

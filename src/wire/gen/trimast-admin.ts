@@ -1,6 +1,68 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/admin.proto. Do not edit.
 import { Reader, Writer } from "../protobuf.js";
 
+export interface StatusRequest {
+}
+export interface StatusRequestInit {
+}
+export const StatusRequest = {
+  encode(_m: StatusRequestInit, w: Writer = Writer.create()): Writer {
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): StatusRequest {
+    const m: StatusRequest = {  };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("StatusRequest runs past its end");
+    return m;
+  },
+  bytes(m: StatusRequestInit): Uint8Array {
+    return StatusRequest.encode(m).finish();
+  },
+  from(bytes: Uint8Array): StatusRequest {
+    return StatusRequest.decode(Reader.create(bytes));
+  },
+};
+
+export interface StatusResponse {
+  json: string;
+}
+export interface StatusResponseInit {
+  readonly json?: string | undefined;
+}
+export const StatusResponse = {
+  encode(m: StatusResponseInit, w: Writer = Writer.create()): Writer {
+    if (m.json) w.uint32(10).string(m.json);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): StatusResponse {
+    const m: StatusResponse = { json: "" };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 10:
+          m.json = r.string();
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("StatusResponse runs past its end");
+    return m;
+  },
+  bytes(m: StatusResponseInit): Uint8Array {
+    return StatusResponse.encode(m).finish();
+  },
+  from(bytes: Uint8Array): StatusResponse {
+    return StatusResponse.decode(Reader.create(bytes));
+  },
+};
+
 export interface FinishUpgradeRequest {
   dryRun: boolean;
 }
@@ -91,4 +153,5 @@ export const FinishUpgradeResponse = {
 
 export const AdminService = {
   finishUpgrade: { path: "/trimast.admin.v1.Admin/FinishUpgrade", request: FinishUpgradeRequest, response: FinishUpgradeResponse, requestStream: false, responseStream: false },
+  status: { path: "/trimast.admin.v1.Admin/Status", request: StatusRequest, response: StatusResponse, requestStream: false, responseStream: false },
 } as const;

@@ -1,4 +1,4 @@
-import { AdminService, type FinishUpgradeResponse } from "../../../wire/gen/trimast-admin.js";
+import { AdminService, type FinishUpgradeResponse, type StatusResponse } from "../../../wire/gen/trimast-admin.js";
 import type { CallContext } from "../../api/index.js";
 import type { RemoteOptions } from "./client.js";
 import { Connection } from "./connection.js";
@@ -12,6 +12,10 @@ export class RemoteAdmin {
 
   finishUpgrade(context: CallContext, request: { readonly dryRun: boolean }): Promise<FinishUpgradeResponse> {
     return this.#connection.unary(AdminService.finishUpgrade, context, request, true);
+  }
+
+  status(context: CallContext): Promise<StatusResponse> {
+    return this.#connection.unary(AdminService.status, context, {}, true);
   }
 
   close(): void {

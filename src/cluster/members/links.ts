@@ -1,0 +1,42 @@
+import type { MemberView } from "./observe.js";
+
+export interface LinkTrouble {
+  readonly from: string;
+  readonly to: string;
+  /** `noConnection`: `from` cannot connect; `silent`: nothing arrives at `to`; `slow` has no direction. */
+  readonly kind: "noConnection" | "silent" | "slow";
+  readonly roundTripMs?: number;
+}
+
+const peerOf = (one: MemberView, other: MemberView) => one.status?.peers.find((peer) => peer.name === other.name);
+
+/** Why what `from` sends does not reach `to`, as they have measured it. A member that does not answer is a fault of its own, not of a link. */
+export function brokenLink(from: MemberView, to: MemberView): LinkTrouble["kind"] | undefined {
+  if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;
+  if (peerOf(from, to)?.cannotConnect) return "noConnection";
+  return peerOf(to, from)?.isSilent ? "silent" : undefined;
+}
+
+/** Each broken direction, and each slow pair once. */
+export function linkTroubles(members: readonly MemberView[]): readonly LinkTrouble[] {
+  return members.flatMap((from, at) =>
+    members.flatMap((to, toAt): LinkTrouble[] => {
+      const ends = { from: from.name, to: to.name };
+      const kind = from === to ? undefined : brokenLink(from, to);
+      if (kind !== undefined) return [{ ...ends, kind }];
+      const slow = at < toAt ? [peerOf(from, to), peerOf(to, from)].find((peer) => peer?.isSlow) : undefined;
+      return slow === undefined ? [] : [{ ...ends, kind: "slow", roundTripMs: slow.roundTripMs ?? 0 }];
+    }),
+  );
+}
+
+export function describeLink({ from, to, kind, roundTripMs }: LinkTrouble): string {
+  switch (kind) {
+    case "noConnection":
+      return `${from} cannot connect to ${to}`;
+    case "silent":
+      return `nothing that ${from} sends reaches ${to}`;
+    case "slow":
+      return `a round trip between ${from} and ${to} takes ${roundTripMs} ms`;
+  }
+}
