@@ -76,8 +76,12 @@ export class Endpoints<Channel extends { close(): void }> {
   }
 
   isSuspect(endpoint: Endpoint<Channel>): boolean {
-    const { probingSinceMs, verdict } = endpoint as Watched<Channel>;
-    return verdict?.isHealthy === false || (probingSinceMs !== undefined && this.#nowMs() - probingSinceMs >= PATIENCE_MS);
+    return (endpoint as Watched<Channel>).verdict?.isHealthy === false || this.silentMs(endpoint) >= PATIENCE_MS;
+  }
+  /** For how long its probe has been waiting. */
+  silentMs(endpoint: Endpoint<Channel>): number {
+    const { probingSinceMs } = endpoint as Watched<Channel>;
+    return probingSinceMs === undefined ? 0 : this.#nowMs() - probingSinceMs;
   }
 
   /** A write cannot be repeated, so it is not sent to an endpoint that may be silent. Calls `send` once, perhaps immediately. */

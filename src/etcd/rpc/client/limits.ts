@@ -1,4 +1,4 @@
-// With several endpoints, these add up to the time in which a client leaves one that is silent: at most 2.5 s.
+// With several endpoints, these add up to the time in which a client leaves one that is silent: about 2 s, or the end of an election.
 
 /** While there are calls or streams, an endpoint in use is probed so often. */
 export const PROBE_EVERY_MS = 500;
@@ -13,6 +13,8 @@ export const PROBE_MS_MAX = 10_000;
 export const GRACE_MS = 200;
 /** A write that was sent to an endpoint that the client has left may still be answered for so long. */
 export const LINGER_MS = 500;
+/** But not beyond this much silence: after an election, the write has had its time. */
+export const WRITE_SILENCE_MS_MAX = PATIENCE_MS + GRACE_MS + LINGER_MS;
 /** An older result of a probe says nothing about now. */
 export const VERDICT_MS_MAX = 1_000;
 /** A write waits so long for an endpoint that is known to be healthy, and is then sent all the same. */

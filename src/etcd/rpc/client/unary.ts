@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../../../host/index.js";
 import { EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
 import type { Endpoints } from "./endpoints.js";
-import { LINGER_MS, TRIES_PER_ENDPOINT, WRITE_HOLD_MS_MAX } from "./limits.js";
+import { LINGER_MS, TRIES_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_SILENCE_MS_MAX } from "./limits.js";
 
 export type Outcome<A> = { readonly answer: A } | { readonly error: unknown };
 
@@ -84,7 +84,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     const release = endpoints.use(() => {
       if (number < this.#tries) return;
       if (isRepeatable && this.#mayTryAgain) this.#next();
-      else linger ??= clock.after(LINGER_MS, giveUp);
+      else linger ??= clock.after(Math.max(0, Math.min(LINGER_MS, WRITE_SILENCE_MS_MAX - endpoints.silentMs(endpoint))), giveUp);
     });
     const forget = (): void => {
       release();
