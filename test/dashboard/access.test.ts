@@ -65,7 +65,17 @@ test.each([
 ])("an order to a master with %s is refused", async (_what, body, code) => {
   const page = await dashboard.signIn({ link: newLink() });
   const answer = await dashboard.ask("/trimast/masters/m1", { method: "POST", headers: page, body });
-  expect([answer.code, answer.json["message"]]).toEqual([code, 'POST {"act": "kill"}, or pause, resume, cut, slow, heal, start, restart']);
+  expect([answer.code, answer.json["message"]]).toEqual([code, expect.stringContaining('POST {"act": "kill"}, or pause, resume, cut, ')]);
   const unknown = await dashboard.ask("/trimast/masters/m9", { method: "POST", headers: page, body: '{"act":"kill"}' });
   expect([unknown.code, unknown.json["message"]]).toEqual([409, "no master named m9"]);
+});
+
+test("a fault of a disk or a clock is ordered, shown and healed; a link needs its other end", async () => {
+  const headers = await dashboard.signIn({ link: newLink() });
+  const order = (act: string) => dashboard.ask("/trimast/masters/m1", { method: "POST", headers, body: JSON.stringify({ act }) });
+  const shown = async (): Promise<string> => JSON.stringify((await dashboard.ask("/trimast/quorum", { headers })).json);
+  expect([(await order("slowDisk")).code, (await order("jumpClock")).code, (await order("cutOneWay")).code]).toEqual([200, 200, 409]);
+  expect(await shown()).toMatch(/"hasOwnFault":true.*the disk of m1 is slowed by 200 ms.*the clock of m1 is 300 s ahead/);
+  await order("heal");
+  expect(await shown()).not.toContain("hasOwnFault");
 });

@@ -36,7 +36,7 @@ describe.skipIf(!possible)("masters on three machines", () => {
   const status = async (on: string) =>
     JSON.parse(await lan.trimast(on, ["status", "-o", "json", "--data-dir", on], cwd())) as {
       readonly quorum: { readonly members: number; readonly up: number; readonly leader: string | null };
-      readonly members: readonly { readonly name: string; readonly state: string }[];
+      readonly members: readonly { readonly name: string; readonly state: string; readonly role: string | null }[];
     };
   const holderOf = async (loop: string): Promise<string> =>
     (await kubectl("get", "lease", "-n", "kube-system", loop, "-o", "jsonpath={.spec.holderIdentity}")).trim();
@@ -97,8 +97,16 @@ describe.skipIf(!possible)("masters on three machines", () => {
     await until(`${left} misses ${lost}`, async () =>
       (await status(left)).members.some((m) => m.name === lost && m.state === "unreachable"),
     );
+    await until(`${lost} does not know`, () =>
+      lan.trimast(lost, ["status", "--data-dir", lost], cwd()).then(
+        () => false,
+        (error: Error & { readonly stdout?: string }) =>
+          `${error.stdout} ${error.message}`.includes("whether there is a quorum is unknown from here"),
+      ),
+    );
     lan.setLink(lost, "up");
     await allAreUp(lost);
+    await until("the other machines answer for themselves", async () => (await status(lost)).members.every((m) => m.role !== null));
   });
 
   test("a machine is lost for good: another one takes its place, and counts", async () => {
