@@ -20,9 +20,17 @@ export async function askEverywhere(view: ClusterView, ask: AskMember): Promise<
     // An address such as localhost may lead to another member from here.
     return status?.name === m.name ? { ...m, state: "connected", status, rssBytes: status.rssBytes } : m;
   };
-  let members = withListed(view.members);
+  let members = withListed(await withClientUrls(view.members, ask));
   for (let round = 0; round < ROUNDS_MAX; round++) members = withListed(await Promise.all(members.map(answerOf)));
   return { ...view, members, quorum: quorumOf(members) };
+}
+
+/** Masters before 0.4.0 leave client addresses out of their list on the control socket. Their client port has them. */
+async function withClientUrls(members: readonly MemberView[], ask: AskMember): Promise<readonly MemberView[]> {
+  const isMissing = clusterMembers(members)?.some((one) => one.clientUrls === undefined && !members.some((m) => isSame(m, one)));
+  const here = isMissing ? members.find((m) => m.state === "running") : undefined;
+  const listed = here && (await ask(here.clientUrl))?.members;
+  return members.map((m) => (listed === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: listed } }));
 }
 
 /** The rows as the cluster has its members, which the file of this machine may not know. */
