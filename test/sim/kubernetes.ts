@@ -1,17 +1,17 @@
 import { crc32c, type Random, seededRandom } from "../../src/base/index.js";
 import { SimClock } from "../../src/host/sim/index.js";
-import { RESOURCES } from "../../src/kube/api/index.js";
-import { InformerFactory, type RestClient } from "../../src/kube/client/index.js";
+import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
+import { InformerFactory, type Lease, type RestClient } from "../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import { HollowNodes, hollowNode } from "../../src/kubelet/index.js";
-import { Masters, SILENT } from "./masters.js";
+import { Masters } from "./masters.js";
 import { Operator } from "./operator.js";
 import { Violation } from "./record.js";
 import type { ScenarioResult, SeedOptions } from "./scenario.js";
 import { SICKNESSES, type SicknessName } from "./sicknesses.js";
 import { Stage } from "./stage.js";
 import { CALM, pick } from "./weather.js";
-import { type Node, World } from "./world.js";
+import { type Node, SILENT, World } from "./world.js";
 
 const PROMISED_MS = 3_000;
 /** A pod needs the scheduler and a node after the API. */
@@ -69,14 +69,20 @@ class Story {
     });
     this.#startClients(client, this.#masters.client(this.#clock, order));
     await this.#runPod(client, "before", { seenMs: START_MS_MAX, runsMs: START_MS_MAX });
-    const holders = await client.resource(RESOURCES.leases, "kube-system").list();
-    const hasLoops = holders.items.some(({ spec }) => spec.holderIdentity === sick.name);
+    const holders = await client.resource<Lease>(RESOURCES.leases, "kube-system").list();
+    const hasLoops = holders.items.some(({ spec }) => spec?.holderIdentity === sick.name);
     const lists = this.#lists;
 
     const label = `${sickness} ${sick === stage.leader ? "leader" : "follower"}${hasLoops ? " with loops" : ""}`;
     stage.world.note(`${sick.name}: ${label}`);
     this.counts.set(label, 1);
-    SICKNESSES[sickness].begin({ stage, node: sick, others: nodes.filter((node) => node !== sick), electionMs: 1_000, random: this.#random });
+    SICKNESSES[sickness].begin({
+      stage,
+      node: sick,
+      others: nodes.filter((node) => node !== sick),
+      electionMs: 1_000,
+      random: this.#random,
+    });
     const factor = SLOW.includes(sickness) ? 3 : 1;
     const takeoverMs = sickness === "paused" && hasLoops ? LEASE_MS : 0;
     await this.#runPod(client, "during", { seenMs: PROMISED_MS * factor, runsMs: (PROMISED_MS + POD_MS) * factor + takeoverMs });
@@ -87,8 +93,8 @@ class Story {
     const host = { clock: this.#clock, random: this.#random.fork("clients"), log: SILENT };
     new HollowNodes({ ...host, client: nodeClient, nodes: [hollowNode("node-1", 0)], version: KUBERNETES_VERSION }).start();
     const informers = new InformerFactory({ ...host, client });
-    const seen = ({ metadata, status }): void => void this.#phases.set(metadata.name, status?.phase);
-    informers.of(RESOURCES.pods).addHandlers({ add: seen, update: (_, pod) => seen(pod) });
+    const seen = ({ metadata, status }: Pod): void => void this.#phases.set(metadata.name, status?.phase);
+    informers.of<Pod>(RESOURCES.pods).addHandlers({ add: seen, update: (_, pod) => seen(pod) });
     informers.start();
   }
 
@@ -97,7 +103,10 @@ class Story {
     const pod = { metadata: { name }, spec: { containers: [{ name: "c", image: "c" }] } };
     stage.spawn(async () => {
       while (!this.#phases.has(name)) {
-        await client.resource(RESOURCES.pods, "default").create(pod).catch((error) => stage.world.note(`creating ${name}: ${error.message}`));
+        await client
+          .resource(RESOURCES.pods, "default")
+          .create(pod)
+          .catch((error) => stage.world.note(`creating ${name}: ${error.message}`));
         await stage.sleep(100);
       }
     });
