@@ -20,12 +20,14 @@ export interface MasterStatus {
   readonly upMs: number;
   readonly walBytes: number;
   readonly faults: readonly PeerFaultView[];
-  readonly peers: readonly {
+  /** Missing before 0.4.0. */
+  readonly ownFaults?: OwnFaults;
+  readonly peers: readonly (Partial<LinkState> & {
     readonly name: string;
     readonly up: boolean;
     /** Raft messages that were sent since the start, by kind; missing from older masters. */
     readonly sent?: Readonly<Record<string, number>>;
-  }[];
+  })[];
   readonly alarms: readonly string[];
   /** The cluster's members, as far as this member has applied the log; missing from older masters. */
   readonly members?: readonly ClusterMember[];
@@ -35,12 +37,30 @@ export interface MasterStatus {
   readonly outOfService?: string;
   /** `blockers`: members that run an earlier release, or are not connected to this one. */
   readonly versions?: { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] };
+  /** Why it cannot serve as the others may. This and the following are missing before 0.4.0. */
+  readonly sickness?: "noLeader" | "behind" | "diskStalled" | "repairing" | "dataDiffers";
+  /** How long the latest syncs of its log took, the one under way included; missing if there was none of late. */
+  readonly syncMs?: number;
+  /** It has just started: what the others report of their links to it may be from before. */
+  readonly isStarting?: boolean;
+}
+
+/** What a master has measured of its link to a peer. */
+export interface LinkState {
+  /** Nothing has arrived from the peer for two election timeouts. */
+  readonly isSilent: boolean;
+  /** For as long, there has been no connection on which to send to it. */
+  readonly cannotConnect: boolean;
+  readonly roundTripMs?: number;
+  readonly isSlow?: boolean;
 }
 
 export interface ClusterMember {
   /** "" until it has started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
+  /** Missing before 0.4.0. */
+  readonly clientUrls?: readonly string[];
   readonly isLearner: boolean;
 }
 
@@ -48,6 +68,22 @@ export interface PeerFaultView {
   readonly peer: string;
   readonly drop: boolean;
   readonly delayMs: number;
+  /** With `drop`: only what goes to the peer is lost. */
+  readonly isOneWay?: boolean;
+}
+
+export type DiskFault = { readonly kind: "hang" } | { readonly kind: "slow"; readonly delayMs: number };
+/** Injected into a master's disk and wall clock. */
+export interface OwnFaults {
+  readonly disk?: DiskFault;
+  readonly clockOffsetMs?: number;
+}
+
+/** Requests by their paths. They are not fields of `FaultRequest`, because a master before 0.4.0 would ignore those; it refuses these. */
+export interface FaultRequests {
+  readonly "/faults/one-way": { readonly peer: string; readonly forMs?: number };
+  readonly "/faults/disk": { readonly fault: DiskFault; readonly forMs?: number };
+  readonly "/faults/clock": { readonly offsetMs: number; readonly forMs?: number };
 }
 
 /** POST /faults. `forMs`: the master ends the fault by itself, even if the client that requested it is gone. Peers by name. */

@@ -20,11 +20,12 @@ import {
   viewOfNode,
 } from "../index.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
-import { clusterMembers, isSame, type Quorum, quorumOf } from "./quorum.js";
+import { describeLink, linkTroubles } from "./links.js";
+import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
 import { storeFaults } from "./store-faults.js";
 
 /** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
- *  another machine, and the master of this one has a connection to it; `unreachable` when not. */
+ *  another machine, and it answered or another member has a connection to it; `unreachable` when not. */
 export type MemberState = "running" | "paused" | "unreachable" | "down" | "removed" | "connected";
 
 export interface MemberView {
@@ -85,6 +86,8 @@ export interface Fault {
   readonly members: readonly [string, string];
   readonly drop: boolean;
   readonly delayMs: number;
+  /** Only what this one sends is lost. */
+  readonly onlyFrom?: string;
 }
 
 /** Injected faults, each pair once. */
@@ -94,10 +97,26 @@ export function faultsIn(view: ClusterView): readonly Fault[] {
     for (const f of m.status?.faults ?? []) {
       const pair = [m.name, f.peer].sort() as [string, string];
       const before = faults.get(pair.join());
-      faults.set(pair.join(), { members: pair, drop: f.drop || before?.drop === true, delayMs: Math.max(f.delayMs, before?.delayMs ?? 0) });
+      const drop = f.drop || before?.drop === true;
+      const onlyFrom = f.drop ? (f.isOneWay && !before?.drop ? m.name : undefined) : before?.onlyFrom;
+      const delayMs = Math.max(f.delayMs, before?.delayMs ?? 0);
+      faults.set(pair.join(), { members: pair, drop, delayMs, ...(onlyFrom === undefined ? {} : { onlyFrom }) });
     }
   }
   return [...faults.values()];
+}
+
+function describeFault({ members, drop, delayMs, onlyFrom }: Fault): string {
+  if (onlyFrom !== undefined) return `what ${onlyFrom} sends to ${members.find((name) => name !== onlyFrom)} is lost`;
+  return `${members.join(" and ")} are ${drop ? "cut off from each other" : `slowed by ${delayMs} ms`}`;
+}
+
+function describeOwnFaults({ name, status }: MemberView): readonly string[] {
+  const { disk, clockOffsetMs: ms } = status?.ownFaults ?? {};
+  return [
+    ...(disk === undefined ? [] : [`the disk of ${name} ${disk.kind === "hang" ? "hangs" : `is slowed by ${disk.delayMs} ms`}`]),
+    ...(ms === undefined ? [] : [`the clock of ${name} is ${Math.abs(ms) / 1_000} s ${ms > 0 ? "ahead" : "behind"}`]),
+  ];
 }
 
 /** Components with processes of their own that do not run, while masters do. Nodes with containers are known by their own names. */
@@ -130,8 +149,11 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     if (m.state === "removed")
       broken.push({ what: `${m.name} was removed from the cluster`, fix: `none needed; to bring it back: trimast rejoin ${m.name}` });
     if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
-    if (m.state === "unreachable" && m.process === undefined)
-      broken.push({ what: `no connection to ${m.name} at ${m.peerUrl}`, fix: "see the log of its machine" });
+    if (isUnknown(m))
+      broken.push({
+        what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
+        fix: "see the log of its machine",
+      });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
     broken.push(...storeFaults(m, { view, isFull }));
   }
@@ -143,9 +165,10 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   if (livingMasters(view.file).length > 0)
     for (const { name, state } of view.nodes ?? [])
       if (state === "down") broken.push({ what: `${name} is down`, fix: `trimast start ${name}` });
-  for (const f of faultsIn(view)) {
-    const pair = f.members.join(" and ");
-    broken.push({ what: f.drop ? `${pair} are cut off from each other` : `${pair} are slowed by ${f.delayMs} ms`, fix: "trimast heal" });
-  }
+  for (const what of [...faultsIn(view).map(describeFault), ...view.members.flatMap(describeOwnFaults)])
+    broken.push({ what, fix: "trimast heal" });
+  const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));
+  for (const link of linkTroubles(view.members))
+    if (!isInjected(link.from, link.to)) broken.push({ what: describeLink(link), fix: "check the network and the firewalls between them" });
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }
