@@ -28,6 +28,8 @@ export class Nemesis {
   /** Damaged nodes, and the life in which the last damage was done. */
   readonly #harmed = new Map<Node, number>();
   readonly #copies = new Map<Node, { readonly copy: damage.Copy; readonly starts: number }>();
+  /** Leaders that went on appending while they were cut off. */
+  readonly #isolated = new Set<Node>();
   readonly #faults: readonly (readonly [string, Fault])[];
   /** Percent of the chances to strike at a named step that are taken. */
   readonly #ambush: number;
@@ -90,7 +92,10 @@ export class Nemesis {
 
   reached(node: Node, step: BackendStep): void {
     if (step === "replaced") this.#stage.later(0, () => this.#stage.spawn(async () => void (await this.#clients.read(node, "k0", true))));
-    if (step === "beginReplace" && this.#takesChance()) node.faults.failingWrites = 1;
+    // A long tail of another term is where a crash between the state and the log does harm.
+    const hasLongTail = step === "replaced" && this.#isolated.delete(node) && !this.#stage.isQuiet;
+    if (hasLongTail) this.#doom(node, 3, "crashInInstallation");
+    else if (step === "beginReplace" && this.#takesChance()) node.faults.failingWrites = 1;
     else if (this.#takesChance()) this.#doom(node, step === "replaced" ? 6 : 3, "crashInInstallation");
   }
 
@@ -174,7 +179,8 @@ export class Nemesis {
     const { leader, nodes } = this.#stage;
     if (leader === undefined) return;
     this.#hole(leader, nodes, true, 2_500);
-    await Promise.all(Array.from({ length: 100 }, () => this.#clients.write(leader, "k0")));
+    this.#isolated.add(leader);
+    await Promise.all(Array.from({ length: 200 }, () => this.#clients.write(leader, "k0")));
   }
 
   #failDisk(node: Node): void {

@@ -34,6 +34,7 @@ const FAULTS_UNTIL_MS = 6_000;
 const SETTLE_MS_MAX = 40_000;
 /** Several election timeouts. */
 const FAILOVER_MS_MAX = 10_000;
+const RUN_DOWN_MS = 8_000;
 /** One seed in so many begins on the last release. */
 const MIXED_EVERY = 5;
 
@@ -200,6 +201,8 @@ class Scenario {
   /** The power fails right after a renewal, before the followers have heard that its entry is committed. */
   async #demandRenewal(): Promise<void> {
     const { stage, clients } = this;
+    // Each election has added a second to the lease: it must have run down by more than that.
+    await stage.sleep(RUN_DOWN_MS);
     if (clients.longLease !== undefined) await clients.renew(stage.leader, clients.longLease);
     this.nemesis.powerCut();
     await this.#demand("no service after a power cut", () => this.#writeAndRead(stage.leader));
