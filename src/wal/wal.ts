@@ -280,7 +280,8 @@ export class SegmentedWal implements Wal {
       start: this.#start,
       hardState: this.#hardState,
     });
-    await blank.file.writeDurably(0, header);
+    // A recycled file may begin with a hint that has the number and the predecessor of the awaited batch, and would look like damage.
+    await blank.file.writeDurably(0, Buffer.concat([header], SEGMENT_HEADER_BYTES + SECTOR_BYTES));
     const path = `${directory}/${segmentName(sequence)}`;
     await disk.rename(blank.path, path);
     await disk.syncDirectory(directory);

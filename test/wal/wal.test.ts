@@ -172,6 +172,17 @@ describe("cut", () => {
     }
   });
 
+  test("a hint of a recycled segment is not taken for a damaged batch, when resets follow each other without a batch", async () => {
+    const { create, open, sim } = bed({ limits: { firstSegmentBytes: 8192, segmentBytes: 8192 } });
+    const wal = await create();
+    for (let at = 1; at <= 5; at++) {
+      await wal.append({ entries: [], hardState: hard(1, 0n, at), sync: false });
+      await wal.reset({ index: index(at), term: term(1) }, hard(1, 0n, at));
+    }
+    sim.kill();
+    expect((await open()).contents.start.index).toBe(5);
+  });
+
   test("keeps the disk bounded under steady writing", async () => {
     const { create } = bed();
     const wal = await create();
