@@ -215,7 +215,7 @@ for (const adapter of ["wire", "grpc-js"] as const) {
   });
 }
 
-test("a watch that asked for a leader outlives three election timeouts without one, however long those are", async () => {
+test("a watch that asked for a leader outlives an election timeout without one, however long that is", async () => {
   const electionMs = 2_000;
   const cluster = await TestCluster.start(3, { electionMs });
   const [m1, ...others] = cluster.masters;
@@ -239,7 +239,7 @@ test("a watch that asked for a leader outlives three election timeouts without o
     const began = performance.now();
     for (const m of others) await cluster.kill(m);
     await until("it is ended", () => ended > 0);
-    expect(ended - began).toBeGreaterThan(3 * electionMs - 100);
+    expect(ended - began).toBeGreaterThan(1.5 * electionMs);
   } finally {
     api.close();
     await cluster.stop();

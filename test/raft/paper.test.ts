@@ -230,6 +230,14 @@ describe("5.3 log replication", () => {
     expect(s.do({ kind: "persisted", term: term(2), index: index(2) }).apply.map((e) => e.term)).toEqual([2, 2]);
   });
 
+  // Seeded worlds do not reach this order of events within thousands of seeds.
+  test("canary: a core that matches a sync by its index alone applies entries that are not durable", () => {
+    const s = new Single({}, {}, { persistedWithoutTerm: true });
+    s.append(2, 1, { prev: [0, 0], terms: [1, 1] });
+    s.append(3, 2, { prev: [0, 0], terms: [2, 2], commit: 2 });
+    expect(s.do({ kind: "persisted", term: term(1), index: index(2) }).apply.map((e) => e.term)).toEqual([2, 2]);
+  });
+
   test("a follower commits no further than what it knows to be the leader's", () => {
     const s = new Single({ entries: log(1, 1, 1), term: 1 });
     s.hear("heartbeat", 2, 2, { commit: index(3), round: 0 });

@@ -1,6 +1,6 @@
 import { type Index, index, type MemberId, memberId, NO_MEMBER, seededRandom, type Term, term, utf8 } from "../../src/base/index.js";
+import { createCore } from "../../src/raft/core.js";
 import {
-  createRaft,
   DEFAULT_RAFT_LIMITS,
   type Effects,
   type Entry,
@@ -10,6 +10,7 @@ import {
   type RaftEvent,
   type RaftStart,
 } from "../../src/raft/index.js";
+import type { Faults } from "../../src/raft/state.js";
 
 /** One core under test; its peers are the messages that the test writes. Member 1 is the one under test unless said otherwise. */
 
@@ -68,8 +69,8 @@ type Body<K extends Message["kind"]> = WithoutAddress<Extract<Message, { kind: K
 export class Single {
   readonly raft: Raft;
 
-  constructor(over: Start = {}, overConfig: Partial<RaftConfig> = {}) {
-    this.raft = createRaft(config(overConfig), start(over));
+  constructor(over: Start = {}, overConfig: Partial<RaftConfig> = {}, faults: Faults = {}) {
+    this.raft = createCore(config(overConfig), start(over), faults);
   }
 
   do(event: RaftEvent): Effects {

@@ -24,12 +24,14 @@ class Links {
   relay(to: number, port: number, target: number): void {
     const server = createServer((near) => {
       const far = connect(target, "127.0.0.1");
-      let from: number | undefined;
+      let id: string | undefined;
+      // Members connect before their ids are known here.
+      const from = (): number | undefined => this.ids.get(id ?? "");
       near.on("data", (chunk) => {
-        from ??= this.ids.get(/X-Server-From: (\w+)/i.exec(chunk.toString("latin1"))?.[1] ?? "");
+        id ??= /X-Server-From: (\w+)/i.exec(chunk.toString("latin1"))?.[1];
       });
-      this.#carry(near, far, () => `${from}>${to}`);
-      this.#carry(far, near, () => `${to}>${from}`);
+      this.#carry(near, far, () => `${from()}>${to}`);
+      this.#carry(far, near, () => `${to}>${from()}`);
     });
     this.#servers.push(server.listen(port, "127.0.0.1"));
   }

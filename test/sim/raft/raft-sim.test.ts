@@ -33,7 +33,6 @@ describe("raft in seeded worlds", () => {
 const BROKEN: Readonly<Record<Bug, RegExp>> = {
   voteForgotten: /two leaders in term|lacks committed entry/,
   acknowledgedBeforeSync: /two leaders in term|lacks committed entry|commits entry|applies another entry/,
-  persistedWithoutTerm: /before its own log holds it/,
   readJoinsSentRound: /stale read/,
   readBeforeOwnCommit: /stale read/,
   commitByOldTerm: /lacks committed entry|commits entry/,

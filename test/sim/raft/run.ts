@@ -6,7 +6,6 @@ import { World } from "./world.js";
 export const BUGS = {
   voteForgotten: { bugs: { forgetsVote: true }, faults: {}, wild: true },
   acknowledgedBeforeSync: { bugs: { sendsBeforeSync: true }, faults: {} },
-  persistedWithoutTerm: { bugs: {}, faults: { persistedWithoutTerm: true } },
   readJoinsSentRound: { bugs: {}, faults: { readJoinsSentRound: true } },
   readBeforeOwnCommit: { bugs: {}, faults: { readBeforeOwnCommit: true } },
   commitByOldTerm: { bugs: {}, faults: { commitOldTerm: true }, wild: true },
