@@ -72,6 +72,8 @@ export async function startTheirs(programs: { readonly etcd: string; readonly ap
     const flags = {
       name: `e${i}`,
       "data-dir": join(directory, `e${i}`),
+      // The default since etcd 3.5. Without it a member that returns deposes the leader that is to be sick next.
+      "pre-vote": "true",
       "listen-client-urls": url(i),
       "advertise-client-urls": url(i),
       "listen-peer-urls": url(3 + i),
