@@ -11,7 +11,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   base: { may: [], pure: true },
   "base/ip": { may: [], pure: true },
   // Apart from base, which must not load the yaml library.
-  "base/yaml": { may: [], pure: true },
+  "base/yaml": { may: ["base"], pure: true },
   host: { may: ["base"] },
   // Whose folder it is.
   "host/folders": { may: [], node: true },
@@ -521,6 +521,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   dashboard: { may: ["base", "http", "wire", "apiserver", "dashboard/feed", "dashboard/seal"], node: true },
   // The browser's side.
   page: { may: ["dashboard/feed", "dashboard/history"] },
+  "master/faults": { may: ["base", "host", "backend", "cluster", "etcd/peer"], node: true },
   "master/dashboard": {
     may: [
       "base",
@@ -550,6 +551,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "registry/catalog",
       "host",
       "host/node",
+      "kube/api",
       "kube/client",
       "apiserver",
       "controllers",
@@ -597,6 +599,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "http",
       "network",
       "master/dashboard",
+      "master/faults",
       "dashboard/feed",
       "apiserver",
       "kube/api",

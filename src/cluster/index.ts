@@ -38,12 +38,16 @@ export { type ContainerNode, containerNodeNames, containerNodes, firstName } fro
 export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.js";
 export {
   type ClusterMember,
+  type DiskFault,
   type FaultRequest,
+  type FaultRequests,
+  type LinkState,
   type MasterFailure,
   type MasterMessage,
   type MasterProgram,
   type MasterStatus,
   type NamesRequest,
+  type OwnFaults,
   type PeerFaultView,
   type ProbeAnswer,
   SERVE,
@@ -61,7 +65,7 @@ export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText }
 export * as CLUSTER_LIMITS from "./limits.js";
 export { type Links, linksOf, mastersDown } from "./links.js";
 export { isLoopback } from "./loopback.js";
-export { adminAccess, makeMachineFolders, missingShared, prepareCertificates, storeClient } from "./machine-pki.js";
+export { adminAccess, apiAddress, makeMachineFolders, missingShared, prepareCertificates, storeClient } from "./machine-pki.js";
 export { isElsewhere, isSpread } from "./machines.js";
 export { claimName, clustersFolder, givenName, namedDirectories, releaseName } from "./names.js";
 export { nearest } from "./nearest.js";

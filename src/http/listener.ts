@@ -1,11 +1,12 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { type Clock, descriptorOf } from "../host/index.js";
-import { Http2Sockets, KnownCertificates, serveHttp1 } from "../wire/socket/index.js";
+import { countHttp1, Http2Sockets, KnownCertificates, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { withKnown } from "./certificate.js";
 import { http1Server } from "./http1.js";
 import { http2Session } from "./http2.js";
+import { Leaving, setAccepting } from "./leaving.js";
 import type { BodyErrors, Handle, ListenerLimits } from "./types.js";
 
 export interface ListenerOptions {
@@ -27,6 +28,9 @@ export interface Listener {
   readonly fd: number | undefined;
   /** For connections from now on. */
   setTls(tls: ListenerTls): void;
+  readonly leaving: Pick<Leaving, "sendAway" | "isLasting">;
+  /** For an inherited socket. Returns false if it has no effect. */
+  setAccepting(isAccepting: boolean): boolean;
   close(): Promise<void>;
 }
 
@@ -40,7 +44,9 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   const keepAlive = { intervalMs: limits.silenceMs, timeoutMs: limits.pingMs };
   const http2 = new Http2Sockets({ nowMs: () => clock.monotonicMs(), keepAlive, bytesMax: limits.connectionsBytesMax });
   const http1 = http1Server(options);
-  const sockets = new Set<Socket>();
+  const leaving = new Leaving();
+  leaving.followHttp1(http1);
+  const sockets = new OpenSockets(limits.connectionsMax);
   let known = new KnownCertificates();
   let knownFromMs = 0;
   const server = tls.createServer({
@@ -55,16 +61,13 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
     keepAlive: true,
     keepAliveInitialDelay: limits.silenceMs,
   });
-  server.maxConnections = limits.connectionsMax;
-  server.on("connection", (socket: Socket) => {
-    sockets.add(socket);
-    socket.on("close", () => sockets.delete(socket));
-  });
+  server.on("connection", (socket: Socket) => sockets.admit(socket, descriptorOf(socket)));
   server.on("secureConnection", (socket: TLSSocket) => {
     socket.on("error", () => socket.destroy());
     if (clock.monotonicMs() >= knownFromMs) withKnown(socket, known);
-    if (socket.alpnProtocol === "h2") http2.take(socket, http2Session({ ...options, socket }));
-    else serveHttp1(http1, socket);
+    if (socket.alpnProtocol === "h2") return http2.take(socket, http2Session({ ...options, socket, leaving }));
+    countHttp1(socket, sharedMemory(limits.connectionsBytesMax));
+    serveHttp1(http1, socket);
   });
   // Node reports a handshake timeout but leaves the socket open; destroy it.
   server.on("tlsClientError", (_error, socket) => socket.destroy());
@@ -87,7 +90,7 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
         // Handshakes that have begun go on with the former authorities.
         [known, knownFromMs] = [new KnownCertificates(), clock.monotonicMs() + limits.handshakeMs];
       };
-      resolve({ port, fd: descriptorOf(server), setTls, close });
+      resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), close });
     });
   });
 }

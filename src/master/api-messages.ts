@@ -1,4 +1,5 @@
 import type { Loop } from "../cluster/index.js";
+import type { Sickness } from "../etcd/member/index.js";
 import type { LogFields, LogLevel } from "../host/index.js";
 import type { ServeApi } from "./api.js";
 
@@ -29,12 +30,16 @@ export interface ApiArguments {
   readonly tracingConfig?: string;
   readonly schedulerConfig?: string;
   readonly bootstrapSigner?: boolean;
+  /** Shared memory: how far `trimast clock` has moved the wall clock. */
+  readonly clockOffsetMs?: Float64Array;
 }
 
 /** To the thread. */
 export type ApiOrder =
   /** The store answers: the paths of its methods, in their order. */
   | { readonly kind: "begin"; readonly paths: readonly string[]; readonly down: readonly string[] }
+  /** The store's health has changed. It is healthy until it says otherwise. */
+  | { readonly kind: "health"; readonly sickness: Sickness | undefined }
   /** Masters to which no link is up; `lost`: one was just closed. */
   | { readonly kind: "links"; readonly down: readonly string[]; readonly lost: boolean }
   | { readonly kind: "stop" };
@@ -44,6 +49,6 @@ export type ApiNews =
   /** `loaded`: its program is. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
-  /** It has the socket of the front, which it did not inherit. */
-  | { readonly kind: "front"; readonly fd: number }
+  /** It has the socket of the front, which it did not inherit; undefined: no longer. */
+  | { readonly kind: "front"; readonly fd: number | undefined }
   | { readonly kind: "log"; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined };

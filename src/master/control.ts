@@ -2,6 +2,7 @@ import { check, filled, hexId, type MemberId, memberId } from "../base/index.js"
 import {
   type ControlServer,
   type FaultRequest,
+  type FaultRequests,
   type MasterStatus,
   type PeerFaultView,
   type ProbeAnswer,
@@ -13,11 +14,21 @@ import {
 } from "../cluster/index.js";
 import type { StoreFrame } from "../dashboard/feed/index.js";
 import { PUBLISHED_SPEAKS, type StoreMember } from "../etcd/member/index.js";
+import type { MasterFaults } from "./faults/index.js";
+import type { LinkWatch } from "./link-watch.js";
+import type { Metrics } from "./metrics.js";
 
-export interface ControlOptions {
-  readonly socket: string;
+/** A member, and what its master knows about it. */
+export interface WatchedMember {
   readonly name: string;
   readonly member: StoreMember;
+  readonly faults: MasterFaults;
+  readonly links: LinkWatch;
+  readonly metrics: Pick<Metrics, "syncMs">;
+}
+
+export interface ControlOptions extends WatchedMember {
+  readonly socket: string;
   /** The client port is not open yet, because the member started without a state. */
   readonly isWaiting?: () => boolean;
   readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
@@ -26,13 +37,21 @@ export interface ControlOptions {
 
 /** What people and the supervisor ask of one master while it runs. */
 export async function openControl(options: ControlOptions): Promise<ControlServer> {
-  const faults = new Faults(options.member);
   return serveControl(options.socket, {
     "GET /status": () => statusOf(options),
     "GET /store": () => storeOf(options.member),
     "POST /faults": (body) => {
-      faults.apply(body as FaultRequest);
+      setLinks(options, body as FaultRequest);
       return { faults: faultsOf(options.member) };
+    },
+    "POST /faults/one-way": (body) => cutOneWay(options, body as FaultRequests["/faults/one-way"]),
+    "POST /faults/disk": (body) => {
+      const { fault, forMs } = body as FaultRequests["/faults/disk"];
+      options.faults.setDisk(fault, forMs);
+    },
+    "POST /faults/clock": (body) => {
+      const { offsetMs, forMs } = body as FaultRequests["/faults/clock"];
+      options.faults.setClock(offsetMs, forMs);
     },
     "POST /probe": () => probe(options),
     "POST /start": (body) => options.start(body as StartOthersRequest),
@@ -46,9 +65,17 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
 
 export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
 
-export function statusOf({ member, name, isWaiting }: ControlOptions): MasterStatus {
+export function statusOf({
+  member,
+  name,
+  isWaiting,
+  faults,
+  links,
+  metrics,
+}: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
   const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
+  const { syncMs } = metrics;
   const cpu = process.cpuUsage();
   return {
     name,
@@ -67,10 +94,15 @@ export function statusOf({ member, name, isWaiting }: ControlOptions): MasterSta
     upMs: Math.round(process.uptime() * 1_000),
     walBytes: member.walBytes(),
     faults: faultsOf(member),
-    peers: member.peers.views().map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages) })),
-    members: member.state.members.list().map(({ name, peerUrls, isLearner }) => ({ name, peerUrls, isLearner })),
+    ownFaults: faults.own,
+    peers: member.peers
+      .views()
+      .map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
+    members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
-    ...filled({ repairing, outOfService: member.outOfService }),
+    ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
+    ...filled({ syncMs: syncMs && Math.round(syncMs) }),
+    isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };
 }
@@ -107,32 +139,21 @@ async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
   return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };
 }
 
-/** Injected faults with their end: a partition heals even if the command that made it has been killed. */
-class Faults {
-  readonly #member: StoreMember;
-  readonly #ends = new Map<MemberId, NodeJS.Timeout>();
-
-  constructor(member: StoreMember) {
-    this.#member = member;
+function setLinks({ member, faults, links }: ControlOptions, request: FaultRequest): void {
+  if ("clear" in request) {
+    links.forget();
+    return faults.heal(member.peers);
   }
-
-  apply(request: FaultRequest): void {
-    const views = this.#member.peers.views();
-    if ("clear" in request) {
-      for (const v of views) this.#set(v.id, undefined);
-      return;
-    }
-    const wanted = request.peers;
-    const chosen = wanted === "all" ? views : views.filter((v) => wanted.includes(nameOf(this.#member, v.id)));
-    for (const v of chosen) {
-      this.#set(v.id, { drop: request.drop ?? v.fault?.drop ?? false, delayMs: request.delayMs ?? v.fault?.delayMs ?? 0 });
-      if (request.forMs !== undefined) this.#ends.set(v.id, setTimeout(() => this.#set(v.id, undefined), request.forMs).unref());
-    }
+  const { peers, drop, delayMs, forMs } = request;
+  for (const { id, fault } of member.peers.views()) {
+    if (peers !== "all" && !peers.includes(nameOf(member, id))) continue;
+    const dropped = drop === undefined ? { drop: false, ...fault } : { drop };
+    faults.setLink(member.peers, id, { ...dropped, delayMs: delayMs ?? fault?.delayMs ?? 0 }, forMs);
   }
+}
 
-  #set(id: MemberId, fault: { readonly drop: boolean; readonly delayMs: number } | undefined): void {
-    clearTimeout(this.#ends.get(id));
-    this.#ends.delete(id);
-    this.#member.setFault(id, fault);
-  }
+function cutOneWay({ member, faults }: ControlOptions, { peer, forMs }: FaultRequests["/faults/one-way"]): void {
+  const view = member.peers.views().find(({ id }) => nameOf(member, id) === peer);
+  if (view === undefined) throw new Error(`${peer} is no member of the cluster`);
+  faults.setLink(member.peers, view.id, { drop: true, isOneWay: true, delayMs: view.fault?.delayMs ?? 0 }, forMs);
 }

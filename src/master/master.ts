@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { openLevelBackend } from "../backend/index.js";
-import { type Bytes, filled, hexId, type MemberId } from "../base/index.js";
+import { type Bytes, check, filled, hexId, type MemberId } from "../base/index.js";
 import {
+  apiAddress,
   CLUSTER_LIMITS,
   type ClusterSpec,
   DASHBOARD_URL,
@@ -11,7 +12,7 @@ import {
   refuseUnfinishedRestore,
 } from "../cluster/index.js";
 import { setAside } from "../disposal/index.js";
-import { type MemberConfig, StoreMember } from "../etcd/member/index.js";
+import { MEMBER_LIMITS, type MemberConfig, StoreMember, timesOf } from "../etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../etcd/rpc/index.js";
 import type { DiskLock, DiskLockHeld, Host, Log, Net } from "../host/index.js";
@@ -32,11 +33,14 @@ import type { ApiArguments } from "./api-messages.js";
 import { type ApiThread, laterApiThread, startApiThread } from "./api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { openClientPorts, servingOf } from "./client-ports.js";
+import { statusOf, type WatchedMember } from "./control.js";
+import { MasterFaults, offsetClock } from "./faults/index.js";
 import { warnOfEtcd } from "./foreign.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
 import { sha1 } from "./ids.js";
 import { type Identity, WAL_DIRECTORY } from "./join.js";
+import { LinkWatch } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
 import { publishWhenPossible, refuseBeyondLimits } from "./publish.js";
 import { securityOf } from "./security.js";
@@ -71,10 +75,14 @@ export interface MasterOptions {
   readonly apiFd?: number;
   readonly dashboard?: string;
   readonly dashboardFd?: number;
+  /** Through it the caller slows this master's disk, moves its clock and cuts its links. */
+  readonly faults?: MasterFaults;
   /** Resolves when a master with `apiFd` may begin its API. */
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
+  /** The member is open. The start goes on after this, and may still fail. */
+  readonly opened?: (watched: WatchedMember) => void;
   /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
   /** The member cannot go on; the process must end. */
@@ -95,13 +103,16 @@ export interface RunningMaster {
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
-export async function startMaster(options: MasterOptions): Promise<RunningMaster> {
+type StartOptions = MasterOptions & { readonly faults: MasterFaults };
+
+export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
+  const options: StartOptions = { ...given, faults: given.faults ?? new MasterFaults() };
   const spec = options.cluster.masters.find((m) => m.name === options.name);
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
   refuseUnfinishedRestore(options.dataDir);
   refuseBeyondLimits(spec, options.cluster.store);
-  const disk = await createNodeDisk(options.dataDir);
+  const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
   const thread = apiThread(options, spec);
@@ -115,27 +126,28 @@ export async function startMaster(options: MasterOptions): Promise<RunningMaster
 }
 
 /** Loads its program while the store opens; undefined for a master without an API. */
-function apiThread(options: MasterOptions, spec: MasterSpec): ApiThread | undefined {
+function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
   const { log, fatal, loaded = () => {} } = options;
   const args = apiArguments(options, spec);
   if (args === undefined) loaded(true);
-  const thread = args && { args, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
+  const { clockOffsetMs } = options.faults;
+  const thread = args && { args: { ...args, clockOffsetMs }, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
   return thread && (options.mayServe === undefined ? startApiThread(thread) : laterApiThread(thread, options.mayServe));
 }
 
-/** Another member's maxRequest may be larger than this one's, and an entry that no frame can carry would block the log for good. */
-const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX + CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX };
+const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
+check(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX, "a leader must take what any member may propose");
 
 /** A joining member asks for the list of members before it has credentials. */
 const AS_ROOT = { user: "root" } as const;
 const MEMBER_LIST_PATH = "/etcdserverpb.Cluster/MemberList";
 
 async function run(
-  options: MasterOptions,
+  options: StartOptions,
   spec: MasterSpec,
   at: { readonly disk: Host["disk"]; readonly lock: DiskLock; readonly thread: ApiThread | undefined },
 ): Promise<RunningMaster> {
-  const clock = createNodeClock();
+  const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   // A joining member knows only the others' peer addresses (--initial-cluster), and asks them for its own id.
   const asked: { memberList?: (request: Bytes) => Promise<Bytes> } = {};
   const log = options.log.with({ member: spec.name });
@@ -147,7 +159,8 @@ async function run(
   const calls = (path: string, request: Bytes): Promise<Bytes> | undefined =>
     path === MEMBER_LIST_PATH ? asked.memberList?.(request) : undefined;
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
-  const net = await peerNet({ limits: PEER_LIMITS, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
+  const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
+  const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
   const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
   const place = { ...options, spec, disk: at.disk, security, log };
   const guard = await StartGuard.check(place, options);
@@ -156,8 +169,10 @@ async function run(
   const member = await openMember(options, { host, config, guard, metrics });
   await guard.opened(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
+  const watched = { name: spec.name, member, metrics, faults: options.faults, links: new LinkWatch(member) };
+  options.opened?.(watched);
   const api = new MasterApi(member);
-  const methods = [...metrics.counted(etcdMethods(api)), ...adminMethods(member, api)];
+  const methods = [...metrics.counted(etcdMethods(api)), ...adminMethods(member, api, () => statusOf(watched))];
   const serving = {
     ...observed(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: config.requestBytesMax + GRPC_OVERHEAD_BYTES,
@@ -183,6 +198,8 @@ async function run(
     frontFd: () => at.thread?.frontFd(),
     stop: async (how = { transfer: true }) => {
       renewal?.stop();
+      watched.links.stop();
+      options.faults.setDisk(undefined);
       await at.thread?.stop();
       await member.stop(how);
       await Promise.all(clientPorts.map((p) => p.close()));
@@ -198,15 +215,22 @@ interface MemberParts {
   readonly metrics: Metrics;
 }
 
-function openMember(options: MasterOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
+async function openMember(options: StartOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
   const { log, disk } = host;
   const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
-  return StoreMember.open({
+  let member: StoreMember | undefined;
+  const late = (ms: number): void => {
+    metrics.loopLag.observe(ms);
+    if (ms <= config.heartbeatMs || member?.isLeader !== true || member.peers.views().length === 0) return;
+    metrics.lateHeartbeats++;
+    log.warn("leader failed to send out heartbeat on time", { lateMs: Math.round(ms), heartbeatMs: config.heartbeatMs });
+  };
+  member = await StoreMember.open({
     host,
     config,
     walDirectory: WAL_DIRECTORY,
     beforeBirth: () => guard.beforeBirth(),
-    openBackend: async () => metrics.timedBackend(await openLevelBackend({ log, disk, ...backendAt })),
+    openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
     discardBackend: async () => void (await setAside(disk, backendAt.directory)),
     openWal: async (from) => {
       const opened = await openWal(from);
@@ -215,19 +239,26 @@ function openMember(options: MasterOptions, { host, config, guard, metrics }: Me
     createWal: async (from) => metrics.timedWal(await createWal(from)),
     createRaft,
     beginLoad,
-    auth: createAuth(options.cluster.store),
+    auth: createAuth(options.cluster.store, () => host.clock.wallMs()),
     mvccRange: { from: MVCC_FROM, to: MVCC_TO },
     sha256: newSha256,
     sha1: (data: Bytes) => sha1(data),
     fatal: options.fatal,
     removed: () => guard.removed(),
     roundTrip: (to, ms) => metrics.roundTrip(to, ms),
-    late: (ms) => metrics.loopLag.observe(ms),
+    late,
   });
+  return member;
 }
 
 /** The dashboard's address for a master that `up` did not start. */
 const dashboardOf = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined => (dashboard === "off" ? undefined : dashboard);
+
+function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
+  const urlsOf = (some: readonly MasterSpec[]): readonly string[] => some.flatMap((master) => apiAddress({}, master) ?? []);
+  const [reachedAt] = urlsOf(masters.filter((master) => master.name === name));
+  return { ...filled({ reachedAt }), others: urlsOf(masters.filter((master) => master.name !== name)) };
+}
 
 /** What the thread of the API needs to know, as plain data. */
 function apiArguments(
@@ -244,7 +275,7 @@ function apiArguments(
     loops,
     admission: filled({ config, enabled, disabled }),
     ...filled({ bootstrapSigner }),
-    spec: { url: apiUrl, ...filled({ front }) },
+    spec: { url: apiUrl, ...filled({ front }), ...apiAddresses(cluster, name) },
     pages: { hosts: serving?.allowedHosts ?? [], origins: serving?.allowedOrigins ?? [] },
     clusterDir: clusterDir ?? dataDir,
     ...(auditPolicy === undefined ? {} : { audit: { policy: auditPolicy, log: join(dataDir, "audit.log"), ...filled({ webhook }) } }),

@@ -48,6 +48,15 @@ const SERVER: readonly Row[] = [
     ({ member }) => member.waiters.size,
   ),
   counter("etcd_server_proposals_failed_total", "Requests that ended without an outcome.", ({ member }) => member.counters.proposalsFailed),
+  counter("etcd_server_slow_apply_total", "Reads and writes of keys that took more than 100 ms.", ({ metrics }) => metrics.slowRequests),
+  counter(
+    "etcd_server_heartbeat_send_failures_total",
+    "Times that the leader's timers ran more than a heartbeat late.",
+    ({ metrics }) => metrics.lateHeartbeats,
+  ),
+  gauge("trimast_store_sick", "1 while this member cannot serve as the others may.", ({ member }) =>
+    flag(member.health.sickness !== undefined),
+  ),
   counter("etcd_server_slow_read_indexes_total", "Read rounds that had to be asked again.", ({ member }) => member.reads.slow),
   counter("etcd_server_read_indexes_failed_total", "Linearizable reads that found no leader in time.", ({ member }) => member.reads.failed),
   gauge("etcd_server_quota_backend_bytes", "Size at which writes are refused.", ({ member }) => member.quotaBytes),
@@ -65,7 +74,7 @@ const SERVER: readonly Row[] = [
 
 const STORE: readonly Row[] = [
   gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of the store, history included.", ({ member }) => member.mvcc.sizeBytes()),
-  gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes that a compaction now would keep.", ({ member }) => member.mvcc.sizeInUseBytes()),
+  gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes that a defragmentation would keep.", ({ member }) => member.mvcc.sizeBytes()),
   gauge("etcd_debugging_mvcc_keys_total", "Keys in the store.", ({ member }) => member.mvcc.keyCount()),
   gauge("etcd_debugging_mvcc_current_revision", "The store's revision.", ({ member }) => member.mvcc.revision()),
   gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", ({ member }) => member.mvcc.compactRevision()),

@@ -1,5 +1,5 @@
 import { type MemberId, NO_MEMBER, unreachable } from "../base/index.js";
-import { holdsBack, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
+import { holdsBack, onConnectionLost, onTimeoutNow, onVoteAnswer, onVoteRequest } from "./election.js";
 import { onFloorAnswer } from "./floor.js";
 import { onAppend, onHeartbeat, onSnapshot } from "./follower.js";
 import { FLOOR_CONTEXT_MIN, TERM_MAX } from "./limits.js";
@@ -54,7 +54,7 @@ function dispatch(s: State, m: Message): void {
     case "append":
       return onAppend(s, m);
     case "heartbeat":
-      return onHeartbeat(s, m);
+      return m.isLast === true ? onConnectionLost(s, m.from) : onHeartbeat(s, m);
     case "snapshot":
       return onSnapshot(s, m);
     case "timeoutNow":
@@ -98,8 +98,8 @@ function answerToLeader(s: State, leading: Leading, m: Answer, peer: Peer | unde
   }
 }
 
-export function onTransfer(s: State, to: MemberId): void {
+export function onTransfer(s: State, { to, isEager = false }: { readonly to: MemberId; readonly isEager?: boolean }): void {
   if (s.role.kind !== "leader" || to === s.id || !s.membership.voters.includes(to)) return;
   if (s.role.transfer?.to === to) return;
-  s.role.transfer = { to, endsAt: s.now + s.config.electionTicks, sent: false };
+  s.role.transfer = { to, endsAt: s.now + s.config.electionTicks, sent: false, isEager };
 }

@@ -43,6 +43,7 @@ export interface LeaderReads {
 }
 
 export interface Transfer {
+  readonly isEager?: boolean;
   readonly to: MemberId;
   readonly endsAt: number;
   sent: boolean;
@@ -78,7 +79,8 @@ export interface Leading {
 
 export type RoleState =
   | { readonly kind: "follower" }
-  | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, Ballot> }
+  /** `election`: the votes so far, if this member has been a candidate in the present term. */
+  | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, Ballot>; readonly election: Map<MemberId, Ballot> | undefined }
   | { readonly kind: "candidate"; readonly votes: Map<MemberId, Ballot> }
   | Leading;
 
@@ -108,6 +110,9 @@ export interface State {
   verified: Index;
   installing: SnapshotMeta | null;
   isStateLost: boolean;
+  isDiskStalled: boolean;
+  /** To a majority, as the host last measured it. */
+  roundTripTicks: number;
   floor: Floor | undefined;
   /** The floor was raised or cleared in this step. */
   floorWriteDue: boolean;

@@ -28,6 +28,8 @@ export class Nemesis {
   /** Damaged nodes, and the life in which the last damage was done. */
   readonly #harmed = new Map<Node, number>();
   readonly #copies = new Map<Node, { readonly copy: damage.Copy; readonly starts: number }>();
+  /** Leaders that went on appending while they were cut off. */
+  readonly #isolated = new Set<Node>();
   readonly #faults: readonly (readonly [string, Fault])[];
   /** Percent of the chances to strike at a named step that are taken. */
   readonly #ambush: number;
@@ -52,6 +54,8 @@ export class Nemesis {
           random.chance(2, 3),
         ),
       reset: (node) => stage.world.net.cut(node.name, pick(random, stage.nodes).name),
+      slowLink: (node) => this.#slowLink(random.chance(1, 2) ? (stage.leader ?? node) : node),
+      hungDisk: (node) => this.#hangDisk(random.chance(1, 2) ? (stage.leader ?? node) : node),
       isolatedLeader: () => this.#isolateLeader(),
       diskError: (node) => this.#failDisk(node),
       damage: (node) => this.#damage(node, pick(random, damage.HARMS)),
@@ -88,7 +92,11 @@ export class Nemesis {
 
   reached(node: Node, step: BackendStep): void {
     if (step === "replaced") this.#stage.later(0, () => this.#stage.spawn(async () => void (await this.#clients.read(node, "k0", true))));
-    if (this.#takesChance()) this.#doom(node, step === "replaced" ? 6 : 3, "crashInInstallation");
+    // A long tail of another term is where a crash between the state and the log does harm.
+    const hasLongTail = step === "replaced" && this.#isolated.delete(node) && !this.#stage.isQuiet;
+    if (hasLongTail) this.#doom(node, 3, "crashInInstallation");
+    else if (step === "beginReplace" && this.#takesChance()) node.faults.failingWrites = 1;
+    else if (this.#takesChance()) this.#doom(node, step === "replaced" ? 6 : 3, "crashInInstallation");
   }
 
   #takesChance(): boolean {
@@ -148,12 +156,31 @@ export class Nemesis {
     this.#stage.later(ms, () => set(false));
   }
 
+  #slowLink(node: Node): void {
+    const { world, nodes } = this.#stage;
+    const shape = { delayMs: this.#random.below(1_000), bytesPerMs: pick(this.#random, [20, 200, 1e6]) };
+    const set = (to: typeof shape | undefined): void => {
+      for (const other of nodes) world.net.shape(node.name, other.name, to);
+      for (const other of nodes) world.net.shape(other.name, node.name, to);
+    };
+    world.note(`${node.name}: links take ${shape.delayMs} ms, and carry ${shape.bytesPerMs} kB/s`);
+    set(shape);
+    this.#stage.later(500 + this.#random.below(3_000), () => set(undefined));
+  }
+
+  #hangDisk({ name, latency }: Node): void {
+    this.#stage.world.note(`${name}: the disk hangs`);
+    latency.hang();
+    this.#stage.later(200 + this.#random.below(2_500), () => latency.heal());
+  }
+
   /** It goes on appending entries that will never be committed, more than the others write meanwhile. */
   async #isolateLeader(): Promise<void> {
     const { leader, nodes } = this.#stage;
     if (leader === undefined) return;
     this.#hole(leader, nodes, true, 2_500);
-    await Promise.all(Array.from({ length: 100 }, () => this.#clients.write(leader, "k0")));
+    this.#isolated.add(leader);
+    await Promise.all(Array.from({ length: 200 }, () => this.#clients.write(leader, "k0")));
   }
 
   #failDisk(node: Node): void {
@@ -275,7 +302,8 @@ export class Nemesis {
   }
 }
 
-export function healDisk({ disk, faults }: Node): void {
+export function healDisk({ disk, faults, latency }: Node): void {
   disk.heal();
+  latency.heal();
   Object.assign(faults, { failingReads: 0, failingWrites: 0 });
 }

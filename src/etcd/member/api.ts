@@ -1,6 +1,15 @@
 import type { Backend } from "../../backend/types.js";
-import { type LeaseId, leaseId, type MemberId, memberId, type Revision } from "../../base/index.js";
-import { validateDelete, validatePut, validateRange, validateRangeStream, validateTxn } from "../../mvcc/index.js";
+import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort, type Steps } from "../../base/index.js";
+import type { Soon } from "../../host/index.js";
+import {
+  hasDeferred,
+  readDeferred,
+  validateDelete,
+  validatePut,
+  validateRange,
+  validateRangeStream,
+  validateTxn,
+} from "../../mvcc/index.js";
 import type { Mvcc } from "../../mvcc/types.js";
 import type { Raft, RaftStatus } from "../../raft/types.js";
 import { CallKind } from "../../wire/gen/trimast-peer.js";
@@ -50,24 +59,25 @@ import { changeMembers, type MembershipPort } from "./cluster.js";
 import { ownLimits } from "./cluster-version.js";
 import type { LogCommand } from "./commands.js";
 import { type Gate, refuse } from "./gate.js";
-import { LEASE_TTL_MAX_SECONDS, REQUEST_TIMEOUT_MS } from "./limits.js";
+import { LEASE_TTL_MAX_SECONDS } from "./limits.js";
+import { LongReads } from "./long-reads.js";
 import type { MemberParts } from "./options.js";
 import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "./peer-calls.js";
 import type { HeaderPort, StatePort } from "./ports.js";
 import { rangeChunks } from "./range-stream.js";
 import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
+import { LeaderRule, type RequireLeaderPort } from "./require-leader.js";
 import { forClient } from "./state-store.js";
 import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "./versions.js";
 
 /** What the API needs of a member, beside what its parts need. */
-export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, HeaderPort, StatePort {
+export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, RequireLeaderPort, HeaderPort, StatePort {
   readonly parts: MemberParts;
   readonly gate: Gate;
   readonly peers: Pick<Peers, "call" | "views">;
   readonly raft: Pick<Raft, "status" | "floor">;
   readonly backend: Pick<Backend, "defragment" | "snapshot">;
   readonly isLearner: boolean;
-  readonly leaderless: boolean;
   readonly hasState: boolean;
   readonly outOfService: EtcdCode | undefined;
   readonly quotaBytes: number;
@@ -87,11 +97,16 @@ const OLDER = "no older etcd reads this data directory: save a snapshot, and res
 /** A member as the store's one interface: checks at the gate, a place in the log or a read round, then the state machine. */
 export class MemberApi implements EtcdApi {
   readonly #member: ApiPort;
+  readonly #longReads: LongReads;
   readonly auth: MemberAuth;
 
   constructor(member: ApiPort) {
     this.#member = member;
+    this.#longReads = new LongReads(member);
     this.auth = new MemberAuth(member);
+    const rule = new LeaderRule(member);
+    rule.guard(this, MemberApi.prototype, ["watch", "rangeStream", "snapshot"]);
+    rule.guard(this.auth, MemberAuth.prototype);
   }
 
   // ---------------------------------------------------------------- key values
@@ -99,37 +114,48 @@ export class MemberApi implements EtcdApi {
   range(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     const fault = validateRange(request) ?? this.#readFault(request.serializable);
     if (fault !== undefined) return Later.failed(new EtcdError(fault));
-    if (this.#gate.on || (!request.serializable && this.#mayRefuse(context))) return this.#checkedRange(context, request);
-    if (request.serializable) return this.#rangeNow(request);
-    return this.#member.readable(context).as(() => this.#unguarded(request));
+    if (this.#gate.on || (!request.serializable && this.#mayRefuse())) return this.#checkedRange(context, request);
+    if (request.serializable) return this.#rangeNow(context, request);
+    return this.#member.readable(context).as(() => this.#unguarded(context, request));
   }
-  #rangeNow(request: RangeRequest): Promise<WithHeader<RangeResult>> {
+  #rangeNow(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     try {
-      return Later.of(this.#range(request));
+      const answer = this.#range(context, request, undefined);
+      return answer instanceof Promise ? answer : Later.of(answer);
     } catch (error) {
       return Later.failed(error);
     }
   }
   async #checkedRange(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
     await this.#readGate(context, request.serializable);
-    if (this.#gate.on) await this.#checkRead(context, (access) => rangeFault(access, request));
-    return this.#range(request);
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
+    return this.#range(context, request, identity);
   }
-  #unguarded(request: RangeRequest): WithHeader<RangeResult> {
+  #unguarded(context: CallContext, request: RangeRequest): Soon<WithHeader<RangeResult>> {
     // Authentication was switched on while the read waited: at this error clients log in and repeat the request.
     if (this.#gate.on) throw new EtcdError("authOldRevision");
-    return this.#range(request);
+    return this.#range(context, request, undefined);
   }
-  #range(request: RangeRequest): WithHeader<RangeResult> {
-    const { kind, kvs, more, count } = this.#read((mvcc) => mvcc.range(request));
+  #range(context: CallContext, request: RangeRequest, identity: Identity | undefined): Soon<WithHeader<RangeResult>> {
+    const short = this.#read((mvcc) => mvcc.shortRange(request));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.rangeSteps(request));
+    const { kind, kvs, more, count } = short;
     return { kind, kvs, more, count, header: this.#member.header() };
+  }
+  /** The result is withheld if permissions changed meanwhile: the read may have begun after that. */
+  async #longRead<T>(context: CallContext, identity: Identity | undefined, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+    const wasOn = this.#gate.on;
+    const result = await this.#longReads.run(context, begin);
+    if (this.#gate.on && !wasOn) throw new EtcdError("authOldRevision");
+    this.#gate.stillAt(identity);
+    return result;
   }
 
   async *rangeStream(context: CallContext, request: RangeRequest): AsyncGenerator<WithHeader<RangeResult> | RangeResult> {
     refuse(validateRangeStream(request));
     await this.#readGate(context, request.serializable);
     const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
-    yield* rangeChunks(this.#member, request);
+    yield* rangeChunks(this.#member, request, (chunk) => this.#range(context, chunk, identity));
     this.#gate.stillAt(identity);
   }
 
@@ -150,8 +176,10 @@ export class MemberApi implements EtcdApi {
   }
   async #readTxn(context: CallContext, request: TxnRequest): Promise<WithHeader<TxnResult>> {
     await this.#readGate(context, serializableOnly(request));
-    if (this.#gate.on) await this.#checkRead(context, (access) => txnFault(access, request));
-    return { ...this.#read((mvcc) => mvcc.readTxn(request)), header: this.#member.header() };
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => txnFault(access, request)) : undefined;
+    const short = this.#read((mvcc) => runIfShort(mvcc.readTxnSteps(request)));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.readTxnSteps(request));
+    return { ...short, header: this.#member.header() };
   }
 
   async compact(context: CallContext, request: CompactRequest): Promise<OnlyHeader> {
@@ -166,7 +194,6 @@ export class MemberApi implements EtcdApi {
   watch(context: CallContext, sink: WatchSink): WatchStream {
     this.#refuseOnLearner();
     refuse(this.#member.outOfService);
-    if (context.requireLeader) this.#requireLeader();
     return this.#member.openWatch(sink, context);
   }
 
@@ -274,10 +301,11 @@ export class MemberApi implements EtcdApi {
   }
   async memberPromote(context: CallContext, id: MemberId): Promise<WithHeader<MembersResult>> {
     await this.#administrator(context);
+    const isDone = (code: EtcdCode): boolean => code === "notLearner";
     await askLeader(
       this.#member,
       { kind: CallKind.PROMOTE, id },
-      { deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id), read: () => undefined },
+      { deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id), read: () => undefined, isDone },
     );
     await this.#member.readable(context);
     return this.#members();
@@ -309,7 +337,8 @@ export class MemberApi implements EtcdApi {
       header: m.header(),
       version: ETCD_VERSION,
       dbSize: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
-      dbSizeInUse: Math.max(m.mvcc.sizeInUseBytes(), MIN_DB_BYTES),
+      // In etcd the difference is what a defragmentation frees. History is in use, and a compaction lowers `dbSize` by itself.
+      dbSizeInUse: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
       dbSizeQuota: m.quotaBytes,
       leader: m.status.leader,
       raftIndex: m.raft.status().commit,
@@ -406,32 +435,44 @@ export class MemberApi implements EtcdApi {
     refuse(this.#readFault(serializable));
     if (serializable) return;
     this.#refuseOnLearner();
-    if (context.requireLeader) this.#requireLeader();
     await this.#member.readable(context);
   }
 
   #write<T>(command: LogCommand, context: CallContext): Promise<T & { readonly header: ResponseHeader }> {
-    const applied =
-      this.#gate.on || this.#mayRefuse(context) ? this.#checkedWrite(command, context) : this.#member.propose(command, context);
+    const applied = this.#gate.on || this.#mayRefuse() ? this.#checkedWrite(command, context) : this.#member.propose(command, context);
     return changed(applied, this.#written) as Promise<T & { readonly header: ResponseHeader }>;
   }
   /** Where the member does not answer every request. */
-  #mayRefuse(context: CallContext): boolean {
-    return context.requireLeader === true || this.#member.isLearner || this.#member.outOfService !== undefined;
+  #mayRefuse(): boolean {
+    return this.#member.isLearner || this.#member.outOfService !== undefined;
   }
   async #checkedWrite(command: LogCommand, context: CallContext): Promise<Applied> {
     this.#refuseOnLearner();
     // The alarm can be cleared through a member that it concerns.
     if (command.kind !== "alarm" || !this.#member.hasState) refuse(this.#member.outOfService);
-    if (context.requireLeader) this.#requireLeader();
     const proposer = this.#gate.on ? this.#gate.proposer(command, context) : context;
     return this.#member.propose(command, proposer instanceof Promise ? await proposer : proposer);
   }
   readonly #written = (applied: Applied): unknown => {
     if (applied.kind === "refused") throw new EtcdError(applied.code);
     if (applied.kind !== "ok") throw new EtcdError("memberNotFound");
-    return withHeader(applied.result, this.#member.header(applied.revision));
+    const { result } = applied;
+    const header = this.#member.header(applied.revision);
+    return result.kind === "txn" && hasDeferred(result) ? this.#withRanges(result, header) : withHeader(result, header);
   };
+  async #withRanges(applied: TxnResult, header: ResponseHeader): Promise<WithHeader<TxnResult>> {
+    const appliedBy = this.#member.mvcc;
+    try {
+      const result = await this.#longReads.run({}, (mvcc) => {
+        if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
+        return readDeferred(applied);
+      });
+      return { ...result, header };
+    } catch (error) {
+      // The transaction is committed. Only a timeout tells clients that it may have been.
+      throw error instanceof EtcdError ? new EtcdError("timeout", { cause: error }) : error;
+    }
+  }
 
   #members(): WithHeader<MembersResult> {
     const { clusterId, memberId: self, raftTerm } = this.#member.header();
@@ -456,11 +497,8 @@ export class MemberApi implements EtcdApi {
   #refuseOnLearner(): void {
     if (this.#member.isLearner) throw new EtcdError("notForLearner");
   }
-  #requireLeader(): void {
-    if (this.#member.leaderless) throw new EtcdError("noLeader");
-  }
   #deadline(context: CallContext): number {
-    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.#member.nowMs() + REQUEST_TIMEOUT_MS);
+    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.#member.nowMs() + this.#member.times.requestMs);
   }
   #randomLease(): LeaseId {
     const id = this.#member.parts.host.random.uint64() & 0x7fff_ffff_ffff_ffffn;

@@ -1,4 +1,3 @@
-import { CallKind } from "../../wire/gen/trimast-peer.js";
 import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
 import type { Chores } from "./chores.js";
 import type { LimitsKeeper } from "./cluster-version.js";
@@ -10,6 +9,7 @@ import type { MemberParts } from "./options.js";
 import type { DecidePort, LeadershipPort, ProposePort, StatePort } from "./ports.js";
 import type { PromiseFile } from "./promise.js";
 import type { Repair } from "./repair.js";
+import { roundTripMs } from "./round-trips.js";
 import type { SpotCheck } from "./spot-check.js";
 
 export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, DecidePort {
@@ -48,12 +48,11 @@ export function addUpkeep(chores: Chores, member: UpkeepPort, { limits, spotChec
   chores.every(FREE_DISK_CHECK_MS, () => void room.check());
 }
 
-/** A call that asks for nothing: every member answers it, with an error. */
 async function measureWays(member: UpkeepPort): Promise<void> {
   for (const { id } of member.state.members.list()) {
     if (id === member.id) continue;
-    const began = member.nowMs();
-    if ((await member.peers.call(id, { kind: CallKind.NONE })) !== "unreachable") member.parts.roundTrip?.(id, member.nowMs() - began);
+    const ms = await roundTripMs(member, id);
+    if (Number.isFinite(ms)) member.parts.roundTrip?.(id, ms);
   }
 }
 

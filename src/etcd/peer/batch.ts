@@ -116,6 +116,23 @@ function putMessage(out: Bytes, from: number, { fields: m, block }: Piece): numb
   return putId(out, at, MESSAGE.toId, m.toId);
 }
 
+/**
+ * Splits one peer's messages, in their order, so that a frame has one message with entries at most. A frame is of use only when it has
+ * arrived whole, and raft has sized each message for the link.
+ */
+export function batchesOf(messages: readonly Message[]): readonly (readonly Message[])[] {
+  if (messages.length === 1) return [messages];
+  const batches: Message[][] = [[]];
+  let hasEntries = false;
+  for (const message of messages) {
+    const isLoaded = "entries" in message && message.entries.length > 0;
+    if (isLoaded && hasEntries) batches.push([]);
+    hasEntries ||= isLoaded;
+    batches.at(-1)?.push(message);
+  }
+  return batches;
+}
+
 /** `blocks`: of the frames of one turn, which mostly carry the same entries. */
 export function batchFrame(messages: readonly Message[], blocks: EntryBlocks): Bytes {
   const pieces = messages.map((m) => pieceOf(m, blocks));

@@ -17,17 +17,9 @@ import {
   type SnapshotChunkInit,
   type Start,
 } from "../../wire/gen/trimast-peer.js";
-import { batchFrame, EntryBlocks } from "./batch.js";
+import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
-import {
-  CALL_TIMEOUT_MS,
-  CALLS_PENDING_MAX,
-  DELAYED_FRAMES_MAX,
-  FAREWELL_MS,
-  HELLO_TIMEOUT_MS,
-  REDIAL_MS_MAX,
-  REDIAL_MS_MIN,
-} from "./limits.js";
+import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
 
 /** Version of the frames in peer.proto. */
 export const PEER_PROTOCOL = 1;
@@ -57,6 +49,8 @@ export interface PeersOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
   readonly speaks: number;
+  /** How long a dial, a hello and a call wait for their answers. */
+  readonly answerMs: number;
   /** The cluster's version: a member that speaks less is refused. */
   readonly clusterVersion: () => number;
   /** This member's own settings, and which start of its directory this is. */
@@ -87,6 +81,8 @@ export interface PeerAddress {
 export interface PeerFault {
   readonly drop: boolean;
   readonly delayMs: number;
+  /** With `drop`: only what this member sends vanishes. */
+  readonly isOneWay?: boolean;
 }
 
 export type CallOutcome = Answer | "unreachable";
@@ -122,6 +118,7 @@ interface Peer {
   sentBytes: number;
   receivedBytes: number;
   dropped: number;
+  heardFrames: number;
   /** Raft messages that were sent, by kind. */
   readonly messages: Map<Message["kind"], number>;
 }
@@ -139,6 +136,8 @@ export interface PeerView {
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly droppedFrames: number;
+  /** Frames of the peer that arrived on any link, and that no injected fault dropped. */
+  readonly heardFrames: number;
   readonly messages: ReadonlyMap<Message["kind"], number>;
   readonly fault: PeerFault | undefined;
 }
@@ -190,6 +189,7 @@ export class Peers {
       sentBytes: 0,
       receivedBytes: 0,
       dropped: 0,
+      heardFrames: 0,
       messages: new Map(),
     };
     this.#peers.set(m.id, peer);
@@ -208,12 +208,13 @@ export class Peers {
       sentBytes: p.sentBytes,
       receivedBytes: p.receivedBytes,
       droppedFrames: p.dropped,
+      heardFrames: p.heardFrames,
       messages: p.messages,
       fault: p.fault,
     }));
   }
 
-  /** One frame a peer, whatever the number of messages. */
+  /** One frame a peer, unless several messages carry entries. */
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
     const byPeer = new Map<MemberId, Message[]>();
@@ -226,7 +227,8 @@ export class Peers {
     for (const [to, list] of byPeer) {
       const peer = this.#peers.get(to);
       for (const { kind } of peer ? list : []) peer?.messages.set(kind, (peer.messages.get(kind) ?? 0) + 1);
-      if (!peer || !this.#sendBytes(peer, batchFrame(list, blocks))) this.#options.handlers.unreachable(to);
+      if (!peer || !batchesOf(list).every((batch) => this.#sendBytes(peer, batchFrame(batch, blocks))))
+        this.#options.handlers.unreachable(to);
     }
   }
 
@@ -236,7 +238,7 @@ export class Peers {
     if (!peer || peer.calls.size >= CALLS_PENDING_MAX) return Promise.resolve("unreachable");
     const number = this.#nextCall++;
     return new Promise((resolve) => {
-      const timer = this.#options.clock.after(CALL_TIMEOUT_MS, () => this.#settle(peer, number, "unreachable"));
+      const timer = this.#options.clock.after(this.#options.answerMs, () => this.#settle(peer, number, "unreachable"));
       peer.calls.set(number, { resolve, timer });
       if (!this.#sendFrame(peer, { call: { ...call, number } })) this.#settle(peer, number, "unreachable");
     });
@@ -265,7 +267,7 @@ export class Peers {
           return;
         }
         from.receivedBytes += bytes.length;
-        this.#withFault(from, () => this.#onIncoming(from as Peer, link, frame));
+        this.#withFault(from, "in", () => this.#onIncoming(from as Peer, link, frame));
       },
       onClose: () => {
         this.#links.delete(link);
@@ -335,6 +337,7 @@ export class Peers {
 
   #onIncoming(peer: Peer, link: Link, frame: Frame): void {
     if (this.#stopped) return;
+    peer.heardFrames++;
     if (frame.batch) this.#onBatch(peer, frame.batch.message.map(fromWire));
     else if (frame.call) {
       const number = frame.call.number;
@@ -347,7 +350,7 @@ export class Peers {
   }
 
   #reply(peer: Peer, link: Link, frame: FrameInit): void {
-    this.#withFault(peer, () => link.send(Frame.bytes(frame)));
+    this.#withFault(peer, "out", () => link.send(Frame.bytes(frame)));
   }
 
   #onBatch(peer: Peer, messages: readonly (Message | "malformed")[]): void {
@@ -362,14 +365,21 @@ export class Peers {
   #dial(peer: Peer): void {
     const url = peer.urls[peer.dials++ % Math.max(1, peer.urls.length)];
     if (url === undefined) return this.#scheduleRedial(peer);
-    const { clock, net, peerUrls } = this.#options;
+    const { clock, net, peerUrls, answerMs } = this.#options;
+    const waitForAnswer = (): void => {
+      peer.state = { kind: "dialling", link, timer: clock.after(answerMs, () => link.close()) };
+    };
     const link: Link = net.dial(url, {
-      onOpen: () => void link.send(this.#hello({ toId: peer.id, peerUrls })),
+      onOpen: () => {
+        link.send(this.#hello({ toId: peer.id, peerUrls }));
+        if (peer.state.kind !== "dialling" || peer.state.link !== link) return;
+        peer.state.timer?.cancel();
+        waitForAnswer();
+      },
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
       onClose: (reason) => this.#outgoingClosed(peer, link, reason),
     });
-    const timer = clock.after(HELLO_TIMEOUT_MS, () => link.close());
-    peer.state = { kind: "dialling", link, timer };
+    waitForAnswer();
   }
 
   #onOutgoing(peer: Peer, link: Link, bytes: Bytes): void {
@@ -377,7 +387,8 @@ export class Peers {
     if (frame === undefined) return link.close();
     if (peer.state.kind === "dialling") return this.#greeted(peer, link, frame.hello);
     peer.receivedBytes += bytes.length;
-    this.#withFault(peer, () => {
+    this.#withFault(peer, "in", () => {
+      peer.heardFrames++;
       if (frame.answer) this.#settle(peer, frame.answer.number, frame.answer);
       else if (frame.snapshotAnswer) this.#options.handlers.snapshotAnswer(peer.id, frame.snapshotAnswer);
     });
@@ -485,17 +496,19 @@ export class Peers {
       if (outcome !== "sent") peer.dropped++;
       return outcome === "sent";
     }
-    this.#withFault(peer, () => link.send(bytes));
+    this.#withFault(peer, "out", () => link.send(bytes));
     return true;
   }
 
-  #withFault(peer: Peer, run: () => void): void {
+  #withFault(peer: Peer, way: "in" | "out", run: () => void): void {
     const fault = peer.fault;
     if (fault === undefined) return run();
-    if (fault.drop || peer.delayed >= DELAYED_FRAMES_MAX) {
+    const isLost = fault.drop && (way === "out" || fault.isOneWay !== true);
+    if (isLost || peer.delayed >= DELAYED_FRAMES_MAX) {
       peer.dropped++;
       return;
     }
+    if (fault.isOneWay && fault.delayMs === 0) return run();
     peer.delayed++;
     this.#options.clock.after(fault.delayMs, () => {
       peer.delayed--;
