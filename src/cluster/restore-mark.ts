@@ -28,7 +28,7 @@ export function readMark(directory: string): RestoreMark | "absent" | "unreadabl
   try {
     text = readFileSync(markPath(directory), "utf8");
   } catch (error) {
-    // A directory of that name is somebody else's.
+    // The mark is a file, so a directory of that name is not ours.
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "absent";
     throw error;
   }

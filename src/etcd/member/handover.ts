@@ -51,7 +51,7 @@ export class Handover {
       this.#leave(this.heir(), "the disk stalls");
   }
 
-  /** Where all links are slow nobody is nearer, and the leader stays. */
+  /** If all links are slow, no member is nearer to a majority, and the leader stays. */
   async #searchNearer(): Promise<void> {
     const member = this.#member;
     const { term } = member.status;

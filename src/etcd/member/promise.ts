@@ -147,7 +147,7 @@ export class PromiseFile {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    // Whoever asked for a write that failed was told.
+    // A failed write has already rejected its `update`.
     await Promise.allSettled([this.#last]);
     await Promise.all(this.#files?.map((file) => file.close()) ?? []);
   }
