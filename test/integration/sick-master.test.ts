@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -11,6 +12,12 @@ const NAMES = ["m1", "m2", "m3"];
 const NAMESPACE = "/api/v1/namespaces/default";
 const LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
 const CONNECTIONS = 20;
+
+/** A signal takes effect when its process runs next. Until then another thread may accept a connection, whose request would never end. */
+async function pause(pid: number): Promise<void> {
+  process.kill(pid, "SIGSTOP");
+  await until("it is stopped", () => execFileSync("ps", ["-o", "state=", "-p", `${pid}`], { encoding: "utf8" }).startsWith("T"));
+}
 
 describe.skipIf(process.platform === "win32")("a master that runs but cannot serve", () => {
   let api: TestApi;
@@ -60,8 +67,8 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     await api.trimast("heal");
     await allServe();
     const others = NAMES.filter((name) => name !== sick).map(pidOf);
-    for (const pid of others) process.kill(pid, "SIGSTOP");
     try {
+      await Promise.all(others.map(pause));
       const isSick = async (): Promise<boolean> => (await get(api.access.server, "/readyz")).code === 500;
       await until("it has no quorum", isSick);
       expect((await get(api.access.server, "/api/v1/namespaces?resourceVersion=0")).code).toBe(200);
@@ -76,8 +83,8 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     const client = clientAt(servers);
     await client.json({ method: "GET", path: NAMESPACE });
     const paused = NAMES[api.servers.indexOf(servers.current)] as string;
-    process.kill(pidOf(paused), "SIGSTOP");
     try {
+      await pause(pidOf(paused));
       await client.json({ method: "GET", path: NAMESPACE });
       expect(servers.current).not.toBe(serverOf(paused));
       await runPod("while-paused");

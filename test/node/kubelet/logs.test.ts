@@ -48,6 +48,18 @@ describe("a container's log", () => {
   });
   for (const { name, selection, is } of cases) test(name, async () => expect(await read(selection)).toBe(is));
 
+  test("that is not followed ends where it did at the request, however fast it grows", async () => {
+    const own = join(folder, "growing.log");
+    const many = line(1, "stdout", "F", "x".repeat(99)).repeat(10_000);
+    writeFileSync(own, many);
+    let bytes = 0;
+    for await (const chunk of readLog(own, { ...ALL, tailLines: 9_000 }, () => true)) {
+      if (bytes === 0) appendFileSync(own, many);
+      bytes += chunk.length;
+    }
+    expect(bytes).toBe(9_000 * 100);
+  });
+
   test("is followed until the container ends, also into the next file", async () => {
     const own = join(folder, "1.log");
     writeFileSync(own, line(1, "stdout", "F", "first"));

@@ -55,13 +55,16 @@ const fullTime = (time: string): string =>
 async function* chunksOf(path: string, { follow, tailLines }: LogSelection, isActive: () => boolean): AsyncGenerator<readonly LogLine[]> {
   let file = await open(path, "r");
   try {
-    let position = tailLines === undefined ? 0 : await tailPosition(file, tailLines);
+    const { size } = await file.stat();
+    let position = tailLines === undefined ? 0 : await tailPosition(file, size, tailLines);
+    // A container may write faster than its log is read: the last three lines would become millions.
+    const end = follow ? Number.POSITIVE_INFINITY : size;
     let rest: Bytes = new Uint8Array(0);
     let isLeaving = false;
     for (;;) {
       // Asked before the read: what was written before the end is then read too.
       const mayGrow = follow && isActive();
-      const { bytesRead, buffer } = await file.read(Buffer.allocUnsafe(READ_BYTES), 0, READ_BYTES, position);
+      const { bytesRead, buffer } = await file.read(Buffer.allocUnsafe(READ_BYTES), 0, Math.min(READ_BYTES, end - position), position);
       position += bytesRead;
       if (bytesRead > 0) {
         const { lines, left } = split(concatBytes([rest, buffer.subarray(0, bytesRead)]));
@@ -130,8 +133,7 @@ function split(bytes: Bytes): { readonly lines: readonly LogLine[]; readonly lef
 }
 
 /** Where the last `count` lines begin. Pieces of long lines count each, as in a kubelet. */
-async function tailPosition(file: FileHandle, count: number): Promise<number> {
-  const { size } = await file.stat();
+async function tailPosition(file: FileHandle, size: number, count: number): Promise<number> {
   if (count === 0) return size;
   let left = count;
   const buffer = Buffer.allocUnsafe(READ_BYTES);
