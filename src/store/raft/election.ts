@@ -94,11 +94,13 @@ export function onVoteRequest(s: State, m: VoteRequest): void {
 
 /**
  * A pre-vote is not binding, so the answer waits for no sync. After granting one, this member delays its own campaign to let the other go
- * first.
+ * first. If it refuses and has voted for no other, it goes itself: a late candidate may have deposed the leader with a log that cannot win.
  */
 function answerPreVote(s: State, m: VoteRequest, ballot: Ballot): void {
   const granted = ballot === true;
   if (granted && s.role.kind !== "leader" && s.leader === NO_MEMBER) s.campaignAt = Math.max(s.campaignAt, s.now + retryDelay(s, 0));
+  const isIdle = s.role.kind === "follower" && s.leader === NO_MEMBER && s.vote === NO_MEMBER;
+  if (ballot === false && isIdle) s.campaignAt = Math.min(s.campaignAt, s.now + retryDelay(s, 0));
   s.out.send(voteAnswer(s, m, granted ? m.term : s.term, ballot));
 }
 

@@ -42,6 +42,15 @@ describe("fast failover", () => {
     for (const [i, wait] of waits.entries()) expect(wait).toBeGreaterThanOrEqual(Math.min(ELECTION_TICKS, 4 * 2 ** i));
   });
 
+  test("a leader that a late candidate deposed asks again soon, when it learns that the other's log cannot win", () => {
+    const s = new Single();
+    s.leadSettled();
+    s.hear("heartbeatAnswer", 3, 2, { round: 0 });
+    expect(s.raft.ticksUntilDeadline()).toBeGreaterThanOrEqual(ELECTION_TICKS);
+    s.hear("vote", 3, 3, { preVote: true, transfer: false, lastIndex: index(0), lastTerm: term(0) });
+    expect(s.raft.ticksUntilDeadline()).toBeLessThan(8);
+  });
+
   test("a member that comes back asks soon, by rank, and not at all early with lease reads", () => {
     const first = (me: number, leaseReads: boolean): number =>
       createRaft(config({ id: id(me), leaseReads }), { ...start(), returning: true }).ticksUntilDeadline();
