@@ -37,6 +37,8 @@ export class Http2Connections {
   readonly #open = new Map<HttpClientSession, TLSSocket>();
   #opening: Promise<Connected> | undefined;
   #speaks1 = false;
+  /** Ends handshakes. */
+  #closing = new AbortController();
   /** Running calls, and the callers that wait for one of them to end. */
   #calls = 0;
   readonly #waiting = new Set<() => void>();
@@ -84,6 +86,9 @@ export class Http2Connections {
     this.#lookout.closing();
     for (const session of this.#open.keys()) session.connection.drain();
     this.#open.clear();
+    if (this.#underWay > 0) return;
+    this.#closing.abort();
+    this.#closing = new AbortController();
   }
 
   async #send(request: TransportRequest, over: () => void): Promise<TransportResponse | undefined> {
@@ -97,7 +102,8 @@ export class Http2Connections {
     };
     try {
       for (let refusals = 0; ; ) {
-        const connected = await this.#connection();
+        const connection = this.#connection();
+        const connected = connection instanceof Promise ? await unlessAborted(connection, request.signal) : connection;
         if (connected === "http/1.1") {
           end();
           return undefined;
@@ -161,13 +167,15 @@ export class Http2Connections {
   }
 
   async #connect(): Promise<Connected> {
-    const socket = await handshake(this.#base, this.#options, this.#lookout);
+    const socket = await handshake(this.#base, this.#options, this.#lookout, this.#closing.signal);
     if (socket.alpnProtocol !== "h2") {
       this.#speaks1 = true;
       socket.destroy();
       return "http/1.1";
     }
     return new Promise((resolve) => {
+      // Its requests may have been aborted meanwhile.
+      if (this.#underWay === 0) socket.unref();
       this.#sockets.take(socket, (events) => {
         const session: HttpClientSession = new HttpClientSession({
           nowMs: () => performance.now(),
@@ -190,7 +198,7 @@ export class Http2Connections {
 const isUnavailable = (response: TransportResponse): boolean =>
   response.status === UNAVAILABLE && response.header("retry-after") !== undefined;
 
-async function handshake(base: URL, options: HttpsOptions, lookout: Lookout): Promise<TLSSocket> {
+async function handshake(base: URL, options: HttpsOptions, lookout: Lookout, closing: AbortSignal): Promise<TLSSocket> {
   const tunnel = await tunnelTo(placeOfUrl(base), options);
   return new Promise((resolve, reject) => {
     const socket = connect({ ...placeOfUrl(base), ...tlsOf(options), ...tunnel, ALPNProtocols: ["h2", "http/1.1"] });
@@ -198,8 +206,14 @@ async function handshake(base: URL, options: HttpsOptions, lookout: Lookout): Pr
       () => socket.destroy(new TransportError("ETIMEDOUT", `no connection in ${CONNECT_MS_MAX / 1000} s`)),
       CONNECT_MS_MAX,
     );
-    const failed = (error: Error): void => {
+    const close = (): void => void socket.destroy(aborted());
+    closing.addEventListener("abort", close, { once: true });
+    const over = (): void => {
       clearTimeout(timer);
+      closing.removeEventListener("abort", close);
+    };
+    const failed = (error: Error): void => {
+      over();
       const { code } = error as NodeJS.ErrnoException;
       reject(new NotSentError(code ?? error.name, error.message, { cause: error }));
     };
@@ -207,7 +221,7 @@ async function handshake(base: URL, options: HttpsOptions, lookout: Lookout): Pr
     socket.setNoDelay(true);
     socket.once("error", failed);
     socket.once("secureConnect", () => {
-      clearTimeout(timer);
+      over();
       socket.off("error", failed);
       // `close` reports the end; without an error listener an error would be uncaught.
       socket.on("error", () => {});
@@ -217,6 +231,16 @@ async function handshake(base: URL, options: HttpsOptions, lookout: Lookout): Pr
 }
 
 const aborted = (): TransportError => new TransportError("ABORT_ERR", "the request was aborted");
+
+/** The handshake goes on, because other requests may wait for it. */
+function unlessAborted<T>(opening: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const left = (): void => reject(aborted());
+    opening.then(resolve, reject).finally(() => signal?.removeEventListener("abort", left));
+    if (signal?.aborted) left();
+    else signal?.addEventListener("abort", left, { once: true });
+  });
+}
 
 /** The response to one request, starting with its headers. */
 class Answer implements AnswerHandlers {

@@ -37,6 +37,8 @@ export const SILENT_AFTER_LOOKS = 7;
 export const UPLOAD_BYTES_PER_LOOK = 32 * 1024;
 /** Time for a new connection and its answer to /readyz. Source: --etcd-readycheck-timeout. */
 export const READY_MS_MAX = 2_000;
+/** Within that time, between two questions to a server that is not ready. */
+export const READY_AGAIN_MS = 100;
 /** While a server that sent GOAWAY is not ready and no other one is: the pause between searches, and their number. */
 export const SEARCH_AGAIN_MS = 500;
 export const SEARCHES_MAX = 20;

@@ -1,7 +1,8 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { http1Transport } from "./http1.js";
 import type { HttpsOptions } from "./https-options.js";
-import { READY_MS_MAX } from "./limits.js";
-import { TransportError } from "./transport.js";
+import { READY_AGAIN_MS, READY_MS_MAX } from "./limits.js";
+import { type Transport, TransportError } from "./transport.js";
 
 const OK = 200;
 
@@ -14,29 +15,48 @@ export interface Readiness {
   readonly silent: readonly string[];
 }
 
-/** Requests /readyz of all servers at once, over new connections: behind a shared address, these reach a master that accepts. */
+/**
+ * Requests /readyz of all servers at once, over new connections: behind a shared address, these reach a master that accepts. While one is
+ * silent, those that are not ready are asked again: a leader that lost power is the silent one, and the others are electing.
+ */
 export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">): Promise<Readiness> {
   const over = new AbortController();
   const late = setTimeout(() => over.abort(), READY_MS_MAX);
-  const [unready, silent]: [string[], string[]] = [[], []];
+  const silent = new Set(servers);
+  const unready = new Set<string>();
   let ready: string | undefined;
+  const awaited = new Set(servers);
+  const settle = (server: string, hasAnswered: boolean): void => {
+    if (hasAnswered) silent.delete(server);
+    awaited.delete(server);
+    if (awaited.size === 0) over.abort();
+  };
   const ask = async (server: string): Promise<void> => {
     const transport = http1Transport({ ...access, server });
-    // A signal for each request: Node warns of more than ten listeners.
+    // A signal for each server: Node warns of more than ten listeners.
     const signal = AbortSignal.any([over.signal]);
     try {
-      const response = await transport.request({ method: "GET", path: "/readyz", headers: {}, body: undefined, signal, stream: true });
-      await response.bytes();
-      if (response.status !== OK) return void unready.push(server);
+      while (!(await isReady(transport, signal))) {
+        unready.add(server);
+        settle(server, true);
+        await sleep(READY_AGAIN_MS, undefined, { signal });
+      }
+      for (const others of [silent, unready]) others.delete(server);
       ready ??= server;
       over.abort();
     } catch (error) {
-      if (!(error instanceof TransportError && error.code === "ECONNREFUSED")) silent.push(server);
+      settle(server, error instanceof TransportError && error.code === "ECONNREFUSED");
     } finally {
       transport.close();
     }
   };
   await Promise.all(servers.map(ask));
   clearTimeout(late);
-  return { ready, unready, silent };
+  return { ready, unready: [...unready], silent: [...silent] };
+}
+
+async function isReady(transport: Transport, signal: AbortSignal): Promise<boolean> {
+  const response = await transport.request({ method: "GET", path: "/readyz", headers: {}, body: undefined, signal, stream: false });
+  await response.bytes();
+  return response.status === OK;
 }

@@ -1,6 +1,7 @@
+import { once } from "node:events";
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session, type ServerHttp2Stream } from "node:http2";
-import type { AddressInfo } from "node:net";
-import { afterEach, describe, expect, test } from "vitest";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { httpsTransport, type Transport, TransportError, type TransportRequest } from "../../../src/kube/client/index.js";
 import { ANSWER_QUEUE_BYTES, SOCKETS_MAX } from "../../../src/kube/client/limits.js";
 import { issue, makeCa } from "../../../src/lib/pki/index.js";
@@ -116,6 +117,20 @@ describe("an apiserver's client over HTTP/2", () => {
     expect(await to.request(get("/late", { signal: abort.signal })).catch(codeOf)).toBe("ABORT_ERR");
     await until("the server knows", () => ["/left", "/never", "/half"].every((path) => ended.includes(path)));
     expect([await text(to, get("/ok")), sessions.size]).toEqual(["fine", 1]);
+  });
+
+  test("a request can be aborted during the handshake, which ends with the transport", async () => {
+    const silent = createServer().listen(0, "127.0.0.1");
+    await once(silent, "listening");
+    onTestFinished(() => void silent.close());
+    const client = httpsTransport({ server: `https://127.0.0.1:${(silent.address() as AddressInfo).port}` });
+    const abort = new AbortController();
+    const answer = client.request({ method: "GET", path: "/", headers: {}, body: undefined, signal: abort.signal, stream: false });
+    const [socket] = (await once(silent, "connection")) as [Socket];
+    abort.abort();
+    await expect(answer).rejects.toMatchObject({ code: "ABORT_ERR" });
+    client.close();
+    await once(socket.resume(), "close");
   });
 
   test("a lost connection fails what is under way, and the next request makes a new one", async () => {
