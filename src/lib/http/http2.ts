@@ -86,7 +86,7 @@ function headersOf(head: HttpHead): ReadonlyMap<string, string> {
 }
 
 /** A request, and the way of its response back. */
-class Http2Request implements IncomingRequest, HttpHandler, Drained {
+class Http2Request implements IncomingRequest, HttpHandler, Drained, ByteSink {
   readonly #exchange: HttpExchange;
   readonly #facts: Facts;
   readonly #out: Http2Socket;
@@ -180,7 +180,7 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained {
     const fields = [...fieldsOf(answer), ["date", httpDate(this.#facts.clock.wallMs())] as Field];
     if (answer.kind === "stream") {
       this.#exchange.respond(answer.code, fields);
-      this.#handlers = answer.start(this.#sink());
+      this.#handlers = answer.start(this);
       // The client disconnected before the response started, so no event would report it.
       if (this.#left && !this.#ended) this.#handlers.closed();
       return;
@@ -217,22 +217,17 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained {
     });
   }
 
-  #sink(): ByteSink {
-    const behind = (): number => this.#behindBytes;
-    const exchange = this.#exchange;
-    return {
-      write: (bytes) => this.#write(bytes),
-      end: () => {
-        this.#ended = true;
-        this.#out.forget(this);
-        exchange.end();
-      },
-      get queuedBytes() {
-        return Math.max(exchange.pendingBytes, behind());
-      },
-    };
+  // ---------------------------------------------------------------- the sink of a stream
+
+  get queuedBytes(): number {
+    return Math.max(this.#exchange.pendingBytes, this.#behindBytes);
   }
-  #write(bytes: Bytes): boolean {
+  end(): void {
+    this.#ended = true;
+    this.#out.forget(this);
+    this.#exchange.end();
+  }
+  write(bytes: Bytes): boolean {
     const taken = this.#exchange.write(bytes);
     if (!this.#out.isFull) return taken;
     this.#behindBytes += bytes.length;

@@ -5,11 +5,18 @@ import { SPARE_SIZES } from "./limits.js";
  * Written output buffers that any connection can reuse. Allocating one costs as much as answering two reads, and V8 counts memory outside its heap
  * towards the next full collection: a leader that allocated each batch for its followers collected its heap five times a second.
  */
-const SHELVES = SPARE_SIZES.map((size) => ({ ...size, spares: [] as Buffer[] }));
+const SHELVES: readonly Shelf[] = SPARE_SIZES.map((size) => ({ ...size, spares: [], surplus: undefined }));
+interface Shelf {
+  readonly bytes: number;
+  readonly countMax: number;
+  readonly spares: Buffer[];
+  /** More than `countMax`, until the next full collection: TLS keeps each buffer beyond the turn, and one event may go to hundreds of connections. */
+  surplus: WeakRef<Buffer[]> | undefined;
+}
 /** The buffers that were made here, by the memory that their parts are views of. */
 const OWN = new WeakMap<ArrayBufferLike, Buffer>();
 
-function shelfFor(bytes: number): (typeof SHELVES)[number] | undefined {
+function shelfFor(bytes: number): Shelf | undefined {
   for (const shelf of SHELVES) if (bytes <= shelf.bytes) return shelf;
   return undefined;
 }
@@ -17,7 +24,7 @@ function shelfFor(bytes: number): (typeof SHELVES)[number] | undefined {
 /** A buffer of at least this size. It is not zeroed. */
 export function bufferFor(bytes: number): Buffer {
   const shelf = shelfFor(bytes);
-  const spare = shelf?.spares.pop();
+  const spare = shelf?.spares.pop() ?? shelf?.surplus?.deref()?.pop();
   if (spare !== undefined) return spare;
   const buffer = Buffer.allocUnsafeSlow(shelf?.bytes ?? bytes);
   if (shelf !== undefined) OWN.set(buffer.buffer, buffer);
@@ -29,7 +36,10 @@ export function release(bytes: Bytes): void {
   const buffer = OWN.get(bytes.buffer);
   if (buffer === undefined) return;
   const shelf = shelfFor(buffer.length);
-  if (shelf !== undefined && shelf.spares.length < shelf.countMax) shelf.spares.push(buffer);
+  if (shelf === undefined) return;
+  const spares = shelf.spares.length < shelf.countMax ? shelf.spares : shelf.surplus?.deref();
+  if (spares === undefined) shelf.surplus = new WeakRef([buffer]);
+  else spares.push(buffer);
 }
 
 /** The part of a socket that output is written to. */
