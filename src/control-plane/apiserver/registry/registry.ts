@@ -8,10 +8,15 @@ import { SYSTEM_IDENTIFIERS } from "./names.js";
 import { readSoon, storedObject, storedObjects } from "./objects.js";
 import { prepareNew } from "./prepare.js";
 import { groupResource, taken } from "./refusals.js";
+import { Turns } from "./turns.js";
 import type { Lost, RowHooks, Saved, Target, Writer } from "./types.js";
 import { attempt, type Change, Write, type WriteParts } from "./write.js";
 
 type Recent = (key: string) => CachedObject | undefined;
+interface Outcome {
+  readonly kind: string;
+  readonly object: KubeObject;
+}
 export interface NewObject {
   readonly target: Target;
   /** Whole, in the stored version. It is completed in place. */
@@ -31,12 +36,14 @@ export class Registry {
   readonly ids: Identifiers;
   readonly #hooks: ReadonlyMap<string, RowHooks>;
   readonly #recent: Recent;
+  readonly #turns: Turns;
   readonly #shared = new SharedParts();
   constructor(store: ObjectStore, { hooks = new Map(), recent = () => undefined, ids = SYSTEM_IDENTIFIERS }: RegistryOptions = {}) {
     this.store = store;
     this.ids = ids;
     this.#hooks = hooks;
     this.#recent = recent;
+    this.#turns = new Turns(store.clock);
   }
   hooksOf(target: Target): RowHooks | undefined {
     return this.#hooks.get(`${target.row.group}/${target.row.resource}`);
@@ -88,25 +95,30 @@ export class Registry {
    * Computes a write from the stored object, and repeats it if another write was faster. Starts with the cached object: usually it is
    * current, and the write's own comparison detects if not. Results without a write are only returned for what is really stored.
    */
-  async onStored<T extends { readonly kind: string; readonly object: KubeObject }>(
-    target: Target,
-    once: (found: Stored | undefined) => Promise<T | Lost>,
-  ): Promise<T> {
+  async onStored<T extends Outcome>(target: Target, once: (found: Stored | undefined) => Promise<T | Lost>): Promise<T> {
     const key = keyOf(target);
     const { clock } = this.store;
     const untilMs = clock.monotonicMs() + UPDATE_MS_MAX;
-    const recent = this.#recent(key);
-    let outcome = await (recent ? this.#onRecent(recent, once) : once((await this.store.get(key)).found));
-    for (let tries = 1; outcome.kind === "lost" && tries < UPDATE_ATTEMPTS_MAX && clock.monotonicMs() < untilMs; tries++) {
-      outcome = await once((outcome as Lost).current);
+    let outcome = this.#turns.isTaken(key) ? undefined : await this.#firstAttempt(key, once);
+    if (outcome !== undefined && outcome.kind !== "lost") return outcome as T;
+    // What the lost attempt saw is outdated after the turns of others.
+    if (this.#turns.isTaken(key)) outcome = undefined;
+    const endTurn = await this.#turns.take(key);
+    try {
+      for (let tries = 1; tries < UPDATE_ATTEMPTS_MAX && clock.monotonicMs() < untilMs; tries++) {
+        outcome = await (outcome === undefined ? this.#firstAttempt(key, once) : once((outcome as Lost).current));
+        if (outcome.kind !== "lost") return outcome as T;
+      }
+    } finally {
+      endTurn();
     }
-    if (outcome.kind === "lost") throw conflict(groupResource(target), target.name, MODIFIED);
-    return outcome as T;
+    throw conflict(groupResource(target), target.name, MODIFIED);
   }
-  async #onRecent<T extends { readonly kind: string; readonly object: KubeObject }>(
-    recent: CachedObject,
-    once: (found: Stored) => Promise<T | Lost>,
-  ): Promise<T | Lost> {
+  #firstAttempt<T extends Outcome>(key: string, once: (found: Stored | undefined) => Promise<T | Lost>): Promise<T | Lost> {
+    const recent = this.#recent(key);
+    return recent ? this.#onRecent(recent, once) : this.store.get(key).then(({ found }) => once(found));
+  }
+  async #onRecent<T extends Outcome>(recent: CachedObject, once: (found: Stored) => Promise<T | Lost>): Promise<T | Lost> {
     let outcome: T | Lost | { readonly kind: "failed"; readonly error: unknown };
     try {
       outcome = await once(recent);
