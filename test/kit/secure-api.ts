@@ -21,7 +21,10 @@ export interface SecureApi {
   stop(): Promise<void>;
 }
 
-export async function openSecureApi(more: Partial<ApiServerOptions> & { readonly clock?: Clock } = {}): Promise<SecureApi> {
+export async function openSecureApi(
+  more: Partial<ApiServerOptions> & { readonly clock?: Clock } = {},
+  { waits = true } = {},
+): Promise<SecureApi> {
   const ca = new TestCa();
   const store = await openInMemory();
   const clock = more.clock ?? createNodeClock();
@@ -39,7 +42,7 @@ export async function openSecureApi(more: Partial<ApiServerOptions> & { readonly
     listen: [{ host: "127.0.0.1", port: 0 }],
     ...more,
   });
-  await api.ready;
+  if (waits) await api.ready;
   return {
     ca,
     api,

@@ -1,6 +1,14 @@
 import { failure, tooManyRequests } from "../../kube/meta/index.js";
 import { Slots } from "../../lib/base/index.js";
-import { type ApiRequest, type ApiResponse, type ByteSink, isLongRunning, type RequestInfo, requestInfo } from "./chain/index.js";
+import {
+  type ApiRequest,
+  type ApiResponse,
+  type ByteSink,
+  EndingSink,
+  isLongRunning,
+  type RequestInfo,
+  requestInfo,
+} from "./chain/index.js";
 import { refusedResponse } from "./refused.js";
 
 /** Tells Trimast's clients that another master serves, so they need not wait for Retry-After. */
@@ -79,13 +87,7 @@ export class AsideGate {
       };
       const end = (): void => void (close() && sink.end());
       this.#watches.add(end);
-      const handlers = response.start({
-        write: (bytes) => this.#watches.has(end) && sink.write(bytes),
-        end: () => void (this.#watches.delete(end) && sink.end()),
-        get queuedBytes() {
-          return sink.queuedBytes;
-        },
-      });
+      const handlers = response.start(new EndingSink(sink, () => void (this.#watches.delete(end) && sink.end())));
       return { drained: () => handlers.drained(), closed: close };
     };
     return { ...response, start };

@@ -119,7 +119,7 @@ export interface RunningApiServer extends SteppingAside {
   readonly signToken: (claims: object) => string;
   readonly server: ApiServer;
   readonly listeners: readonly Listener[];
-  /** Resolves when reads can be answered. */
+  /** Resolves when reads of all kinds but events can be answered. */
   readonly ready: Promise<void>;
   /** Serves more paths that are no resources, from now on. */
   serve(paths: PathHandler): void;
@@ -169,6 +169,8 @@ interface Follower {
 interface Life {
   /** The cache is, for the first time. */
   isFilled: boolean;
+  /** Requests are answered; those for a kind that is still loading wait for it. */
+  isServing: boolean;
   isReady: boolean;
   isStopping: boolean;
 }
@@ -318,11 +320,14 @@ function rowsWith(eventTtlMs: number | undefined): readonly ResourceRow[] {
 /** Events: there may be a hundred thousand, of which a few are read. */
 const shortLived = builtinRows.flatMap(({ stored }) => (stored?.ttlSeconds === undefined ? [] : [stored.prefix]));
 
+/** Kinds that grow with the workload, and without which requests for others can be admitted. The largest comes last. */
+const LATE = ["jobs", "controllerrevisions", "replicasets", "pods"].map((resource) => `/registry/${resource}/`);
+
 /** Puts all rooms together; nothing runs yet. */
 function assemble(options: ApiServerOptions, life: Life, more: More) {
   const { clock, log, ids = SYSTEM_IDENTIFIERS } = options;
   const { store, encryption } = storeOf(options, life);
-  const cacher = new Cacher(store, clock, log, { unknown: unknownVersion, packed: shortLived });
+  const cacher = new Cacher(store, clock, log, { unknown: unknownVersion, late: LATE, packed: shortLived });
   const compactor = new Compactor(store, clock, log, options.historyMs);
   const table = new ResourceTable(rowsWith(options.eventTtlMs));
   table.set(definitionRow(table.row(DEFINITIONS.group, DEFINITIONS.resource) as ResourceRow));
@@ -360,7 +365,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const aggregator = new Aggregator(aggregatorParts({ ...following, client, pick, tls: options.frontProxy }));
   const addresses = new ApiAddresses({ ...following, store, advertise: options.advertise, electionMs: options.electionMs });
   const trust = new TrustKeeper({ ...following, facts: options });
-  const followers = [aggregator, addresses, trust, ...followersOf({ ...following, store, claims, definitions, api: () => api }, options)];
+  const followers = [aggregator, trust, ...followersOf({ ...following, store, claims, definitions, api: () => api }, options)];
   const server: ApiServer = new ApiServer({
     api,
     clock,
@@ -390,15 +395,15 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   return { api, followers, addresses, aggregator, cacher, compactor, definitions, encryption, elsewhere, tracer, exposed };
 }
 
-/** Listens at once and answers as soon as the cache is filled; probes are answered before. */
+/** Listens at once and answers for each kind as soon as the cache has it; probes are answered before. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
-  const life: Life = { isFilled: false, isReady: false, isStopping: false };
+  const life: Life = { isFilled: false, isServing: false, isReady: false, isStopping: false };
   const more: More = { paths: [], families: [] };
   const { addresses, aggregator, exposed, ...parts } = assemble(options, life, more);
   const { api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
   const whenReady = (request: ApiRequest) =>
-    life.isReady || isHealthPath(request.url.split("?")[0] as string) ? handle(request) : ready.then(() => handle(request));
+    life.isServing || isHealthPath(request.url.split("?")[0] as string) ? handle(request) : answering.then(() => handle(request));
   const gate = new AsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
@@ -408,7 +413,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   };
   compactor.start();
   const filled = (encryption?.start() ?? Promise.resolve()).then(() => fill(cacher, options, life));
-  const ready = filled.then(async () => {
+  const answering = filled.then(async () => {
     life.isFilled = true;
     definitions.start();
     // If some of the cluster's initial objects cannot be created, the master serves nevertheless. The error is logged, and the next start
@@ -416,9 +421,14 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     await bootstrap(api, factsOf(options)).catch((error: Error) =>
       options.log.error("cannot create the built-in objects", { why: error.message }),
     );
+    life.isServing = true;
+    if (!life.isStopping) for (const follower of followers) follower.start();
+  });
+  const ready = answering.then(async () => {
+    for (const resource of LATE) await cacher.loading(resource);
     life.isReady = true;
-    if (life.isStopping) return;
-    for (const follower of followers) follower.start();
+    // Its address brings clients that would wait for pods.
+    if (!life.isStopping) addresses.start();
   });
   const listeners = [...(await listen(serving, options.listen))];
   return {
@@ -440,7 +450,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       life.isStopping = true;
       compactor.stop();
       definitions.stop();
-      await Promise.all(followers.map((follower) => follower.stop()));
+      await Promise.all([addresses, ...followers].map((follower) => follower.stop()));
       cacher.stop();
       encryption?.stop();
       await Promise.all(listeners.map((l) => l.close()));

@@ -32,4 +32,4 @@ export type {
   Upgrade,
 } from "./types.js";
 export { ANONYMOUS, AUTHENTICATED, authenticate, certificates, loopback, MASTERS, UNAUTHENTICATED, userOf } from "./users.js";
-export { requestWith, whenEnded } from "./wrapped.js";
+export { EndingSink, requestWith, whenEnded } from "./wrapped.js";

@@ -8,7 +8,7 @@ import { readObject } from "./read-object.js";
 import { type ReferencedResource, referencesOf, secretsOfVolume } from "./references.js";
 
 interface NodeAuthorizerParts {
-  readonly pods: Pick<BoundPods, "of">;
+  readonly podsOf: BoundPods;
   readonly reader: ObjectReader;
   /** Whether the role system:node allows it: what all nodes may do alike. */
   readonly isCommon: (attributes: Attributes) => boolean;
@@ -34,9 +34,9 @@ const when = (isRelated: boolean, node: string): Answer => isRelated || unrelate
 /** Objects that a pod of the node refers to. */
 const ofPods =
   (resource: ReferencedResource): Rule =>
-  (node, a, { pods }) => {
+  async (node, a, { podsOf }) => {
     if (a.name === "") return "No Object name found";
-    return when(isReferenced([...pods.of(node).values()], resource, a), node);
+    return when(isReferenced(await podsOf(node), resource, a), node);
   };
 const isReferenced = (pods: readonly Pod[], resource: ReferencedResource, { namespace, name }: Pick<Attributes, "namespace" | "name">) =>
   pods.some((pod) => pod.metadata.namespace === namespace && referencesOf(pod, resource).includes(name));
@@ -45,7 +45,7 @@ const isReferenced = (pods: readonly Pod[], resource: ReferencedResource, { name
 const secretOfNode: Rule = async (node, a, parts) => {
   const direct = await ofPods("secrets")(node, a, parts);
   if (direct === true || a.name === "") return direct;
-  for (const pod of parts.pods.of(node).values()) {
+  for (const pod of await parts.podsOf(node)) {
     for (const name of referencesOf(pod, "persistentvolumeclaims")) {
       const { namespace = "" } = pod.metadata;
       const claim = await readObject(parts.reader, "persistentVolumeClaims", { namespace, name });
@@ -68,11 +68,11 @@ async function isIngressCertificate(a: Attributes, reader: ObjectReader): Promis
 /** Those of its pods, and the CA bundle that nodes follow. */
 const configMapOfNode: Rule = (node, a, parts) =>
   (a.namespace === NODE_TRUST.namespace && a.name === NODE_TRUST.name) || ofPods("configmaps")(node, a, parts);
-const volumeOfNode: Rule = async (node, a, { pods, reader }) => {
+const volumeOfNode: Rule = async (node, a, { podsOf, reader }) => {
   if (a.name === "") return "No Object name found";
   const volume = await readObject(reader, "persistentVolumes", { namespace: "", name: a.name });
   const { namespace = "", name = "" } = volume?.spec.claimRef ?? {};
-  return when(name !== "" && isReferenced([...pods.of(node).values()], "persistentvolumeclaims", { namespace, name }), node);
+  return when(name !== "" && isReferenced(await podsOf(node), "persistentvolumeclaims", { namespace, name }), node);
 };
 /** Objects that name their node. */
 const naming =
@@ -82,9 +82,10 @@ const naming =
     const object = await readObject(reader, resource, a);
     return when(object?.spec.nodeName === node, node);
   };
-const podOfNode: Rule = (node, a, { pods }) => {
+const podOfNode: Rule = async (node, a, { podsOf }) => {
   if (a.name === "") return "No Object name found";
-  return when(pods.of(node).has(`/registry/pods/${a.namespace}/${a.name}`), node);
+  const isNamed = ({ metadata }: Pod): boolean => metadata.namespace === a.namespace && metadata.name === a.name;
+  return when((await podsOf(node)).some(isNamed), node);
 };
 
 /** Whether a list or watch is limited to this value. */

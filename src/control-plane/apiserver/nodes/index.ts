@@ -1,3 +1,3 @@
 export { nodeAuthorizer } from "./authorizer.js";
-export { BoundPods } from "./bound-pods.js";
+export { boundPods } from "./bound-pods.js";
 export { nodeRestriction } from "./restriction.js";

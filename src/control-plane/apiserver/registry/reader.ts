@@ -23,6 +23,8 @@ export function cachedReader(table: ResourceTable, cacher: Cacher, store: Object
       const row = rowOf(group, resource);
       if (!row?.stored) return [];
       const prefix = row.namespaced && namespace !== "" ? `${row.stored.prefix}${namespace}/` : row.stored.prefix;
+      const loading = cacher.loading(row.stored.prefix);
+      if (loading !== undefined) await loading;
       const asked = convertedAhead(row, cacher.below(prefix));
       if (asked !== undefined) await asked;
       const objects: KubeObject[] = [];

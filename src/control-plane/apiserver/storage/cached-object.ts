@@ -1,5 +1,5 @@
 import { asRead, equalJson, isObject, type Json, type JsonObject, type KubeObject, sharing } from "../../../kube/meta/index.js";
-import { asciiText, type Bytes, keptBytes, utf8, utf8Text, verify } from "../../../lib/base/index.js";
+import { asBuffer, asciiText, type Bytes, keptBytes, utf8, utf8Text, verify } from "../../../lib/base/index.js";
 import { formatOf, isComplete, itemPieces, itemText, textWithRevision, withRevision } from "./codec.js";
 import type { Sought } from "./differences.js";
 import { deepFreeze, type Encoded } from "./handover.js";
@@ -102,6 +102,10 @@ export class CachedObject implements Stored {
     return !(this.#value instanceof Uint8Array) || isComplete(this.#value);
   }
 
+  /** The JSON as it is written today, without a copy. undefined: it is stored in another form. */
+  get searchable(): string | Buffer | undefined {
+    return this.#text ?? (this.#isComplete ? asBuffer(this.value) : undefined);
+  }
   get isJson(): boolean {
     return this.#isComplete || formatOf(this.value) === "json";
   }

@@ -5,15 +5,19 @@ import { CachedObject, type RetentionPolicy } from "./cached-object.js";
 import { RevisionCompacted } from "./errors.js";
 import type { Encoded } from "./handover.js";
 import { type CacheChange, History } from "./history.js";
+import { Indexes } from "./indexes.js";
 import { ROOT, resourceOf, type Span, spanOf, spansBeside } from "./keys.js";
 import { LargeObjects } from "./large-objects.js";
 import { LateLoad, type LateParts } from "./late-load.js";
-import { CACHE_WAIT_MS, FILL_PAGE_KEYS, HISTORY_AT_START, REWATCH_PAUSE_MS } from "./limits.js";
+import { CACHE_WAIT_MS, HISTORY_AT_START, INDEXED_OBJECTS_MIN, REWATCH_PAUSE_MS } from "./limits.js";
 import { Locked } from "./locked.js";
 import { Packer } from "./packed.js";
-import { before, type Snapshot } from "./snapshot.js";
+import { pagesOf } from "./pages.js";
+import { before, EMPTY, type Snapshot } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import type { ObjectStore } from "./store.js";
+import { type Subscriber, Subscribers } from "./subscribers.js";
+import { KEY, type Term } from "./terms.js";
 import type { Stored } from "./types.js";
 
 const ignore = (): void => {};
@@ -24,12 +28,6 @@ interface Amount {
 }
 const NOTHING: Amount = { objects: 0, bytes: 0 };
 
-/** Receives every change below a prefix, in revision order, called from the store's watch. Must not throw. */
-interface Subscriber {
-  change(change: CacheChange): void;
-  /** The cache was filled again, so changes in between are missing. */
-  broken(): void;
-}
 interface Waiter {
   readonly revision: number;
   readonly timer: Timer;
@@ -42,7 +40,9 @@ export type UnknownVersion = (value: Bytes) => string | undefined;
 export interface CacherOptions {
   /** By default every value can be read. */
   readonly unknown?: UnknownVersion;
-  /** Resources, as prefixes of keys, that have many objects and are hardly read: they take little memory, and are loaded last. */
+  /** Resources, as prefixes of keys, that may be large: all others are served while these are loaded, one after the other. */
+  readonly late?: readonly string[];
+  /** Resources that have many objects and are hardly read: they take little memory, and are loaded last. */
   readonly packed?: readonly string[];
 }
 
@@ -51,11 +51,13 @@ export class Cacher {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #objects = new SortedObjects();
+  readonly #objects = new Map<string, CachedObject>();
+  readonly #sorted = new SortedObjects();
+  readonly #indexes: Indexes;
   /** By resource: every write lists several resources that are usually empty. */
   readonly #amounts = new Map<string, { objects: number; bytes: number }>();
   readonly #history: History;
-  readonly #subscribers = new Map<string, Set<Subscriber>>();
+  readonly #subscribers = new Subscribers();
   readonly #waiters = new Set<Waiter>();
   #revision = 0;
   #stream: WatchStream | undefined;
@@ -63,18 +65,20 @@ export class Cacher {
   /** The revision request in flight. */
   #asked: Promise<void> = Promise.resolve();
   /** The next request, shared by reads that arrive meanwhile. */
-  #next: Promise<number> | undefined;
+  #next: Promise<boolean> | undefined;
   readonly #locked: Locked;
   readonly #unknown: UnknownVersion;
   /** By resource, of those that are packed. */
   readonly #packed: ReadonlyMap<string, RetentionPolicy>;
-  /** Those of them that are not loaded yet. */
+  /** In the order in which they are loaded; and those that are not loaded yet. */
+  readonly #lateResources: readonly string[];
   readonly #late = new Map<string, LateLoad>();
   readonly #others: RetentionPolicy;
   readonly #large: LargeObjects;
 
-  constructor(store: ObjectStore, clock: Clock, log: Log, { unknown = () => undefined, packed = [] }: CacherOptions = {}) {
+  constructor(store: ObjectStore, clock: Clock, log: Log, { unknown = () => undefined, late = [], packed = [] }: CacherOptions = {}) {
     this.#unknown = unknown;
+    this.#lateResources = [...late, ...packed];
     this.#store = store;
     this.#clock = clock;
     this.#large = new LargeObjects(clock);
@@ -82,6 +86,11 @@ export class Cacher {
     this.#packed = new Map(packed.map((resource) => [resource, { large: this.#large, packer: new Packer() }]));
     this.#history = new History(0, () => clock.monotonicMs());
     this.#log = log;
+    this.#indexes = new Indexes({
+      clock,
+      all: (resource) => this.#sorted.snapshot(resource).objects,
+      isCurrent: (object) => this.#objects.get(object.key) === object,
+    });
     this.#locked = new Locked({ store, clock, readable: (items) => this.#unlock(items) });
   }
 
@@ -106,7 +115,8 @@ export class Cacher {
     const revision = await this.#fillBehind(now, HISTORY_AT_START);
     this.#history.reset(revision);
     this.#reach(revision);
-    for (const resource of this.#packed.keys()) this.#loadLate(resource, revision);
+    let last: Promise<void> | undefined;
+    for (const resource of this.#lateResources) last = this.#loadLate(resource, revision, last);
     this.#watch();
     while (!this.#stopped && !(await this.waitFor(now)));
   }
@@ -114,11 +124,11 @@ export class Cacher {
   loading(resource: string): Promise<void> | undefined {
     return this.#late.get(resource)?.done;
   }
-  #loadLate(resource: string, revision: number): void {
+  #loadLate(resource: string, revision: number, after: Promise<void> | undefined): Promise<void> {
     const parts: LateParts = {
       clock: this.#clock,
-      log: this.#log,
-      fill: (at, isWanted) => this.#fill(at, spanOf(resource), isWanted),
+      log: this.#log.with({ resource }),
+      fill: (at, isWanted) => Promise.resolve(after).then(() => this.#fill(at, spanOf(resource), isWanted)),
       waitFor: (at) => this.waitFor(at),
       finish: (changes, unknownUpTo) => {
         this.#late.delete(resource);
@@ -126,7 +136,9 @@ export class Cacher {
         for (const change of changes) this.#change(change);
       },
     };
-    this.#late.set(resource, new LateLoad(parts, revision));
+    const load = new LateLoad(parts, revision);
+    this.#late.set(resource, load);
+    return load.done;
   }
   #cancelLate(): void {
     for (const load of this.#late.values()) load.cancel();
@@ -152,23 +164,34 @@ export class Cacher {
     for (const resource of new Set(same.map(({ key }) => resourceOf(key)))) this.#terminateWatchers(resource, this.#revision);
   }
 
+  /** Nothing while its resource is loading: what is there may be long outdated. */
   get(key: string): CachedObject | undefined {
-    return this.#objects.get(key);
+    return this.#late.size > 0 && this.#late.has(resourceOf(key)) ? undefined : this.#objects.get(key);
   }
   /** `prefix` names a resource, or a namespace in it. */
   below(prefix: string, from?: string): Iterable<CachedObject> {
-    return this.#amounts.has(resourceOf(prefix)) ? this.#objects.below(prefix, from) : NONE;
+    return this.#amounts.has(resourceOf(prefix)) ? this.#sorted.below(prefix, from) : NONE;
   }
-  /** What is there from a key on. It holds until the next change. */
-  now(prefix: string, from: string): Snapshot {
-    return { objects: this.below(prefix, from), count: this.#objects.count(prefix, from) };
+  /** Await it before `now` or `snapshot` with this term: pending while its index is built. */
+  indexing(prefix: string, term: Term | undefined): Promise<void> | undefined {
+    const resource = resourceOf(prefix);
+    if (term === undefined || term.facet === KEY || this.#packed.has(resource)) return undefined;
+    return this.amount(prefix).objects < INDEXED_OBJECTS_MIN ? undefined : this.#indexes.prepare(resource, term.facet);
   }
-  /** The same at an earlier revision; undefined: the changes since are not known. */
-  snapshot(revision: number, prefix: string, from: string): Snapshot | undefined {
+  /** What is there from a key on. With a term, objects that do not have its value may be left out. */
+  now(prefix: string, from: string, term?: Term): Snapshot {
+    if (term?.facet === KEY) {
+      const object = term.value >= from ? this.#objects.get(term.value) : undefined;
+      return object === undefined ? EMPTY : { objects: [object], count: 1 };
+    }
+    return (term && this.#indexes.snapshot(resourceOf(prefix), term, { prefix, from })) ?? this.#sorted.snapshot(prefix, from);
+  }
+  /** The same at an earlier revision; undefined: the changes since are not known. With a term, its count means nothing. */
+  snapshot(revision: number, prefix: string, from: string, term?: Term): Snapshot | undefined {
     const changes = revision <= this.#revision ? this.changesAfter(revision, prefix) : undefined;
     if (changes === undefined) return undefined;
     return before(
-      this.now(prefix, from),
+      this.now(prefix, from, term),
       changes.filter(({ key }) => key >= from),
     );
   }
@@ -180,15 +203,9 @@ export class Cacher {
     return this.#history.after(revision, prefix, resourceOf(prefix));
   }
 
-  /** `prefix` names a resource: "/registry/pods/". */
-  subscribe(prefix: string, subscriber: Subscriber): () => void {
-    const all = this.#subscribers.get(prefix) ?? new Set();
-    this.#subscribers.set(prefix, all);
-    all.add(subscriber);
-    return () => {
-      all.delete(subscriber);
-      if (all.size === 0) this.#subscribers.delete(prefix);
-    };
+  /** `prefix` names a resource: "/registry/pods/". With a term, changes of objects that neither had nor have its value may be left out. */
+  subscribe(prefix: string, subscriber: Subscriber, term?: Term): () => void {
+    return this.#subscribers.add(prefix, subscriber, term);
   }
 
   /** False when the revision did not come in time. */
@@ -212,23 +229,25 @@ export class Cacher {
 
   /**
    * Resolves when the cache is as new as the store was at the call. Reads that come while the store is being asked share the next question: the
-   * answer to one that has left may be older than they are.
+   * answer to one that has left may be older than they are. A question leaves at the end of the turn, for the reads of all connections.
    */
-  async current(): Promise<boolean> {
-    this.#next ??= this.#asked.then(() => {
-      this.#next = undefined;
-      const revision = this.#store.currentRevision();
-      this.#asked = revision.then(ignore, ignore);
-      return revision;
-    });
-    return this.waitFor(await this.#next);
+  current(): Promise<boolean> {
+    this.#next ??= this.#asked
+      .then(() => new Promise<void>((resolve) => this.#clock.soon(resolve)))
+      .then(() => {
+        this.#next = undefined;
+        const revision = this.#store.currentRevision();
+        this.#asked = revision.then(ignore, ignore);
+        return revision.then((confirmed) => this.waitFor(confirmed));
+      });
+    return this.#next;
   }
 
   /** Fills the cache at an older revision: as old as requested, or as the store's history allows. */
   async #fillBehind(now: number, distance: number): Promise<number> {
     try {
       const revision = Math.max(now - distance, 1);
-      for (const span of spansBeside([...this.#packed.keys()])) await this.#fill(revision, span);
+      for (const span of spansBeside(this.#lateResources)) await this.#fill(revision, span);
       return revision;
     } catch (error) {
       if (!(error instanceof RevisionCompacted) || distance === 0) throw error;
@@ -239,25 +258,20 @@ export class Cacher {
    * With what was there at a revision; 0: now. Page by page, each at once: the plugins of admission and the authorizers read the cache meanwhile,
    * and must not find it without webhooks, policies or quotas.
    */
-  async #fill(at: number, { from: first, to }: Span, isWanted = (): boolean => true): Promise<number> {
+  async #fill(at: number, span: Span, isWanted = (): boolean => true): Promise<number> {
     let revision = at;
-    let from = first;
-    for (;;) {
-      const page = await this.#store.page(ROOT, { from, to, revision, limit: FILL_PAGE_KEYS });
+    for await (const page of pagesOf(this.#store, span, at)) {
       revision = page.revision;
-      if (!isWanted()) return revision;
-      const last = page.more ? page.items.at(-1) : undefined;
-      const next = last === undefined ? to : `${last.key}\0`;
-      this.#replace(page.items, { from, to: next });
-      if (!last) return revision;
-      from = next;
+      if (!isWanted()) break;
+      this.#replace(page.items, page.span);
     }
+    return revision;
   }
   #replace(items: readonly Stored[], { from, to }: Span): void {
     const known = items.filter((item) => this.#isKnown(item));
     const there = new Set(items.map(({ key }) => key));
     const gone: string[] = [];
-    for (const { key } of this.#objects.below(ROOT, from)) {
+    for (const { key } of this.#sorted.below(ROOT, from)) {
       if (key >= to) break;
       if (!there.has(key)) gone.push(key);
     }
@@ -338,15 +352,22 @@ export class Cacher {
   }
   #set(object: CachedObject): CachedObject | undefined {
     this.#locked.note(object);
-    const previous = this.#objects.set(object);
+    const previous = this.#objects.get(object.key);
+    this.#objects.set(object.key, object);
+    this.#sorted.set(object);
+    this.#indexes.replace(previous, object);
     this.#count(object, 1);
     if (previous !== undefined) this.#count(previous, -1);
     return previous;
   }
   #delete(key: string): CachedObject | undefined {
     this.#locked.forget(key);
-    const previous = this.#objects.delete(key);
-    if (previous !== undefined) this.#count(previous, -1);
+    const previous = this.#objects.get(key);
+    if (previous === undefined) return undefined;
+    this.#objects.delete(key);
+    this.#sorted.delete(key);
+    this.#indexes.replace(previous, undefined);
+    this.#count(previous, -1);
     return previous;
   }
   #count({ key, size }: CachedObject, more: 1 | -1): void {
@@ -362,13 +383,13 @@ export class Cacher {
     if (change.object?.isReadable === false || change.previous?.isReadable === false)
       return this.#terminateWatchers(resource, change.revision);
     this.#history.push(change, resource);
-    for (const subscriber of this.#subscribers.get(resource) ?? []) subscriber.change(change);
+    this.#subscribers.dispatch(resource, change);
   }
 
   /** Changes of the resource cannot be decrypted: its watches end, and clients list again. */
   #terminateWatchers(resource: string, revision: number): void {
     this.#history.forget(resource, revision);
-    for (const subscriber of [...(this.#subscribers.get(resource) ?? [])]) subscriber.broken();
+    this.#subscribers.terminate(resource);
   }
 
   /** The store compacted its history while the watch was broken: read everything again, and make watchers start again. */
@@ -378,7 +399,7 @@ export class Cacher {
     this.#fill(0, spanOf(ROOT)).then(
       (revision) => {
         this.#history.reset(revision);
-        for (const all of [...this.#subscribers.values()]) for (const subscriber of [...all]) subscriber.broken();
+        this.#subscribers.terminate();
         this.#reach(revision);
         this.#watch();
       },

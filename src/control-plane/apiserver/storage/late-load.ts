@@ -15,8 +15,8 @@ export interface LateParts {
 }
 
 /**
- * Loads a resource after all others, while the API already answers: events are nine of ten objects of a cluster in use, and few requests need them.
- * Their changes wait here meanwhile.
+ * Loads a resource while the API already answers: pods and events are nearly all of a large cluster, and other kinds do not need them. Its
+ * changes wait here meanwhile.
  */
 export class LateLoad {
   readonly #parts: LateParts;
@@ -52,7 +52,7 @@ export class LateLoad {
       } catch (error) {
         if (this.#isCancelled) return;
         const why = (error as Error).message;
-        if (why !== logged) log.warn("cannot load events into the cache, retrying", { why });
+        if (why !== logged) log.warn("cannot load a resource into the cache, retrying", { why });
         logged = why;
         await new Promise<void>((resolve) => clock.after(READ_AGAIN_MS, resolve));
       }

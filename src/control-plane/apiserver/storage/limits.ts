@@ -16,7 +16,7 @@ export const NEWS_CHANGES_MAX = 512;
 export const NEWS_MS_MIN = 1_000;
 /** Revisions that a cache reads from the store's history when it starts, for watchers that come from elsewhere. Ours. */
 export const HISTORY_AT_START = 4_096;
-/** Changes of events that wait while events are loaded. With more, they are loaded again. Ours. */
+/** Changes that wait while their resource is loaded. With more, it is loaded again. Ours. */
 export const LATE_CHANGES_MAX = 50_000;
 /** Bytes of values in the history of changes. */
 export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
@@ -47,6 +47,12 @@ export const PARENT_CHANGES_MS_MAX = 30_000;
 export const HANDOVER_OBJECTS_MAX = 1_024;
 /** Number of keys per run in the sorted cache. */
 export const SORTED_RUN_MAX = 512;
+/** Selectors look through fewer objects than this without an index. Ours. */
+export const INDEXED_OBJECTS_MIN = 256;
+/** Indexes of all resources together. Each takes a pointer for each object, and a microsecond of each change. Ours. */
+export const INDEXES_MAX = 32;
+/** Objects that are indexed between two looks at the clock. */
+export const INDEXED_AT_ONCE = 256;
 /** Upper bounds of the times of requests to the store. Source: Kubernetes' etcd_request_duration_seconds. */
 export const REQUEST_BUCKETS_SECONDS: readonly number[] = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,

@@ -1,11 +1,12 @@
 import type { CachedObject } from "./cached-object.js";
 import type { CacheChange } from "./history.js";
 
-/** Objects in the order of their keys. */
+/** Objects in the order of their keys, to be read once. Later changes do not show in it. */
 export interface Snapshot {
   readonly objects: Iterable<CachedObject>;
   readonly count: number;
 }
+export const EMPTY: Snapshot = { objects: [], count: 0 };
 
 /** What was there before these changes, which are in the order of their revisions and lead to `now`. */
 export function before(now: Snapshot, changes: readonly CacheChange[]): Snapshot {
@@ -16,15 +17,23 @@ export function before(now: Snapshot, changes: readonly CacheChange[]): Snapshot
     if (!earlier.has(key)) earlier.set(key, previous);
     count += Number(previous !== undefined) - Number(object !== undefined);
   }
-  return { objects: merged(now.objects, earlier), count };
+  const replaced = [...earlier.values()].filter((object) => object !== undefined).sort((a, b) => (a.key < b.key ? -1 : 1));
+  return { objects: merged(without(now.objects, earlier), replaced), count };
 }
 
-function* merged(now: Iterable<CachedObject>, earlier: ReadonlyMap<string, CachedObject | undefined>): Generator<CachedObject> {
-  const replaced = [...earlier.values()].filter((object) => object !== undefined).sort((a, b) => (a.key < b.key ? -1 : 1));
-  let at = 0;
-  for (const object of now) {
-    for (; at < replaced.length && (replaced[at] as CachedObject).key < object.key; at++) yield replaced[at] as CachedObject;
-    if (!earlier.has(object.key)) yield object;
+/** They have no key in common. */
+export const union = (a: Snapshot, b: Snapshot): Snapshot =>
+  b.count === 0 ? a : { objects: merged(a.objects, b.objects), count: a.count + b.count };
+
+function* without(objects: Iterable<CachedObject>, keys: ReadonlyMap<string, unknown>): Generator<CachedObject> {
+  for (const object of objects) if (!keys.has(object.key)) yield object;
+}
+function* merged(some: Iterable<CachedObject>, others: Iterable<CachedObject>): Generator<CachedObject> {
+  const rest = others[Symbol.iterator]();
+  let other = rest.next();
+  for (const object of some) {
+    for (; !other.done && other.value.key < object.key; other = rest.next()) yield other.value;
+    yield object;
   }
-  yield* replaced.slice(at);
+  for (; !other.done; other = rest.next()) yield other.value;
 }

@@ -1,85 +1,64 @@
 import type { CachedObject } from "./cached-object.js";
 import { behind } from "./keys.js";
 import { SORTED_RUN_MAX } from "./limits.js";
+import type { Snapshot } from "./snapshot.js";
+
+type Run = CachedObject[];
+/** Runs that a snapshot may still read. They are copied before they change. */
+const SHARED = new WeakSet<Run>();
 
 /** Objects in key order, in runs that are split when full: an insertion moves only the rest of one run, however many objects there are. */
 export class SortedObjects {
-  readonly #byKey = new Map<string, CachedObject>();
   /** None is empty. */
-  readonly #runs: CachedObject[][] = [];
+  readonly #runs: Run[] = [];
 
-  get size(): number {
-    return this.#byKey.size;
+  get isEmpty(): boolean {
+    return this.#runs.length === 0;
   }
-  get(key: string): CachedObject | undefined {
-    return this.#byKey.get(key);
-  }
-  /** What stood there before. */
-  set(object: CachedObject): CachedObject | undefined {
-    const { key } = object;
-    const before = this.#byKey.get(key);
-    this.#byKey.set(key, object);
-    if (before === undefined) this.#insert(object);
-    else {
-      const run = this.#runs[this.#runOf(key)] as CachedObject[];
-      run[firstFrom(run, key)] = object;
-    }
-    return before;
-  }
-  /** What stood there. */
-  delete(key: string): CachedObject | undefined {
-    const known = this.#byKey.get(key);
-    if (known === undefined) return undefined;
-    this.#byKey.delete(key);
-    const at = this.#runOf(key);
-    const run = this.#runs[at] as CachedObject[];
-    run.splice(firstFrom(run, key), 1);
-    if (run.length === 0) this.#runs.splice(at, 1);
-    return known;
-  }
-
-  /**
-   * Iterates over the objects whose keys start with `prefix`, optionally starting at `from`. It may miss objects that are added or removed
-   * meanwhile.
-   */
-  *below(prefix: string, from = prefix): IterableIterator<CachedObject> {
-    const first = from < prefix ? prefix : from;
-    for (let at = this.#runOf(first); at < this.#runs.length; at++) {
-      const run = this.#runs[at] as CachedObject[];
-      // To read each key would wait for memory most of the time.
-      const last = run.at(-1)?.key.startsWith(prefix) ? run.at(-1) : undefined;
-      for (let i = firstFrom(run, first); i < run.length; i++) {
-        const object = run[i] as CachedObject;
-        if (last !== run[run.length - 1] && !object.key.startsWith(prefix)) return;
-        yield object;
-      }
-    }
-  }
-  /** How many `below` has. */
-  count(prefix: string, from = prefix): number {
-    return Math.max(0, this.#rankOf(behind(prefix)) - this.#rankOf(from < prefix ? prefix : from));
-  }
-  /** How many keys stand before it. */
-  #rankOf(key: string): number {
-    const at = this.#runOf(key);
-    let rank = firstFrom(this.#runs[at] ?? [], key);
-    for (let i = 0; i < at; i++) rank += (this.#runs[i] as CachedObject[]).length;
-    return rank;
-  }
-
-  #insert(object: CachedObject): void {
-    const { key } = object;
-    const at = this.#runOf(key);
-    const run = this.#runs[at];
-    if (run === undefined) {
-      this.#runs.push([object]);
-      return;
-    }
-    run.splice(firstFrom(run, key), 0, object);
+  set(object: CachedObject): void {
+    if (this.isEmpty) return void this.#runs.push([object]);
+    const at = this.#runOf(object.key);
+    const run = this.#own(at);
+    const place = firstFrom(run, object.key);
+    if (run[place]?.key === object.key) run[place] = object;
+    else run.splice(place, 0, object);
     if (run.length <= SORTED_RUN_MAX) return;
     // If keys only grow, full runs stay full instead of being halved.
     const grows = at === this.#runs.length - 1 && run.at(-1) === object;
     this.#runs.splice(at + 1, 0, run.splice(grows ? run.length - 1 : run.length >>> 1));
+  }
+  delete(key: string): void {
+    if (this.isEmpty) return;
+    const at = this.#runOf(key);
+    const run = this.#own(at);
+    const place = firstFrom(run, key);
+    if (run[place]?.key === key) run.splice(place, 1);
+    if (run.length === 0) this.#runs.splice(at, 1);
+  }
+  #own(at: number): Run {
+    const run = this.#runs[at] as Run;
+    if (!SHARED.has(run)) return run;
+    const copy = run.slice();
+    this.#runs[at] = copy;
+    return copy;
+  }
+
+  /** The objects whose keys start with `prefix`, optionally from a key on. It holds until the next change. */
+  below(prefix: string, from = prefix): Iterable<CachedObject> {
+    const first = from < prefix ? prefix : from;
+    return objectsOf(this.#runs, this.#runOf(first), { prefix, first });
+  }
+  /** The same, whatever changes later. It costs a pointer for each run. */
+  snapshot(prefix: string, from = prefix): Snapshot {
+    const [first, end] = [from < prefix ? prefix : from, behind(prefix)];
+    const runs = first < end ? this.#runs.slice(this.#runOf(first), this.#runOf(end) + 1) : [];
+    const last = runs.at(-1) ?? [];
+    let count = firstFrom(last, end) - last.length - firstFrom(runs[0] ?? [], first);
+    for (const run of runs) {
+      SHARED.add(run);
+      count += run.length;
+    }
+    return { objects: objectsOf(runs, 0, { prefix, first }), count };
   }
 
   /** The last run that begins at or before the key; the first when none does. */
@@ -87,10 +66,23 @@ export class SortedObjects {
     let [low, high] = [0, this.#runs.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (((this.#runs[middle] as CachedObject[])[0] as CachedObject).key <= key) low = middle + 1;
+      if (((this.#runs[middle] as Run)[0] as CachedObject).key <= key) low = middle + 1;
       else high = middle;
     }
     return Math.max(0, low - 1);
+  }
+}
+
+function* objectsOf(runs: readonly Run[], firstRun: number, { prefix, first }: { prefix: string; first: string }): Generator<CachedObject> {
+  for (let at = firstRun; at < runs.length; at++) {
+    const run = runs[at] as Run;
+    // To read each key would wait for memory most of the time.
+    const last = run.at(-1)?.key.startsWith(prefix) ? run.at(-1) : undefined;
+    for (let i = firstFrom(run, first); i < run.length; i++) {
+      const object = run[i] as CachedObject;
+      if (last !== run[run.length - 1] && !object.key.startsWith(prefix)) return;
+      yield object;
+    }
   }
 }
 

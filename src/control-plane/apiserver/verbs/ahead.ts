@@ -1,18 +1,19 @@
 import { convertedAhead, storedObjects } from "../registry/index.js";
-import { type CachedObject, decodeAhead } from "../storage/index.js";
+import { type CachedObject, decodeAhead, type Term } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 
 /** A webhook converts the objects of this kind. */
 export const isConverted = ({ found }: Exchange): boolean => found.row.stored?.convert?.asked !== undefined;
 
-/**
- * Reads all objects below a prefix before a selector looks at each: decoded in small steps, or converted by the kind's webhook. `isFresh`:
- * the webhook is asked also for what it answered before.
- */
-export async function readAhead(x: Exchange, prefix: string, isFresh = false): Promise<void> {
+/** Reads the objects below a prefix before a selector looks at each: decoded in small steps, or converted by the kind's webhook. */
+export async function readAhead(x: Exchange, prefix: string, term: Term | undefined): Promise<void> {
+  if (isConverted(x)) return convertAhead(x, prefix, false);
   const { cacher, clock } = x.api;
-  const { row } = x.found;
-  if (!isConverted(x)) return decodeAhead(cacher.below(prefix), storedObjects(row).decode, clock);
+  await cacher.indexing(prefix, term);
+  return decodeAhead(cacher.now(prefix, prefix, term).objects, storedObjects(x.found.row).decode, clock);
+}
+/** `isFresh`: the webhook is asked also for what it answered before. */
+export async function convertAhead({ api: { cacher }, found: { row } }: Exchange, prefix: string, isFresh: boolean): Promise<void> {
   // Objects may change while the webhook answers: those are asked for again.
   for (let asked = convertedAhead(row, cacher.below(prefix), isFresh); asked; asked = convertedAhead(row, cacher.below(prefix)))
     await asked;

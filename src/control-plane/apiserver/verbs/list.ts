@@ -4,7 +4,7 @@ import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
 import { printerOf } from "../printers/index.js";
 import { convertedAhead, fromStored, prefixOf, showsStored, storedObjects } from "../registry/index.js";
 import { CachedObject, decodeAhead, RevisionCompacted, RevisionInFuture, type Snapshot, type Stored } from "../storage/index.js";
-import { isConverted, readAhead } from "./ahead.js";
+import { convertAhead, isConverted } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import { LARGE_BODY_BYTES, SELECTED_AT_ONCE, WHOLE_LIST_BYTES_MAX } from "./limits.js";
@@ -126,6 +126,8 @@ export async function list(x: Exchange, options: ListOptions): Promise<Listed> {
 /** Implements the table of resourceVersion, resourceVersionMatch, limit and continue in Kubernetes' "API Concepts". */
 async function select(x: Exchange, options: ListOptions, filter: Filter): Promise<Listed> {
   const prefix = prefixOf(targetOf(x));
+  const indexing = x.api.cacher.indexing(prefix, filter.term);
+  if (indexing !== undefined) await indexing;
   if (options.continueToken !== "") return continueList(x, options, filter, prefix);
   const asked = options.resourceVersion;
   if (asked !== "" && !/^\d+$/.test(asked)) throw badRevision(asked, 400);
@@ -133,10 +135,10 @@ async function select(x: Exchange, options: ListOptions, filter: Filter): Promis
   const exact = revision > 0 && (options.match === "Exact" || (options.match === "" && options.limit > 0));
   if (exact) return atRevision(x, { prefix, from: prefix, revision, limit: options.limit, filter });
   await freshEnough(x, asked, revision);
-  if (!filter.all && isConverted(x)) await readAhead(x, prefix, asked === "");
+  if (!filter.all && isConverted(x)) await convertAhead(x, prefix, asked === "");
   const limit = asked === "0" ? 0 : options.limit;
   const { cacher } = x.api;
-  return fromCache(x, { prefix, from: prefix, limit, filter }, cacher.revision, cacher.now(prefix, prefix));
+  return fromCache(x, { prefix, from: prefix, limit, filter }, cacher.revision, cacher.now(prefix, prefix, filter.term));
 }
 
 /** The cache is what the request may see: current, any, or not older than. */
@@ -154,8 +156,7 @@ interface Scan {
 }
 
 function fromCache(x: Exchange, scan: Scan, revision: number, { objects, count }: Snapshot): Listed | Promise<Listed> {
-  // Objects never change: what is written meanwhile are others.
-  if (!scan.filter.all) return selectedInTurns(x, scan, revision, [...objects]);
+  if (!scan.filter.all) return selectedInTurns(x, scan, revision, objects);
   const items: CachedObject[] = [];
   for (const item of objects) {
     if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, count - items.length);
@@ -164,11 +165,12 @@ function fromCache(x: Exchange, scan: Scan, revision: number, { objects, count }
   return page(items, undefined, revision, scan, 0);
 }
 /** A selector may have to look at a hundred thousand objects, and to decode them: other requests go on meanwhile. */
-async function selectedInTurns({ api }: Exchange, scan: Scan, revision: number, all: readonly CachedObject[]): Promise<Listed> {
+async function selectedInTurns({ api }: Exchange, scan: Scan, revision: number, all: Iterable<CachedObject>): Promise<Listed> {
   const turns = new TimeSlicer(api.clock);
   const items: CachedObject[] = [];
-  for (const [i, item] of all.entries()) {
-    if (i % SELECTED_AT_ONCE === 0 || item.size > LARGE_BODY_BYTES) await turns.next();
+  let seen = 0;
+  for (const item of all) {
+    if (seen++ % SELECTED_AT_ONCE === 0 || item.size > LARGE_BODY_BYTES) await turns.next();
     if (!scan.filter.matches(item)) continue;
     if (scan.limit > 0 && items.length === scan.limit) return page(items, `${items.at(-1)?.key}\0`, revision, scan, 0);
     items.push(item);
@@ -193,7 +195,7 @@ async function atRevision(x: Exchange, scan: Scan & { readonly revision: number 
   if (revision === 0 || !isCached || isConverted(x)) return fromStore(x, scan);
   // What the store has compacted is too old on every master, whatever its cache remembers.
   await registry.store.checkRevision(revision);
-  const snapshot = cacher.snapshot(revision, prefix, from);
+  const snapshot = cacher.snapshot(revision, prefix, from, scan.filter.term);
   return snapshot === undefined ? fromStore(x, scan) : fromCache(x, scan, revision, snapshot);
 }
 

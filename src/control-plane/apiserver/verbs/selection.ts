@@ -8,9 +8,10 @@ import {
   parseLabelSelector,
   SelectorError,
 } from "../../../kube/meta/index.js";
-import { storedObjects } from "../registry/index.js";
-import { type CachedObject, type Sought, sought } from "../storage/index.js";
-import type { Exchange } from "./exchange.js";
+import { prefixOf, storedObjects } from "../registry/index.js";
+import { type CachedObject, keyTerm, labelTerm, nodeTerm, type Sought, sought, type Term } from "../storage/index.js";
+import { isConverted } from "./ahead.js";
+import { type Exchange, targetOf } from "./exchange.js";
 
 /** Objects that are stored nowhere, by the selectors of the request. */
 export function selected(x: Exchange, objects: readonly KubeObject[]): readonly KubeObject[] {
@@ -23,6 +24,8 @@ export function selected(x: Exchange, objects: readonly KubeObject[]): readonly 
 export interface Filter {
   /** No selector: nothing is decoded to find out. */
   readonly all: boolean;
+  /** By which the cache finds the objects that may match. */
+  readonly term: Term | undefined;
   matches(item: CachedObject): boolean;
 }
 
@@ -31,9 +34,11 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
   const fields = fieldsOf(x, options.fieldSelector);
   const { decode } = storedObjects(x.found.row);
   const named = x.info.name;
-  const texts = isPacked(x) ? textsOf(labels, parseFieldSelector(options.fieldSelector)) : [];
+  const terms = parseFieldSelector(options.fieldSelector);
+  const texts = isPacked(x) ? textsOf(labels, terms) : [];
   return {
     all: labels.length === 0 && fields.length === 0 && named === "",
+    term: termOf(x, labels, terms),
     matches: (item) => {
       for (const text of texts) if (!item.mayHave(text)) return false;
       const object = item.object(decode);
@@ -41,6 +46,17 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
       return matchesLabels(labels, object.metadata.labels) && fields.every((holds) => holds(object));
     },
   };
+}
+
+/** The narrowest of what a selector demands. A conversion webhook may change labels, and a custom kind's defaults any field. */
+function termOf(x: Exchange, labels: LabelSelector, fields: FieldSelector): Term | undefined {
+  const { row } = x.found;
+  if (row.stored === undefined || isConverted(x)) return undefined;
+  if (x.info.name !== "" && (x.info.namespace !== "" || !row.namespaced)) return keyTerm(prefixOf(targetOf(x)) + x.info.name);
+  const node = fields.find(({ label, equal, value }) => label === "spec.nodeName" && equal && NEEDS_NO_ESCAPE.test(value));
+  if (node !== undefined && row.custom === undefined) return nodeTerm(node.value);
+  const label = labels.find(({ operator, values }) => ["=", "==", "in"].includes(operator) && values.length === 1);
+  return label && labelTerm(label.key, label.values[0] ?? "");
 }
 
 /** Of events. The cache keeps them packed, and each field that selects them is a text as it is stored. */

@@ -1,10 +1,9 @@
-import { apiVersionOf, expired, internalError, type Json, type KubeObject, StatusError } from "../../../kube/meta/index.js";
-import { encodeJson, encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
-import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
+import { expired, internalError, type Json, StatusError } from "../../../kube/meta/index.js";
+import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
 import type { Timer } from "../../../lib/host/index.js";
 import type { ApiResponse, ByteSink, StreamHandlers } from "../chain/index.js";
 import { prefixOf, showsStored, storedObjects } from "../registry/index.js";
-import type { CacheChange, CachedObject } from "../storage/index.js";
+import { type CacheChange, type CachedObject, namespaceTerm } from "../storage/index.js";
 import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import type { WatchOutlet } from "./interceptor.js";
@@ -20,11 +19,11 @@ import {
 import { freshEnough } from "./list.js";
 import { MEDIA_TYPES, type Output } from "./negotiation.js";
 import { type ListOptions, listOptions } from "./options.js";
-import { kindOf, outputOf, partial, table, warningHeaders } from "./respond.js";
+import { outputOf, warningHeaders } from "./respond.js";
 import { badRevision } from "./revisions.js";
-import { type Filter, filterOf } from "./selection.js";
+import { filterOf } from "./selection.js";
+import { eventOf, type ShownEvent, type Wanted, WatchView } from "./watch-view.js";
 
-type EventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
 const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 
 /** Where the events of a watch begin. */
@@ -39,7 +38,7 @@ export async function watchVerb(x: Exchange): Promise<ApiResponse> {
   const options = listOptions(x.info.query, true);
   const filter = filterOf(x, options);
   const begin = await beginning(x, options);
-  if (begin.kind === "state" && (!filter.all || isConverted(x))) await readAhead(x, prefixOf(targetOf(x)));
+  if (begin.kind === "state" && (!filter.all || isConverted(x))) await readAhead(x, prefixOf(targetOf(x)), filter.term);
   const headers = new Map<string, string | readonly string[]>([["content-type", streamType(output)], ...warningHeaders(x.warnings)]);
   return { kind: "stream", code: 200, headers, start: (sink) => new Watch(x, { output, options, filter, begin }, sink).start() };
 }
@@ -61,10 +60,7 @@ async function beginning(x: Exchange, options: ListOptions): Promise<Begin> {
   return { kind: "after", revision };
 }
 
-interface Plan {
-  readonly output: Output;
-  readonly options: ListOptions;
-  readonly filter: Filter;
+interface Plan extends Wanted {
   readonly begin: Begin;
 }
 
@@ -75,13 +71,13 @@ class Watch {
   readonly #sink: ByteSink;
   /** The same as the sink, if there is an interceptor. */
   readonly #outlet: WatchOutlet | undefined;
-  /** What the keys of the watched objects begin with, and those of all objects of their resource. */
-  readonly #prefix: string;
+  readonly #view: WatchView;
+  /** What the keys of all objects of the resource begin with. */
   readonly #resource: string;
-  readonly #key: string;
   /** Where the client is in this process and wants what is stored: it takes it as it lies in the cache. */
   readonly #share: ByteSink["share"];
-  #tableHead = true;
+  /** The first row of a table comes with them. */
+  #needsColumns: boolean;
   #timers: Timer[] = [];
   readonly #unsubscribe: (() => void)[] = [];
   #over = false;
@@ -106,29 +102,23 @@ class Watch {
   constructor(x: Exchange, plan: Plan, sink: ByteSink) {
     this.#x = x;
     this.#plan = plan;
-    const errorFrame = (error: StatusError): Bytes => this.#frame("ERROR", error.status as unknown as Json);
+    this.#view = WatchView.join(x, plan);
+    this.#unsubscribe.push(() => this.#view.leave());
+    const errorFrame = (error: StatusError): Bytes => this.#view.frame("ERROR", error.status as unknown as Json);
     this.#outlet = x.api.interceptor?.watch(x, { sink, stop: () => this.#stop(), errorFrame });
     this.#sink = this.#outlet ?? sink;
-    this.#prefix = prefixOf(targetOf(x));
     this.#resource = prefixOf({ row: x.found.row, namespace: "" });
     if (isConverted(x)) this.#gate = new ConversionGate(x, { open: () => this.#catchUp(), failed: (error) => this.#fail(error) });
     const { row, version } = x.found;
-    this.#key = listKey([
-      row.group,
-      version.name,
-      plan.output.format,
-      plan.output.as,
-      plan.output.metaVersion,
-      x.info.query.get("includeObject") ?? "",
-      String(row.custom?.serial ?? ""),
-    ]);
     const { as, format } = plan.output;
+    this.#needsColumns = as === "Table";
     this.#share = as !== "Table" && format === "json" && showsStored(row, version) ? this.#sink.share : undefined;
   }
 
   start(): StreamHandlers {
     const { cacher, clock } = this.#x.api;
-    const { begin, options } = this.#plan;
+    const { begin, options, filter } = this.#plan;
+    const { prefix } = this.#view;
     const closed = (): void => {
       this.#stop();
       this.#outlet?.closed();
@@ -136,18 +126,19 @@ class Watch {
     const handlers = { drained: () => this.#catchUp(), closed };
     this.#outlet?.begin();
     if (this.#over) return handlers;
-    const missed = begin.kind === "after" ? cacher.changesAfter(begin.revision, this.#prefix) : [];
+    const missed = begin.kind === "after" ? cacher.changesAfter(begin.revision, prefix) : [];
     if (missed === undefined) {
       const revision = begin.kind === "after" ? begin.revision : 0;
-      this.#error(expired(`too old resource version: ${revision} (${cacher.oldest(this.#prefix)})`));
+      this.#error(expired(`too old resource version: ${revision} (${cacher.oldest(prefix)})`));
       return handlers;
     }
-    if (begin.kind === "state") this.#initial = [...cacher.below(this.#prefix)];
+    if (begin.kind === "state") this.#initial = [...cacher.now(prefix, prefix, filter.term).objects];
     this.#sentRevision = begin.kind === "state" ? cacher.revision : begin.revision;
     this.#endDue = options.sendInitialEvents === true && options.bookmarks;
     this.#behind = [...missed];
     const shown = cacher.revision;
-    this.#unsubscribe.push(cacher.subscribe(this.#resource, { change: (c) => this.#change(c), broken: () => this.#end() }));
+    const term = filter.term ?? (prefix === this.#resource ? undefined : namespaceTerm(prefix));
+    this.#unsubscribe.push(cacher.subscribe(this.#resource, this, term));
     const retired = this.#x.found.row.custom?.onRetired(() => this.#end());
     if (retired) this.#unsubscribe.push(retired);
     const seconds = options.timeoutSeconds || WATCH_SECONDS_MIN * (1 + this.#x.api.registry.ids.below(1_000) / 1_000);
@@ -222,114 +213,59 @@ class Watch {
     this.#behind = undefined;
     this.#initial = [];
     for (const timer of this.#timers) timer.cancel();
-    for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    for (const unsubscribe of this.#unsubscribe.splice(0)) unsubscribe();
   }
 
+  /** The initial objects are this watch's own: their bytes are not kept. */
   #show(object: CachedObject): void {
     if (!object.isReadable) return this.#failWith(object);
-    if (this.#plan.filter.all || this.#plan.filter.matches(object)) this.#send("ADDED", object, object.revision, false);
+    if (this.#view.shows(object)) this.#send(eventOf("ADDED", object), true);
   }
 
-  #change(change: CacheChange): void {
-    if (this.#over || change.revision <= this.#sentRevision || !change.key.startsWith(this.#prefix)) return;
+  change(change: CacheChange): void {
+    if (this.#over || change.revision <= this.#sentRevision) return;
+    if (this.#behind === undefined && this.#gate === undefined) return this.#tell(change);
+    if (!change.key.startsWith(this.#view.prefix)) return;
     if (this.#behind === undefined) {
-      if (this.#gate === undefined) return this.#tell(change);
       [this.#behind, this.#behindAt] = [[change], 0];
       return this.#catchUp();
     }
     this.#behind.push(change);
     if (this.#behind.length - this.#behindAt > WATCH_BEHIND_MAX) this.#end();
   }
-  /** An object that enters or leaves the selection is added or deleted for this client. */
+  broken(): void {
+    this.#end();
+  }
   #tell(change: CacheChange): void {
-    const { filter } = this.#plan;
-    const is = change.object !== undefined && (filter.all || filter.matches(change.object));
-    const was = change.previous !== undefined && (filter.all || filter.matches(change.previous));
-    if (is) this.#send(was ? "MODIFIED" : "ADDED", change.object as CachedObject);
-    else if (was) this.#send("DELETED", change.previous as CachedObject, change.revision);
+    const event = this.#view.eventOf(change);
+    if (event !== undefined) this.#send(event, false);
   }
 
-  /**
-   * Sends a change. A deleted object is shown in its last state, with the revision that deleted it. A change goes to many watchers, so it
-   * is encoded once for all of them; the initial objects of a single watch are not cached.
-   */
-  #send(type: EventType, object: CachedObject, revision = object.revision, isShared = true): void {
+  #send(event: ShownEvent, isInitial: boolean): void {
     if (this.#over) return;
-    this.#outlet?.announce(object.key, revision, type, !isShared);
-    if (this.#share !== undefined && object.isJson) {
-      const key = object.key.slice(this.#resource.length);
-      this.#sent(this.#share({ type, key, length: object.size, object: () => this.#asked(object, revision) }));
-      return;
+    const { type, object, revision } = event;
+    this.#outlet?.announce(object.key, revision, type, isInitial);
+    if (this.#share !== undefined && object.isJson) return this.#sent(this.#share(this.#toShare(event)));
+    if (this.#needsColumns) {
+      this.#needsColumns = false;
+      return this.#write(this.#view.tableBytes(event, true));
     }
-    if (this.#plan.output.as === "Table" && this.#tableHead) {
-      this.#tableHead = false;
-      this.#write(this.#frame(type, this.#tableOf(object, revision, true)));
-      return;
-    }
-    const text = isShared || !this.#sendsStored(object, revision) ? undefined : object.storedText;
-    if (text !== undefined) return this.#writeText(eventText(type, text));
-    const make = (): Bytes => this.#encode(type, object, revision);
-    this.#write(isShared ? object.memo(`${type} ${this.#key} ${revision}`, make) : make());
+    if (!isInitial) return this.#write(this.#view.sharedBytes(event));
+    const text = this.#view.storedText(event);
+    if (text === undefined) this.#write(this.#view.bytes(event));
+    else this.#writeText(text);
   }
-  #sendsStored(object: CachedObject, revision: number): boolean {
-    const { row, version } = this.#x.found;
-    const { as, format } = this.#plan.output;
-    return as === "object" && format === "json" && showsStored(row, version) && revision === object.revision;
-  }
-  #encode(type: EventType, object: CachedObject, revision: number): Bytes {
-    const { output } = this.#plan;
-    if (this.#sendsStored(object, revision)) {
-      const text = object.storedText;
-      if (text !== undefined) return utf8(eventText(type, text));
-      const bytes = object.storedJson(storedObjects(this.#x.found.row).decode);
-      if (bytes) return concatBytes([utf8(`{"type":"${type}","object":`), bytes, utf8("}\n")]);
-    }
-    if (output.as === "Table") return this.#frame(type, this.#tableOf(object, revision, false));
-    return this.#frame(type, this.#asked(object, revision));
-  }
-  /** The object, or its metadata alone. */
-  #asked(object: CachedObject, revision: number): KubeObject {
-    const shown = this.#shown(object, revision);
-    return this.#plan.output.as === "object" ? shown : partial(shown, this.#metaVersion());
-  }
-  #metaVersion(): string {
-    return apiVersionOf({ group: "meta.k8s.io", version: this.#plan.output.metaVersion });
-  }
-  #tableOf(object: CachedObject, revision: number, head: boolean): KubeObject {
-    // Ages are those of the moment at which the event is sent, not of the request.
-    const now = { ...this.#x, nowMs: this.#x.api.clock.wallMs() };
-    return table(now, [this.#shown(object, revision)], this.#metaVersion(), { resourceVersion: String(revision) }, head);
-  }
-  #shown(object: CachedObject, revision: number): KubeObject {
-    const { row, version } = this.#x.found;
-    // If a webhook converts the kind, the object is in the client's version already.
-    const stored = object.object(storedObjects(row).decode);
-    const at = revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
-    if (!version.conversion) return at;
-    const converted = version.conversion.fromStored([at]);
-    return (converted as readonly KubeObject[])[0] as KubeObject;
+  #toShare(event: ShownEvent): Parameters<NonNullable<ByteSink["share"]>>[0] {
+    const { key, size } = event.object;
+    return { type: event.type, key: key.slice(this.#resource.length), length: size, object: () => this.#view.value(event) };
   }
 
   #bookmark(metadata: { readonly annotations?: { [key: string]: string } }, revision = this.#x.api.cacher.revision): void {
     // While initial objects are pending, the current revision would claim too much.
     if (this.#behind !== undefined && metadata.annotations === undefined) return;
-    const { row, version } = this.#x.found;
-    const apiVersion = apiVersionOf({ group: row.group, version: version.name });
-    const meta = { resourceVersion: String(revision), ...metadata };
-    const object: KubeObject = { kind: row.kind, apiVersion, metadata: meta };
-    const { output } = this.#plan;
-    if (output.as === "Table")
-      this.#write(
-        this.#frame("BOOKMARK", table(this.#x, [object], this.#metaVersion(), { resourceVersion: meta.resourceVersion }, this.#tableHead)),
-      );
-    else this.#write(this.#frame("BOOKMARK", output.as === "object" ? object : partial(object, this.#metaVersion())));
+    this.#write(this.#view.bookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
   }
 
-  #frame(type: EventType, object: KubeObject | Json): Bytes {
-    if (this.#plan.output.format === "protobuf")
-      return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, kindOf(object as KubeObject))));
-    return utf8(eventText(type, encodeJson(object)));
-  }
   /** The object cannot be decrypted: ends the watch with the error of its decoding. */
   #failWith(object: CachedObject): void {
     try {
@@ -341,13 +277,12 @@ class Watch {
   /** An object cannot be shown in the client's version. */
   #fail(error: unknown): void {
     if (this.#over) return;
-    this.#stop();
     this.#error(internalError(error instanceof StatusError ? (error.status.message ?? "") : String(error)));
   }
   #error(error: StatusError): void {
-    this.#over = true;
+    this.#stop();
     this.#writeSlice();
-    this.#sink.write(this.#frame("ERROR", error.status as unknown as Json));
+    this.#sink.write(this.#view.frame("ERROR", error.status as unknown as Json));
     this.#sink.end();
   }
   #write(bytes: Bytes): void {
@@ -375,16 +310,6 @@ class Watch {
   #sent(taken: boolean): void {
     this.#taken = taken;
     // The client does not read. It is cut, and begins again from the last event that it saw.
-    if (this.#sink.queuedBytes > WATCH_QUEUE_BYTES_MAX) this.#end();
+    if (!taken && this.#sink.queuedBytes > WATCH_QUEUE_BYTES_MAX) this.#end();
   }
-}
-
-const eventText = (type: EventType, json: string): string => `{"type":"${type}","object":${json}}\n`;
-
-/** A frame of a protobuf stream: four bytes of length, then the message. */
-function lengthPrefixed(message: Bytes): Bytes {
-  const frame = Buffer.allocUnsafe(4 + message.length);
-  frame.writeUInt32BE(message.length);
-  frame.set(message, 4);
-  return frame;
 }

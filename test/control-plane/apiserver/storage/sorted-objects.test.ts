@@ -25,11 +25,14 @@ describe("objects in key order", () => {
       }
     }
     const sorted = [...model].sort();
-    expect(objects.size).toBe(model.size);
+    expect(objects.isEmpty).toBe(model.size === 0);
     for (const prefix of ["", "a/", "b/", "b/c"]) {
       expect(keysBelow(objects, prefix)).toEqual(sorted.filter((k) => k.startsWith(prefix)));
       expect(keysBelow(objects, prefix, from)).toEqual(sorted.filter((k) => k.startsWith(prefix) && k >= from));
-      if (prefix !== "") expect(objects.count(prefix, from)).toBe(keysBelow(objects, prefix, from).length);
+      if (prefix === "") continue;
+      const snapshot = objects.snapshot(prefix, from);
+      const keys = keysBelow(objects, prefix, from);
+      expect([snapshot.count, [...snapshot.objects].map((o) => o.key)]).toEqual([keys.length, keys]);
     }
   });
 
@@ -44,9 +47,12 @@ describe("objects in key order", () => {
     expect(keysBelow(objects, "/k/")).toEqual([...keys].sort());
     objects.set(object("/l/other"));
     const middle = [...keys].sort()[SORTED_RUN_MAX * 2 + 7];
-    expect([objects.count("/k/"), objects.count("/k/", middle)]).toEqual([keys.length, SORTED_RUN_MAX * 3 - 7]);
+    expect([objects.snapshot("/k/").count, objects.snapshot("/k/", middle).count]).toEqual([keys.length, SORTED_RUN_MAX * 3 - 7]);
     expect(keysBelow(objects, "/k/", middle)).toHaveLength(SORTED_RUN_MAX * 3 - 7);
-    for (const k of [...keys, "/l/other"]) objects.delete(k);
-    expect([objects.size, keysBelow(objects, "")]).toEqual([0, []]);
+    const earlier = objects.snapshot("/k/");
+    for (const k of keys) objects.set(object(`${k}-more`));
+    for (const k of [...keys, ...keys.map((k) => `${k}-more`), "/l/other"]) objects.delete(k);
+    expect([objects.isEmpty, keysBelow(objects, "")]).toEqual([true, []]);
+    expect([...earlier.objects].map((o) => o.key)).toEqual([...keys].sort());
   });
 });

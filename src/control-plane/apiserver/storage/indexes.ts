@@ -1,0 +1,103 @@
+import { utf8, utf8Text } from "../../../lib/base/index.js";
+import { type Clock, TimeSlicer } from "../../../lib/host/index.js";
+import type { CachedObject } from "./cached-object.js";
+import { INDEXED_AT_ONCE, INDEXES_MAX } from "./limits.js";
+import { EMPTY, type Snapshot, union } from "./snapshot.js";
+import { SortedObjects } from "./sorted-objects.js";
+import { type Facet, type Term, UNKNOWN } from "./terms.js";
+
+/** The objects of one resource by the value of one facet. */
+class Index {
+  readonly resource: string;
+  readonly #facet: Facet;
+  readonly #byValue = new Map<string, SortedObjects>();
+  readonly #unknown = new SortedObjects();
+  /** Until it has all objects. */
+  building: Promise<void> | undefined;
+
+  constructor(resource: string, facet: Facet) {
+    this.resource = resource;
+    this.#facet = facet;
+  }
+  add(object: CachedObject): void {
+    const value = this.#facet.read(object);
+    if (value === undefined) return;
+    (value === UNKNOWN ? this.#unknown : (this.#byValue.get(value) ?? this.#open(value))).set(object);
+  }
+  #open(value: string): SortedObjects {
+    const objects = new SortedObjects();
+    // A copy: a slice would keep the text of its object alive.
+    this.#byValue.set(utf8Text(utf8(value)), objects);
+    return objects;
+  }
+  remove(object: CachedObject): void {
+    const value = this.#facet.read(object);
+    if (value === undefined) return;
+    if (value === UNKNOWN) return this.#unknown.delete(object.key);
+    const objects = this.#byValue.get(value);
+    objects?.delete(object.key);
+    if (objects?.isEmpty) this.#byValue.delete(value);
+  }
+  snapshot(value: string, prefix: string, from: string): Snapshot {
+    return union(this.#byValue.get(value)?.snapshot(prefix, from) ?? EMPTY, this.#unknown.snapshot(prefix, from));
+  }
+}
+
+interface Source {
+  readonly clock: Clock;
+  all(resource: string): Iterable<CachedObject>;
+  isCurrent(object: CachedObject): boolean;
+}
+
+/** Indexes are made for the selectors that clients use. The one that was not used for the longest time gives way. */
+export class Indexes {
+  readonly #source: Source;
+  /** In the order of their last use. */
+  readonly #all = new Map<string, Index>();
+
+  constructor(source: Source) {
+    this.#source = source;
+  }
+
+  /** Pending while the index is built, in steps. */
+  prepare(resource: string, facet: Facet): Promise<void> | undefined {
+    const id = resource + facet.id;
+    const index = this.#all.get(id) ?? this.#begin(resource, facet);
+    this.#all.delete(id);
+    this.#all.set(id, index);
+    const [oldest] = this.#all.keys();
+    if (this.#all.size > INDEXES_MAX && oldest !== undefined) this.#all.delete(oldest);
+    return index.building;
+  }
+  #begin(resource: string, facet: Facet): Index {
+    const index = new Index(resource, facet);
+    index.building = this.#build(index).then(() => {
+      index.building = undefined;
+    });
+    return index;
+  }
+  async #build(index: Index): Promise<void> {
+    const { clock, all, isCurrent } = this.#source;
+    const turns = new TimeSlicer(clock);
+    let seen = 0;
+    for (const object of all(index.resource)) {
+      if (++seen % INDEXED_AT_ONCE === 0) await turns.next();
+      // What has changed meanwhile came through `replace`.
+      if (isCurrent(object)) index.add(object);
+    }
+  }
+
+  replace(previous: CachedObject | undefined, object: CachedObject | undefined): void {
+    for (const index of this.#all.values()) {
+      if (!(previous ?? object)?.key.startsWith(index.resource)) continue;
+      if (previous !== undefined) index.remove(previous);
+      if (object !== undefined) index.add(object);
+    }
+  }
+
+  /** The objects that may have the term's value; undefined without a complete index. */
+  snapshot(resource: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
+    const index = this.#all.get(resource + facet.id);
+    return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
+  }
+}

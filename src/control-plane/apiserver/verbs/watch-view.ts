@@ -1,0 +1,169 @@
+import { apiVersionOf, type Json, type KubeObject } from "../../../kube/meta/index.js";
+import { encodeJson, encodeProtobuf, encodeWatchEvent } from "../../../kube/schema/index.js";
+import { type Bytes, concatBytes, listKey, utf8 } from "../../../lib/base/index.js";
+import { prefixOf, showsStored, storedObjects } from "../registry/index.js";
+import type { CacheChange, CachedObject } from "../storage/index.js";
+import { type Api, type Exchange, targetOf } from "./exchange.js";
+import type { Output } from "./negotiation.js";
+import type { ListOptions } from "./options.js";
+import { kindOf, partial, table } from "./respond.js";
+import type { Filter } from "./selection.js";
+
+type EventType = "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
+
+/** A deleted object is shown in its last state, with the revision that deleted it. */
+export interface ShownEvent {
+  readonly type: EventType;
+  readonly object: CachedObject;
+  readonly revision: number;
+  bytes: Bytes | undefined;
+}
+export const eventOf = (type: EventType, object: CachedObject, revision = object.revision): ShownEvent => ({
+  type,
+  object,
+  revision,
+  bytes: undefined,
+});
+
+export interface Wanted {
+  readonly output: Output;
+  readonly options: ListOptions;
+  readonly filter: Filter;
+}
+const VIEWS = new WeakMap<Api, Map<string, WatchView>>();
+
+/** Which events a watch shows, and in what form. Equal watches have one view, so a change is selected and encoded once for all of them. */
+export class WatchView {
+  /** What the keys of the watched objects begin with. */
+  readonly prefix: string;
+  /** Of the first of its watches. */
+  readonly #x: Exchange;
+  readonly #output: Output;
+  readonly #filter: Filter;
+  /** Views with the same form share the bytes of an event. */
+  readonly #form: string;
+  readonly #forget: () => void;
+  #watches = 0;
+  #lastChange: CacheChange | undefined;
+  #lastEvent: ShownEvent | undefined;
+
+  private constructor(x: Exchange, { output, filter }: Wanted, form: string, forget: () => void) {
+    this.prefix = prefixOf(targetOf(x));
+    this.#x = x;
+    this.#output = output;
+    this.#filter = filter;
+    this.#form = form;
+    this.#forget = forget;
+  }
+  /** To be followed by one `leave`. */
+  static join(x: Exchange, wanted: Wanted): WatchView {
+    const { row, version } = x.found;
+    const { output, options } = wanted;
+    const included = x.info.query.get("includeObject") ?? "";
+    const form = listKey([
+      row.group,
+      version.name,
+      output.format,
+      output.as,
+      output.metaVersion,
+      included,
+      String(row.custom?.serial ?? ""),
+    ]);
+    const key = listKey([form, prefixOf(targetOf(x)), x.info.name, options.labelSelector, options.fieldSelector]);
+    const views = VIEWS.get(x.api) ?? new Map<string, WatchView>();
+    const view = views.get(key) ?? new WatchView(x, wanted, form, () => views.delete(key));
+    VIEWS.set(x.api, views.set(key, view));
+    view.#watches++;
+    return view;
+  }
+  leave(): void {
+    if (--this.#watches === 0) this.#forget();
+  }
+
+  shows(object: CachedObject | undefined): object is CachedObject {
+    return object !== undefined && (this.#filter.all || this.#filter.matches(object));
+  }
+  /** undefined: the change is of no concern here. */
+  eventOf(change: CacheChange): ShownEvent | undefined {
+    if (change === this.#lastChange) return this.#lastEvent;
+    const event = this.#select(change);
+    // A view with one watch would keep the objects alive for nothing.
+    if (this.#watches > 1) [this.#lastChange, this.#lastEvent] = [change, event];
+    return event;
+  }
+  /** An object that enters or leaves the selection is added or deleted for these clients. */
+  #select({ key, object, previous, revision }: CacheChange): ShownEvent | undefined {
+    if (!key.startsWith(this.prefix)) return undefined;
+    if (this.shows(object)) return eventOf(this.shows(previous) ? "MODIFIED" : "ADDED", object);
+    return this.shows(previous) ? eventOf("DELETED", previous, revision) : undefined;
+  }
+
+  /** For a change, which other watches get too. */
+  sharedBytes(event: ShownEvent): Bytes {
+    event.bytes ??= event.object.memo(`${event.type} ${this.#form} ${event.revision}`, () => this.bytes(event));
+    return event.bytes;
+  }
+  bytes(event: ShownEvent): Bytes {
+    const text = this.storedText(event);
+    if (text !== undefined) return utf8(text);
+    const stored = this.#isStored(event) ? event.object.storedJson(storedObjects(this.#x.found.row).decode) : undefined;
+    if (stored) return concatBytes([utf8(`{"type":"${event.type}","object":`), stored, utf8("}\n")]);
+    return this.#output.as === "Table" ? this.tableBytes(event, false) : this.frame(event.type, this.value(event));
+  }
+  /** The same, if the cache has it as text. */
+  storedText(event: ShownEvent): string | undefined {
+    const text = this.#isStored(event) ? event.object.storedText : undefined;
+    return text && eventText(event.type, text);
+  }
+  #isStored({ object, revision }: ShownEvent): boolean {
+    const { row, version } = this.#x.found;
+    return this.#output.as === "object" && this.#output.format === "json" && showsStored(row, version) && revision === object.revision;
+  }
+  tableBytes(event: ShownEvent, hasColumns: boolean): Bytes {
+    return this.frame(event.type, this.#table(this.#shown(event), hasColumns));
+  }
+  bookmark(metadata: KubeObject["metadata"], hasColumns: boolean): Bytes {
+    const { row, version } = this.#x.found;
+    const object: KubeObject = { kind: row.kind, apiVersion: apiVersionOf({ group: row.group, version: version.name }), metadata };
+    return this.frame("BOOKMARK", this.#output.as === "Table" ? this.#table(object, hasColumns) : this.#asAsked(object));
+  }
+  value(event: ShownEvent): KubeObject {
+    return this.#asAsked(this.#shown(event));
+  }
+  frame(type: EventType, object: KubeObject | Json): Bytes {
+    if (this.#output.format !== "protobuf") return utf8(eventText(type, encodeJson(object)));
+    return lengthPrefixed(encodeWatchEvent(type, encodeProtobuf(object as KubeObject, kindOf(object as KubeObject))));
+  }
+
+  /** The object, or its metadata alone. */
+  #asAsked(object: KubeObject): KubeObject {
+    return this.#output.as === "object" ? object : partial(object, this.#metaVersion());
+  }
+  #metaVersion(): string {
+    return apiVersionOf({ group: "meta.k8s.io", version: this.#output.metaVersion });
+  }
+  #table(object: KubeObject, hasColumns: boolean): KubeObject {
+    // Ages are those of the moment at which the event is sent, not of the request.
+    const now = { ...this.#x, nowMs: this.#x.api.clock.wallMs() };
+    return table(now, [object], this.#metaVersion(), { resourceVersion: object.metadata.resourceVersion ?? "" }, hasColumns);
+  }
+  #shown({ object, revision }: ShownEvent): KubeObject {
+    const { row, version } = this.#x.found;
+    // If a webhook converts the kind, the object is in the client's version already.
+    const stored = object.object(storedObjects(row).decode);
+    const at = revision === object.revision ? stored : { ...stored, metadata: { ...stored.metadata, resourceVersion: String(revision) } };
+    if (!version.conversion) return at;
+    const converted = version.conversion.fromStored([at]);
+    return (converted as readonly KubeObject[])[0] as KubeObject;
+  }
+}
+
+const eventText = (type: EventType, json: string): string => `{"type":"${type}","object":${json}}\n`;
+
+/** A frame of a protobuf stream: four bytes of length, then the message. */
+function lengthPrefixed(message: Bytes): Bytes {
+  const frame = Buffer.allocUnsafe(4 + message.length);
+  frame.writeUInt32BE(message.length);
+  frame.set(message, 4);
+  return frame;
+}
