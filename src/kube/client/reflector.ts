@@ -1,5 +1,5 @@
 import type { Random } from "../../lib/base/index.js";
-import type { Clock, Log } from "../../lib/host/index.js";
+import { type Clock, type Log, TimeSlicer } from "../../lib/host/index.js";
 import type { ApiObject } from "../api/index.js";
 import { StatusError, type StatusReason, sharing } from "../meta/index.js";
 import { Backlog } from "./backlog.js";
@@ -153,7 +153,14 @@ export class Reflector<T extends ApiObject> {
         synced();
       }
     };
-    for await (const events of await this.#watch(true)) for (const event of events) take(event);
+    // In the server's own process the events are there without waiting: decoding all at once would keep requests from being served.
+    const slicer = new TimeSlicer(this.#o.clock);
+    for await (const events of await this.#watch(true)) {
+      for (const event of events) {
+        if (initial) await slicer.next();
+        take(event);
+      }
+    }
   }
   async #changes(): Promise<void> {
     for await (const events of await this.#watch(false)) for (const event of events) this.#take(event);
