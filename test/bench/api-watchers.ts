@@ -1,118 +1,68 @@
-import tls from "node:tls";
-import { encodeHeaders, Http2Connection, type Http2Stream } from "../../src/lib/wire/http2/index.js";
+import { encodeHeaders } from "../../src/lib/wire/http2/index.js";
 import { until } from "../kit/until.js";
-import { median } from "./table.js";
+import { FLAG, frame, INPUT, RawConnection, TYPE } from "./raw-connection.js";
+import { type Percentiles, percentiles } from "./table.js";
 
-/** Watchers of one collection, and what they heard: the load client is one for both sides, and looks at as little as it can. */
+/** Watchers of one collection. The load client is one for both sides, and only counts the ends of lines. */
 export interface Watchers {
   /** Every watcher has heard so many changes, or the time is over; the times from writing to hearing, in ms. */
-  heard(changes: number, deadlineMs: number): Promise<Heard>;
-  /** To be said in the next change; begins its clock. */
-  next(): string;
+  heard(deadlineMs: number): Promise<Heard>;
+  /** Starts the clock of the next change. */
+  next(): void;
   close(): void;
 }
-export interface Heard {
-  readonly p50: number;
-  readonly p99: number;
+export interface Heard extends Percentiles {
   /** Of all that should have been delivered. */
   readonly delivered: number;
 }
 
 const STANDING_MS_MAX = 30_000;
-const MARK = Buffer.from("mark-");
-const DIGITS = 6;
-/** Of a chunk's end, where a mark may have begun. */
-const TAIL_BYTES = MARK.length + DIGITS - 1;
+const LINE_END = 0x0a;
 
 export async function openWatchers(
-  server: { readonly server: string; readonly token: string },
+  { server, token }: { readonly server: string; readonly token: string },
   path: string,
-  count: { readonly watchers: number; readonly connections: number },
+  count: { readonly watchers: number; readonly connections: number; readonly changes: number },
 ): Promise<Watchers> {
-  const { host, hostname, port } = new URL(server.server);
-  const sent: number[] = [];
-  const delays: number[] = [];
-  const counts = { standing: 0 };
-  const hear = (bytes: Buffer, now: number): void => {
-    for (let at = bytes.indexOf(MARK); at >= 0; at = bytes.indexOf(MARK, at + MARK.length)) {
-      if (at + MARK.length + DIGITS > bytes.length) return;
-      const number = Number(bytes.toString("latin1", at + MARK.length, at + MARK.length + DIGITS));
-      delays.push(now - (sent[number] ?? Number.NaN));
-    }
-  };
+  const sentMs: number[] = [];
+  const delays = new Float64Array(count.changes * count.watchers);
+  let [standing, delivered] = [0, 0];
   const head = encodeHeaders([
     [":method", "GET"],
     [":scheme", "https"],
     [":path", path],
-    [":authority", host],
-    ["authorization", `Bearer ${server.token}`],
+    [":authority", new URL(server).host],
+    ["authorization", `Bearer ${token}`],
   ]);
-  const sockets = Array.from({ length: count.connections }, (_, i) => {
-    const streams = Math.ceil((count.watchers - i) / count.connections);
-    return connection({ host: hostname, port: Number(port) }, head, streams, counts, hear);
-  });
-  await until(`${count.watchers} watchers stand`, () => counts.standing === count.watchers, STANDING_MS_MAX);
+  const connect = (streams: number): RawConnection => {
+    const lines = new Uint32Array(streams);
+    let nowMs: number | undefined;
+    const connection = new RawConnection(server, {
+      headers: () => standing++,
+      data: (from, end, streamId) => {
+        nowMs ??= performance.now();
+        for (let at = INPUT.indexOf(LINE_END, from); at >= 0 && at < end; at = at + 1 < end ? INPUT.indexOf(LINE_END, at + 1) : -1)
+          delays[delivered++] = nowMs - (sentMs[(lines[streamId >> 1] as number)++] ?? Number.NaN);
+      },
+      read: () => {
+        nowMs = undefined;
+      },
+      // It shows in what is not delivered.
+      failed: () => {},
+    });
+    for (let i = 0; i < streams; i++) connection.write(frame(TYPE.headers, FLAG.endHeaders | FLAG.endStream, 2 * i + 1, head));
+    return connection;
+  };
+  const connections = Array.from({ length: count.connections }, (_, i) => connect(Math.ceil((count.watchers - i) / count.connections)));
+  await until(`${count.watchers} watchers stand`, () => standing === count.watchers, STANDING_MS_MAX);
   return {
-    next: () => {
-      sent.push(performance.now());
-      return `mark-${String(sent.length - 1).padStart(DIGITS, "0")}`;
-    },
-    heard: async (changes, deadlineMs) => {
-      const all = changes * count.watchers;
-      await until("all is delivered", () => delays.length >= all, deadlineMs).catch(() => {});
-      const sorted = [...delays].sort((a, b) => a - b);
-      return { p50: median(sorted), p99: sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN, delivered: delays.length / all };
+    next: () => void sentMs.push(performance.now()),
+    heard: async (deadlineMs) => {
+      await until("all is delivered", () => delivered >= delays.length, deadlineMs).catch(() => {});
+      return { ...percentiles(delays.subarray(0, delivered)), delivered: delivered / delays.length };
     },
     close: () => {
-      for (const socket of sockets) socket.destroy();
+      for (const connection of connections) connection.close();
     },
   };
-}
-
-/** One connection with its streams, over our own framing: node's would be what is measured. */
-function connection(
-  at: { readonly host: string; readonly port: number },
-  head: Uint8Array,
-  streams: number,
-  counts: { standing: number },
-  hear: (bytes: Buffer, nowMs: number) => void,
-): tls.TLSSocket {
-  const socket = tls.connect({ ...at, rejectUnauthorized: false, ALPNProtocols: ["h2"] });
-  const http2: Http2Connection<{ tail: Buffer }> = new Http2Connection<{ tail: Buffer }>({
-    role: "client",
-    nowMs: () => performance.now(),
-    handlers: {
-      headers: (_stream, list) => {
-        if (list.some(([name, value]) => name === ":status" && value === "200")) counts.standing++;
-      },
-      data: (stream: Http2Stream<{ tail: Buffer }>, bytes) => {
-        const app = stream.app ?? { tail: Buffer.alloc(0) };
-        stream.app = app;
-        // A mark may lie across two frames.
-        const all = app.tail.length === 0 ? (bytes as Buffer) : Buffer.concat([app.tail, bytes]);
-        hear(all, performance.now());
-        const last = all.lastIndexOf(MARK);
-        const whole = last >= 0 && last + MARK.length + DIGITS <= all.length ? last + MARK.length + DIGITS : 0;
-        app.tail = Buffer.from(all.subarray(Math.max(whole, all.length - TAIL_BYTES)));
-      },
-      reset: () => {},
-      drained: () => {},
-      dirty: () => process.nextTick(() => flush()),
-      closed: () => socket.destroy(),
-    },
-  });
-  const flush = (): void => {
-    const bytes = http2.takeOutput();
-    if (bytes !== undefined && socket.writable) socket.write(bytes);
-  };
-  socket.on("error", () => {});
-  socket.on("data", (chunk: Buffer) => http2.receive(chunk));
-  socket.once("secureConnect", () => {
-    for (let i = 0; i < streams; i++) {
-      const stream = http2.open();
-      if (stream !== undefined) http2.sendHeaders(stream, head, true);
-    }
-    flush();
-  });
-  return socket;
 }

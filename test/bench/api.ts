@@ -1,28 +1,10 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { generateKeyPairSync } from "node:crypto";
-import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
-import { Agent, request } from "node:https";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { TestApi } from "../kit/api.js";
-import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
+import { type ApiSystem, type Called, call, made, startOurs, startPeer } from "./api-systems.js";
 import { type Heard, openWatchers } from "./api-watchers.js";
 import { loadHttp, type Shape } from "./h2load.js";
-import { alternate, type BenchOptions } from "./options.js";
-import { startEtcd } from "./systems.js";
-import type { Row } from "./table.js";
+import { alternate, type BenchOptions, warmUp } from "./options.js";
+import { type Percentiles, percentiles, type Row } from "./table.js";
 
-/** An apiserver and a token of an administrator. */
-interface ApiSystem {
-  readonly server: string;
-  readonly token: string;
-  /** Of the member below it, which runs on the same thread; undefined where there is none. */
-  readonly metrics?: string;
-  stop(): Promise<void>;
-}
 const SHAPE: Shape = { connections: 10, streams: 10 };
-const READY_MS_MAX = 60_000;
 const MAPS = "/api/v1/namespaces/default/configmaps";
 /** Of the list that is read whole, and how many are made at a time. */
 const LISTED = 12_000;
@@ -39,20 +21,36 @@ const map = (name: Record<string, string>): object => ({
 
 /** Three masters, one of which is asked, and a kube-apiserver beside three etcds. */
 export async function apiBench(options: BenchOptions): Promise<Row[]> {
-  const ours = await startOurs();
+  const { apiPeerBinary, peerBinary } = options;
+  const starts = { ours: startOurs, peer: apiPeerBinary && peerBinary ? () => startPeer(apiPeerBinary, peerBinary) : undefined };
+  const first = await firstSeconds(starts, options);
+  const { peer: startOther } = starts;
+  const rows = await within(startOurs, (ours) =>
+    startOther ? within(startOther, (peer) => measured({ ours, peer }, options)) : measured({ ours, peer: undefined }, options),
+  );
+  return [...first, ...rows];
+}
+
+type Start = () => Promise<ApiSystem>;
+async function within<T>(start: Start, run: (side: ApiSystem) => Promise<T>): Promise<T> {
+  const side = await start();
   try {
-    const peer =
-      options.apiPeerBinary === undefined || options.peerBinary === undefined
-        ? undefined
-        : await startPeer(options.apiPeerBinary, options.peerBinary);
-    try {
-      return await measured({ ours, peer }, options);
-    } finally {
-      await peer?.stop();
-    }
+    made(await call(side, "POST", MAPS, map({ name: "one" })));
+    return await run(side);
   } finally {
-    await ours.stop();
+    await side.stop();
   }
+}
+
+/** All that a test or a CI job sees: a new cluster for each run, a second of creations, then one of reads. */
+async function firstSeconds(starts: { readonly ours: Start; readonly peer: Start | undefined }, options: BenchOptions): Promise<Row[]> {
+  const runs = await alternate(starts, options.pairs, (start) =>
+    within(start, async (side) => ({ create: await load(side, "create", 1), get: await load(side, "get", 1) })),
+  );
+  options.progress("first seconds");
+  return LOADS.flatMap((what) =>
+    loadRows(`${what} 10 x 10, first second`, { ours: runs.ours.map((run) => run[what]), peer: runs.peer.map((run) => run[what]) }),
+  );
 }
 
 interface Sides {
@@ -61,9 +59,8 @@ interface Sides {
 }
 async function measured(sides: Sides, options: BenchOptions): Promise<Row[]> {
   const both = [sides.ours, ...(sides.peer ? [sides.peer] : [])];
-  for (const side of both) made(await call(side, "POST", MAPS, map({ name: "one" })));
   const watched = await watchersOf(sides, options);
-  const rows = [...watched, await loaded(sides, options, "get", `${MAPS}/one`), await loaded(sides, options, "create", MAPS)];
+  const rows = [...watched, ...(await loaded(sides, options, "get")), ...(await loaded(sides, options, "create"))];
   const count = options.keys < LISTED ? LISTED_SHORT : LISTED;
   for (const side of both) await fill(side, count);
   const path = "/api/v1/namespaces/bench-list/configmaps";
@@ -78,77 +75,99 @@ async function measured(sides: Sides, options: BenchOptions): Promise<Row[]> {
   return [...rows, lag, { name: `list of ${count}`, unit: "ms", better: "lower", ours: runs.ours, peer: runs.peer }];
 }
 
-async function loaded(sides: Sides, options: BenchOptions, what: "get" | "create", path: string): Promise<Row> {
-  const body = what === "create" ? Buffer.from(JSON.stringify(map({ generateName: "bench-" }))) : undefined;
-  const runs = await alternate(sides, options.pairs, async (side) => {
-    const headers = [`authorization: Bearer ${side.token}`, "content-type: application/json"];
-    const result = await loadHttp({
-      url: `${side.server}${path}`,
-      ...(body ? { body } : {}),
-      headers,
-      shape: SHAPE,
-      seconds: options.seconds,
-    });
-    if (result.failed > 0 || !(result.succeeded > 0)) throw new Error(`${what}: ${result.succeeded} succeeded, ${result.failed} failed`);
-    return result.perSecond;
-  });
+const LOADS = ["get", "create"] as const;
+type Load = (typeof LOADS)[number];
+type Loaded = Percentiles & { readonly perSecond: number };
+async function load(side: ApiSystem, what: Load, seconds: number): Promise<Loaded> {
+  const headers = [`authorization: Bearer ${side.token}`, "content-type: application/json"];
+  const url = `${side.server}${MAPS}`;
+  const request = what === "get" ? { url: `${url}/one` } : { url, body: Buffer.from(JSON.stringify(map({ generateName: "bench-" }))) };
+  const result = await loadHttp({ ...request, headers, shape: SHAPE, seconds, wantsTimes: true });
+  if (result.failed > 0 || !(result.succeeded > 0)) throw new Error(`${what}: ${result.succeeded} succeeded, ${result.failed} failed`);
+  return { perSecond: result.perSecond, ...percentiles(result.timesMs ?? []) };
+}
+
+interface Runs<T> {
+  readonly ours: readonly T[];
+  readonly peer: readonly T[];
+}
+const rowOf = <T>(name: string, unit: string, runs: Runs<T>, figure: (run: T) => number): Row => ({
+  name,
+  unit,
+  better: unit === "/s" || unit === "%" ? "higher" : "lower",
+  ours: runs.ours.map(figure),
+  peer: runs.peer.map(figure),
+});
+const timeRows = (name: string, runs: Runs<Percentiles>): Row[] =>
+  (["p50", "p99"] as const).map((which) => rowOf(`${name}: ${which}`, "ms", runs, (run) => run[which]));
+const loadRows = (name: string, runs: Runs<Loaded>): Row[] => [rowOf(name, "/s", runs, (run) => run.perSecond), ...timeRows(name, runs)];
+
+async function loaded(sides: Sides, options: BenchOptions, what: Load): Promise<Row[]> {
+  await warmUp(sides, options, (side) => load(side, what, 1));
+  const runs = await alternate(sides, options.pairs, (side) => load(side, what, options.seconds));
   options.progress(what);
-  return { name: `${what} 10 x 10`, unit: "/s", better: "higher", ours: runs.ours, peer: runs.peer };
+  return loadRows(`${what} 10 x 10`, runs);
 }
 
 const WATCHED = "/api/v1/namespaces/default/configmaps?watch=true&labelSelector=watched%3Dtrue";
-const FANS = [
-  { watchers: 200, connections: 20 },
-  { watchers: 1_000, connections: 50 },
-];
-const FANS_SHORT = [{ watchers: 20, connections: 4 }];
 const CHANGES_A_SECOND = 50;
+const FANS = [
+  { watchers: 200, connections: 20, objects: CHANGES_A_SECOND },
+  { watchers: 1_000, connections: 50, objects: CHANGES_A_SECOND },
+  // The writes compete as soon as one takes longer than 20 ms.
+  { watchers: 1_000, connections: 50, objects: 1 },
+];
+const FANS_SHORT = [{ watchers: 20, connections: 4, objects: 2 }];
 /** What is not delivered so long after the last change counts as lost. */
 const LATE_MS = 5_000;
 
-const watchedMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "watched", labels: { watched: "true" } } };
+const watchedMap = (n: number) => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: `watched-${n}`, labels: { watched: "true" } },
+});
 /** A change of 1 KB is written every 20 ms, and told to all. */
 async function watchersOf(sides: Sides, options: BenchOptions): Promise<Row[]> {
   const rows: Row[] = [];
-  for (const side of [sides.ours, ...(sides.peer ? [sides.peer] : [])]) made(await call(side, "POST", MAPS, watchedMap));
+  for (const side of [sides.ours, ...(sides.peer ? [sides.peer] : [])])
+    for (let n = 0; n < CHANGES_A_SECOND; n++) made(await call(side, "POST", MAPS, watchedMap(n)));
   for (const fan of options.keys < LISTED ? FANS_SHORT : FANS) {
+    // Unmeasured: the first seconds have rows of their own.
+    await alternate(sides, 1, (side) => fannedOut(side, fan, options.seconds));
     const runs = await alternate(sides, options.pairs, (side) => fannedOut(side, fan, options.seconds));
-    const name = `${fan.watchers} watchers on ${fan.connections} connections`;
-    const row = (what: string, unit: string, figure: (h: Heard) => number): Row => ({
-      name: `${name}: ${what}`,
-      unit,
-      better: unit === "ms" ? "lower" : "higher",
-      ours: runs.ours.map(figure),
-      peer: runs.peer.map(figure),
-    });
+    const name = `${fan.watchers} watchers on ${fan.connections} connections${fan.objects === 1 ? ", one object" : ""}`;
     rows.push(
-      row("p50", "ms", (h) => h.p50),
-      row("p99", "ms", (h) => h.p99),
-      row("delivered", "%", (h) => h.delivered * 100),
+      ...timeRows(name, runs),
+      rowOf(`${name}: delivered`, "%", runs, (run) => run.delivered * 100),
+      rowOf(`${name}: the load client`, "% of a core", runs, (run) => run.clientShare * 100),
     );
     options.progress(name);
   }
   return rows;
 }
 
-async function fannedOut(side: ApiSystem, fan: (typeof FANS)[number], seconds: number): Promise<Heard> {
+async function fannedOut(side: ApiSystem, fan: (typeof FANS)[number], seconds: number): Promise<Heard & { readonly clientShare: number }> {
   const { resourceVersion } = (
     JSON.parse(made(await call(side, "GET", `${MAPS}?limit=1`)).text) as { metadata: { resourceVersion: string } }
   ).metadata;
-  const watchers = await openWatchers(side, `${WATCHED}&resourceVersion=${resourceVersion}`, fan);
+  const changes = seconds * CHANGES_A_SECOND;
+  const watchers = await openWatchers(side, `${WATCHED}&resourceVersion=${resourceVersion}`, { ...fan, changes });
   try {
-    const changes = seconds * CHANGES_A_SECOND;
+    const usedBefore = process.cpuUsage();
     const answers: Promise<Called>[] = [];
     const from = performance.now();
     for (let i = 0; i < changes; i++) {
       const due = from + (i * 1_000) / CHANGES_A_SECOND;
       await new Promise((done) => setTimeout(done, Math.max(0, due - performance.now())));
-      const data = { mark: watchers.next(), value: "v".repeat(1_000) };
-      // Without a version, nobody else's change is in its way.
-      answers.push(call(side, "PUT", `${MAPS}/watched`, { ...watchedMap, data }));
+      watchers.next();
+      const data = { mark: `${resourceVersion}-${i}`, value: "v".repeat(1_000) };
+      // Without a version, no other change is in its way.
+      answers.push(call(side, "PUT", `${MAPS}/watched-${i % fan.objects}`, { ...watchedMap(i % fan.objects), data }));
     }
     for (const answer of await Promise.all(answers)) made(answer);
-    return await watchers.heard(changes, LATE_MS);
+    const { user, system } = process.cpuUsage(usedBefore);
+    const clientShare = (user + system) / 1_000 / (performance.now() - from);
+    return { ...(await watchers.heard(LATE_MS)), clientShare };
   } finally {
     watchers.close();
   }
@@ -188,97 +207,4 @@ function quantile(buckets: ReadonlyMap<number, number>, q: number): number {
     [low, below] = [le, n];
   }
   return low;
-}
-
-const AGENT = new Agent({ keepAlive: true });
-interface Called {
-  readonly code: number;
-  readonly text: string;
-}
-function made(answer: Called): Called {
-  if (answer.code >= 300) throw new Error(`${answer.code}: ${answer.text.slice(0, 300)}`);
-  return answer;
-}
-function call(side: Pick<ApiSystem, "server" | "token">, method: string, path: string, body?: object): Promise<Called> {
-  const headers = { authorization: `Bearer ${side.token}`, "content-type": "application/json" };
-  return new Promise((done, fail) => {
-    const req = request(`${side.server}${path}`, { method, headers, agent: AGENT, rejectUnauthorized: false }, (res) => {
-      const chunks: Buffer[] = [];
-      res.on("data", (c: Buffer) => chunks.push(c));
-      res.on("error", fail);
-      res.on("end", () => done({ code: res.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
-    });
-    req.on("error", fail);
-    req.end(body === undefined ? undefined : JSON.stringify(body));
-  });
-}
-
-/** Both are asked with the token of a service account that may do everything: the administrator's certificate spares a server that work. */
-async function account(ask: (method: string, path: string, body: object) => Promise<Called>): Promise<string> {
-  const binding = {
-    apiVersion: "rbac.authorization.k8s.io/v1",
-    kind: "ClusterRoleBinding",
-    metadata: { name: "bench" },
-    roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "cluster-admin" },
-    subjects: [{ kind: "ServiceAccount", name: "bench", namespace: "default" }],
-  };
-  made(await ask("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding));
-  const serviceAccount = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "bench" } };
-  made(await ask("POST", "/api/v1/namespaces/default/serviceaccounts", serviceAccount));
-  const answer = made(await ask("POST", "/api/v1/namespaces/default/serviceaccounts/bench/token", { spec: {} }));
-  return (JSON.parse(answer.text) as { readonly status: { readonly token: string } }).status.token;
-}
-
-async function startOurs(): Promise<ApiSystem> {
-  const api = await TestApi.start(3);
-  const token = await account((method, path, body) => api.request(method, path, body));
-  const [server = ""] = api.servers;
-  return { server, token, metrics: `${api.stores[0]}/metrics`, stop: () => api.stop() };
-}
-
-/** A kube-apiserver on three etcds: what it acknowledges is on two disks of three, as with us. */
-async function startPeer(binary: string, etcdBinary: string): Promise<ApiSystem> {
-  const etcd = await startEtcd(etcdBinary);
-  const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
-  const administrator = "administrator";
-  const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-  const key = join(directory, "sa.key");
-  writeFileSync(key, privateKey.export({ type: "pkcs1", format: "pem" }));
-  writeFileSync(join(directory, "tokens.csv"), `${administrator},admin,admin,"system:masters"\n`);
-  const [port] = (await freePorts(1)) as [number];
-  const flags = {
-    "etcd-servers": etcd.members.map((m) => m.endpoint).join(","),
-    "secure-port": `${port}`,
-    "bind-address": "127.0.0.1",
-    "cert-dir": join(directory, "certificates"),
-    "service-account-issuer": "https://kubernetes.default.svc",
-    "service-account-signing-key-file": key,
-    "service-account-key-file": key,
-    "token-auth-file": join(directory, "tokens.csv"),
-    "authorization-mode": "RBAC",
-    "service-cluster-ip-range": "10.96.0.0/16",
-    "disable-admission-plugins": "ServiceAccount",
-  };
-  const log = openSync(join(directory, "log"), "a");
-  const child: ChildProcess = spawn(
-    binary,
-    Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
-    { stdio: ["ignore", log, log] },
-  );
-  process.once("exit", () => child.kill("SIGKILL"));
-  const side = { server: `https://127.0.0.1:${port}`, token: administrator };
-  const stop = async (): Promise<void> => {
-    const gone = new Promise((done) => child.once("exit", done));
-    if (child.exitCode === null && child.kill("SIGKILL")) await gone;
-    await etcd.stop();
-    rmSync(directory, { recursive: true, force: true });
-  };
-  const isReady = async (): Promise<boolean> => (await call(side, "GET", "/readyz").catch(() => ({ code: 0 }))).code === 200;
-  await until("kube-apiserver is ready", isReady, READY_MS_MAX).catch(async (error) => {
-    await stop();
-    throw error;
-  });
-  // What every namespace has is made by a controller that does not run here.
-  const token = await account((method, path, body) => call(side, method, path, body));
-  return { server: side.server, token, stop };
 }

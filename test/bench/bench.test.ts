@@ -49,7 +49,7 @@ describe("a bench runs and prints what it measured; how fast is no test's busine
 
 describe("the loops", () => {
   test("pods are bound and nodes join, on this machine alone", async () => {
-    const table = await bench(["scheduler", "hollow", "held", "--short", ...BRIEF]);
+    const table = await bench(["scheduler", "hollow", "held", "reload", "--short", ...BRIEF]);
     expect(table).toMatch(/^pod anti-affinity, 12 nodes +[\d,.]+ +- +pods\/s/m);
     expect(table).toMatch(/^hollow nodes registered and Ready +[\d,.]+ +- +ms/m);
     expect(table).toMatch(/^- memory of three masters and the nodes' process +[\d,.]+ +- +MiB/m);

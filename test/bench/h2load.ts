@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -21,6 +21,8 @@ export interface LoadResult {
   readonly meanMs: number;
   readonly succeeded: number;
   readonly failed: number;
+  /** Of each request, where that was asked for. */
+  readonly timesMs?: readonly number[];
 }
 
 /** A request as it travels in gRPC: one byte "not compressed", four of length, the message. */
@@ -41,6 +43,7 @@ interface Load {
   readonly requests?: number;
   /** HTTP/1.1 instead of HTTP/2. */
   readonly isHttp1?: boolean;
+  readonly wantsTimes?: boolean;
   /** The command that h2load runs under, with its arguments. */
   readonly within?: readonly [string, ...string[]];
 }
@@ -82,6 +85,7 @@ async function loadOnce(load: Load): Promise<LoadResult> {
   const folder = mkdtempSync(join(tmpdir(), "trimast-payload-"));
   try {
     const payload = join(folder, "body");
+    const log = join(folder, "log");
     if (load.body) writeFileSync(payload, load.body);
     const { connections, streams } = load.shape;
     const [program, ...before] = [...(load.within ?? []), "h2load"];
@@ -90,17 +94,25 @@ async function loadOnce(load: Load): Promise<LoadResult> {
       [
         ...before,
         ...(load.isHttp1 ? ["--h1"] : []),
+        ...(load.wantsTimes ? [`--log-file=${log}`] : []),
         ...["-c", `${connections}`, "-m", `${streams}`, "-t", "1"],
         ...(load.requests === undefined ? ["-D", `${Math.round(load.seconds * 1_000)}ms`] : ["-n", `${load.requests}`]),
         ...[...(load.body ? ["-d", payload] : []), ...load.headers.flatMap((h) => ["-H", h]), load.url],
       ],
       { maxBuffer: 16 * 1024 * 1024, timeout: (load.seconds + 10) * 1_000 },
     );
-    return parse(stdout);
+    return load.wantsTimes ? { ...parse(stdout), timesMs: timesIn(readFileSync(log, "utf8")) } : parse(stdout);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
+
+/** A line of h2load's log: start, status, microseconds. */
+const timesIn = (log: string): readonly number[] =>
+  log
+    .trim()
+    .split("\n")
+    .map((line) => Number(line.split("\t")[2]) / 1_000);
 
 export function parse(text: string): LoadResult {
   const number = (pattern: RegExp): number => Number(pattern.exec(text)?.[1] ?? Number.NaN);

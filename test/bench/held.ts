@@ -6,7 +6,7 @@ import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 import { clientOf, isShort } from "./loops.js";
 import type { BenchOptions } from "./options.js";
-import type { Row } from "./table.js";
+import { percentiles, type Row } from "./table.js";
 
 interface Size {
   readonly nodes: number;
@@ -53,7 +53,14 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
         ours: [memory],
         note: "what they share counts once",
       },
-      ...[...waits].map(([name, ms]) => ({ ...lower, name: `- ${name}, p99 of ${ms.length}`, unit: "ms", ours: [p99(ms)] })),
+      ...[...waits].flatMap(([name, ms]) =>
+        Object.entries(percentiles(ms)).map(([which, one]) => ({
+          ...lower,
+          name: `- ${name}, ${which} of ${ms.length}`,
+          unit: "ms",
+          ours: [one],
+        })),
+      ),
       { ...lower, name: "- the leader is killed and started again, until its API is ready", unit: "ms", ours: [back] },
     ];
   } finally {
@@ -61,7 +68,6 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
   }
 }
 const pause = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
-const p99 = (ms: readonly number[]): number => [...ms].sort((a, b) => a - b)[Math.floor(ms.length * 0.99)] as number;
 
 type Deployment = ApiObject & { readonly status?: { readonly readyReplicas?: number } };
 async function filled(client: RestClient, { deployments, replicas }: Size): Promise<void> {
@@ -105,6 +111,7 @@ async function asked(client: RestClient, forMs: number): Promise<ReadonlyMap<str
     "get a pod": (n) => pods.get(items[n % items.length]?.metadata.name as string),
     "list 500 pods": () => pods.list({ limit: 500 }),
     "list a deployment's pods by label": (n) => pods.list({ labelSelector: `app=web-${n % 2}` }),
+    "list a node's pods": (n) => pods.list({ fieldSelector: `spec.nodeName=${items[n % items.length]?.spec.nodeName}` }),
     "delete a config map": (n) => maps.delete(`m-${n}`),
   };
   const waits = new Map(Object.keys(calls).map((name) => [name, [] as number[]]));

@@ -8,6 +8,7 @@ import { hollowBench, schedulerBench } from "./loops.js";
 import { namesBench } from "./names.js";
 import type { BenchOptions, Field } from "./options.js";
 import { idle, memory, million, startup } from "./processes.js";
+import { reloadBench } from "./reload.js";
 import { servicesBench } from "./services.js";
 import { lease, watch } from "./streams.js";
 import { startEtcd, startTrimast } from "./systems.js";
@@ -56,6 +57,7 @@ export const BENCHES: Readonly<Record<string, Bench>> = {
   names: { what: "names of services (dnsperf)", needsH2load: false, own: namesBench },
   services: { what: "many services on one machine", needsH2load: false, own: servicesBench },
   held: { what: "30,000 pods on 1,000 nodes: memory, and how long others wait", needsH2load: false, own: heldBench },
+  reload: { what: "a master with many pods: its restart, and lists with selectors", needsH2load: false, own: reloadBench },
 };
 
 /** Both sides up, one bench, both down. */

@@ -16,6 +16,16 @@ export const median = (list: readonly number[]): number => {
   return sorted.length % 2 === 1 ? (sorted[middle] as number) : ((sorted[middle - 1] as number) + (sorted[middle] as number)) / 2;
 };
 
+export interface Percentiles {
+  readonly p50: number;
+  readonly p99: number;
+}
+export function percentiles(list: ArrayLike<number>): Percentiles {
+  const sorted = Float64Array.from(list).sort();
+  const at = (share: number): number => sorted[Math.floor(sorted.length * share)] ?? Number.NaN;
+  return { p50: at(0.5), p99: at(0.99) };
+}
+
 export interface Summary {
   readonly name: string;
   readonly unit: string;

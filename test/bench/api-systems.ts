@@ -1,0 +1,113 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
+import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { Agent, request } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { TestApi } from "../kit/api.js";
+import { freePorts } from "../kit/ports.js";
+import { until } from "../kit/until.js";
+import { startEtcd } from "./systems.js";
+
+/** An apiserver and a token of an administrator. */
+export interface ApiSystem {
+  readonly server: string;
+  readonly token: string;
+  /** Of the member below it; undefined where there is none. */
+  readonly metrics?: string;
+  stop(): Promise<void>;
+}
+const READY_MS_MAX = 60_000;
+
+const AGENT = new Agent({ keepAlive: true });
+export interface Called {
+  readonly code: number;
+  readonly text: string;
+}
+export function made(answer: Called): Called {
+  if (answer.code >= 300) throw new Error(`${answer.code}: ${answer.text.slice(0, 300)}`);
+  return answer;
+}
+export function call(side: Pick<ApiSystem, "server" | "token">, method: string, path: string, body?: object): Promise<Called> {
+  const headers = { authorization: `Bearer ${side.token}`, "content-type": "application/json" };
+  return new Promise((done, fail) => {
+    const req = request(`${side.server}${path}`, { method, headers, agent: AGENT, rejectUnauthorized: false }, (res) => {
+      const chunks: Buffer[] = [];
+      res.on("data", (c: Buffer) => chunks.push(c));
+      res.on("error", fail);
+      res.on("end", () => done({ code: res.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
+    });
+    req.on("error", fail);
+    req.end(body === undefined ? undefined : JSON.stringify(body));
+  });
+}
+
+/** Both are asked with the token of a service account that may do everything: the administrator's certificate spares a server that work. */
+async function account(ask: (method: string, path: string, body: object) => Promise<Called>): Promise<string> {
+  const binding = {
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "ClusterRoleBinding",
+    metadata: { name: "bench" },
+    roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "cluster-admin" },
+    subjects: [{ kind: "ServiceAccount", name: "bench", namespace: "default" }],
+  };
+  made(await ask("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding));
+  const serviceAccount = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "bench" } };
+  made(await ask("POST", "/api/v1/namespaces/default/serviceaccounts", serviceAccount));
+  const answer = made(await ask("POST", "/api/v1/namespaces/default/serviceaccounts/bench/token", { spec: {} }));
+  return (JSON.parse(answer.text) as { readonly status: { readonly token: string } }).status.token;
+}
+
+export async function startOurs(): Promise<ApiSystem> {
+  const api = await TestApi.start(3);
+  const token = await account((method, path, body) => api.request(method, path, body));
+  const [server = ""] = api.servers;
+  return { server, token, metrics: `${api.stores[0]}/metrics`, stop: () => api.stop() };
+}
+
+/** A kube-apiserver on three etcds: what it acknowledges is on two disks of three, as with us. */
+export async function startPeer(binary: string, etcdBinary: string): Promise<ApiSystem> {
+  const etcd = await startEtcd(etcdBinary);
+  const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
+  const administrator = "administrator";
+  const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const key = join(directory, "sa.key");
+  writeFileSync(key, privateKey.export({ type: "pkcs1", format: "pem" }));
+  writeFileSync(join(directory, "tokens.csv"), `${administrator},admin,admin,"system:masters"\n`);
+  const [port] = (await freePorts(1)) as [number];
+  const flags = {
+    "etcd-servers": etcd.members.map((m) => m.endpoint).join(","),
+    "secure-port": `${port}`,
+    "bind-address": "127.0.0.1",
+    "cert-dir": join(directory, "certificates"),
+    "service-account-issuer": "https://kubernetes.default.svc",
+    "service-account-signing-key-file": key,
+    "service-account-key-file": key,
+    "token-auth-file": join(directory, "tokens.csv"),
+    "authorization-mode": "RBAC",
+    "service-cluster-ip-range": "10.96.0.0/16",
+    "disable-admission-plugins": "ServiceAccount",
+  };
+  const log = openSync(join(directory, "log"), "a");
+  const child: ChildProcess = spawn(
+    binary,
+    Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`),
+    { stdio: ["ignore", log, log] },
+  );
+  process.once("exit", () => child.kill("SIGKILL"));
+  const side = { server: `https://127.0.0.1:${port}`, token: administrator };
+  const stop = async (): Promise<void> => {
+    const gone = new Promise((done) => child.once("exit", done));
+    if (child.exitCode === null && child.kill("SIGKILL")) await gone;
+    await etcd.stop();
+    rmSync(directory, { recursive: true, force: true });
+  };
+  const isReady = async (): Promise<boolean> => (await call(side, "GET", "/readyz").catch(() => ({ code: 0 }))).code === 200;
+  await until("kube-apiserver is ready", isReady, READY_MS_MAX).catch(async (error) => {
+    await stop();
+    throw error;
+  });
+  // What every namespace has is made by a controller that does not run here.
+  const token = await account((method, path, body) => call(side, method, path, body));
+  return { server: side.server, token, stop };
+}
