@@ -16,35 +16,28 @@ export async function deleteObject(
   writer: Writer,
   admit: Admit,
 ): Promise<Deleted> {
-  return registry.onStored<Deleted>(target, async (found) => {
+  let marked: KubeObject | undefined;
+  return registry.onStored<Deleted>(target, async (found): Promise<Once> => {
+    // A kubelet or a controller that saw the mark may remove the object first. This request has deleted it all the same.
+    if (!found && marked) return { kind: "gone", object: marked };
     if (!found) throw notFound(groupResource(target), target.name);
-    return deleteOnce(registry, target, found, options, writer, admit);
+    const old = await readSoon(target.row, found);
+    const plan = planDeletion(target, old, options, writer.nowMs);
+    if (plan.kind === "pending") return { kind: "pending", object: old };
+    await admit({ operation: "DELETE", object: undefined, old });
+    if (plan.kind === "mark") return mark(registry, target, found, plan.object, writer);
+    if (writer.dryRun) return { kind: "gone", object: plan.object };
+    // Watchers learn that the time is up before the object goes: kubelets and others act on the change, not on the end.
+    const last = plan.isOver ? await store(registry, target, found, plan.object, writer) : found;
+    if ("kind" in last) return last;
+    if (plan.isOver) marked = atRevision(plan.object, last.revision);
+    const written = await registry.store.delete(found.key, last.revision, writeOptions(target, writer));
+    if (written.kind === "ok") await registry.hooksOf(target)?.afterDelete?.(old);
+    return written.kind === "lost" ? written : { kind: "gone", object: atRevision(plan.object, written.revision) };
   });
 }
 
 type Once = Deleted | Lost;
-
-async function deleteOnce(
-  registry: Registry,
-  target: Target,
-  found: Stored,
-  options: DeleteOptions,
-  writer: Writer,
-  admit: Admit,
-): Promise<Once> {
-  const old = await readSoon(target.row, found);
-  const plan = planDeletion(target, old, options, writer.nowMs);
-  if (plan.kind === "pending") return { kind: "pending", object: old };
-  await admit({ operation: "DELETE", object: undefined, old });
-  if (plan.kind === "mark") return mark(registry, target, found, plan.object, writer);
-  if (writer.dryRun) return { kind: "gone", object: plan.object };
-  // Watchers learn that the time is up before the object goes: kubelets and others act on the change, not on the end.
-  const last = plan.isOver ? await store(registry, target, found, plan.object, writer) : found;
-  if ("kind" in last) return last;
-  const written = await registry.store.delete(found.key, last.revision, writeOptions(target, writer));
-  if (written.kind === "ok") await registry.hooksOf(target)?.afterDelete?.(old);
-  return written.kind === "lost" ? written : { kind: "gone", object: atRevision(plan.object, written.revision) };
-}
 
 async function mark(registry: Registry, target: Target, found: Stored, object: KubeObject, writer: Writer): Promise<Once> {
   if (writer.dryRun) return { kind: "pending", object };

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import type { RestClient } from "../../../../src/kube/client/index.js";
 import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
@@ -35,6 +35,19 @@ test.each([{}, { apiVersion: "v1", kind: "DeleteOptions" }, { apiVersion: "apps/
     await expect(maps.get("gone")).rejects.toThrow("not found");
   },
 );
+
+test("a DELETE succeeds if another client removes the pod between its mark and its removal", async () => {
+  const pods = client.resource(RESOURCES.pods, "default");
+  await pods.create({ metadata: { name: "raced" }, spec: { containers: [{ name: "a", image: "b" }] } } as never);
+  const txn = at.etcd.txn.bind(at.etcd);
+  const spy = vi.spyOn(at.etcd, "txn").mockImplementation(async (context, request) => {
+    if (request.success[0]?.kind === "deleteRange") await txn(context, request);
+    return txn(context, request);
+  });
+  const answer = await client.json({ method: "DELETE", path: "/api/v1/namespaces/default/pods/raced" }).finally(() => spy.mockRestore());
+  expect(answer).toMatchObject({ kind: "Pod", metadata: { name: "raced", deletionGracePeriodSeconds: 0 } });
+  await expect(pods.delete("raced")).rejects.toThrow("not found");
+});
 
 /** What watchers see of a pod from its creation to its end, by type and grace period. */
 async function seenOf(name: string, nodeName: string | undefined, graces: readonly (number | undefined)[]): Promise<string[]> {
