@@ -3,7 +3,7 @@ import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { type Bytes, concatBytes } from "../base/index.js";
-import { hasUnanswered, holdUntilSent, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
+import { countHeads, hasUnanswered, holdUntilSent, noteHead, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
 import { certificateOf } from "./certificate.js";
 import { Disconnect } from "./disconnect.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
@@ -32,18 +32,22 @@ interface Serving {
 
 /** HTTP/1.1 on sockets that are handed in, upgrades included. */
 export function http1Server(serving: Serving): http.Server {
-  const { handshakeMs: headersTimeout, idleMs: keepAliveTimeout } = serving.limits;
-  const server = http.createServer({ headersTimeout, connectionsCheckingInterval: headersTimeout / HEAD_LOOKS, keepAliveTimeout });
+  const { handshakeMs: headersTimeout, idleMs: keepAliveTimeout, headBytesMax: maxHeaderSize = http.maxHeaderSize } = serving.limits;
+  const connectionsCheckingInterval = headersTimeout / HEAD_LOOKS;
+  const server = http.createServer({ headersTimeout, connectionsCheckingInterval, keepAliveTimeout, maxHeaderSize });
+  server.on("connection", (socket: Duplex) => countHeads(socket));
   // node:http only enforces its timeouts for headers and bodies after it listens; this server gets its sockets from another one.
   server.emit("listening");
   /** The latest answer on each connection. */
   const answers = new WeakMap<Duplex, http.ServerResponse>();
   server.on("request", (request, response) => {
+    noteHead(request, "request");
     answers.set(request.socket, response);
     serve(serving, request, response);
   });
   server.on("clientError", (error: ParseError, socket) => refuse(error, socket, answers.get(socket)));
   server.on("upgrade", (request: http.IncomingMessage, socket: Socket, head: Buffer) => {
+    noteHead(request, "upgrade");
     if (hasUnanswered(request, socket)) socket.destroy();
     else serveUpgrade(serving, request, { socket, head });
   });

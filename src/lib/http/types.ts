@@ -95,6 +95,8 @@ export interface ListenerLimits {
   /** Idle time after which an HTTP/2 client gets a PING, and its time to answer: a machine that vanishes closes no connection. */
   readonly silenceMs: number;
   readonly pingMs: number;
+  /** Largest request line and headers over HTTP/1.1. Absent: Node's 16 KiB. */
+  readonly headBytesMax?: number;
   /** Largest body that `IncomingRequest.body` returns. */
   readonly bodyBytesMax: number;
   /** Buffered bytes of a body that no handler reads yet; above this the client's window is not enlarged. */

@@ -10,6 +10,7 @@ const LIMITS: ListenerLimits = {
   idleMs: 90_000,
   silenceMs: 30_000,
   pingMs: 15_000,
+  headBytesMax: 1024 * 1024,
   bodyBytesMax: 64 * 1024,
   bodyAheadBytes: 64 * 1024,
   gzipBytesMin: 128 * 1024,

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { connect } from "node:net";
 import tls from "node:tls";
 import { gunzipSync } from "node:zlib";
@@ -139,4 +140,21 @@ test("a full listener closes its oldest silent connection for a new client", asy
   });
   await until("it is served", async () => next.bytes.includes("served") && silent.some((raw) => raw.isOver));
   expect(silent.map((raw) => raw.isOver)).toEqual([true, false, false]);
+});
+
+test("long heads are accepted up to their limit, and incomplete ones count against the memory of all connections", async () => {
+  const field = await Field.open({ limits: { headBytesMax: MB, connectionsBytesMax: 2 * MB + 1, handshakeMs: 240_000 } });
+  onTestFinished(() => field.close());
+  const say = (text: string) => {
+    const socket = tls.connect({ ...field.trust, ALPNProtocols: ["http/1.1"] }).on("error", () => {});
+    onTestFinished(() => void socket.destroy());
+    socket.write(text);
+    return socket;
+  };
+  const line = `GET /echo?${"a".repeat(MB / 2)}`;
+  const whole = say(`${line} HTTP/1.1\r\nhost: x\r\n\r\n`);
+  expect(String(await once(whole, "data"))).toContain("200 OK");
+  const sockets = Array.from({ length: 8 }, () => say(line).resume());
+  await until("those beyond the limit are closed", () => sockets.filter(({ destroyed }) => destroyed).length >= 4);
+  expect(whole.destroyed).toBe(false);
 });

@@ -12,6 +12,8 @@ export const LIMITS: ListenerLimits = {
   idleMs: 90_000,
   silenceMs: 30_000,
   pingMs: 15_000,
+  /** As Go's servers: the command of `kubectl exec` is in the URL. */
+  headBytesMax: 1024 * 1024,
   bodyBytesMax: BODY_BYTES_MAX,
   bodyAheadBytes: 64 * 1024,
   gzipBytesMin: GZIP_BYTES_MIN,

@@ -4,12 +4,15 @@ import type { Duplex } from "node:stream";
 import { COUNTED_BYTES_MIN } from "./limits.js";
 import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
 
-/** What an HTTP/1.1 connection keeps: bodies that are read or not sent yet, and what waits in its socket. */
+/** What an HTTP/1.1 connection keeps: an incomplete head, bodies that are read or not sent yet, and what waits in its socket. */
 class Http1Holder implements Holder {
   readonly memory: SharedMemory;
   readonly #socket: Socket;
   notedBytes = UNCOUNTED;
   #bodyBytes = 0;
+  #headBytes = 0;
+  /** The last one whose head was complete. */
+  #request: IncomingMessage | undefined;
 
   constructor(socket: Socket, memory: SharedMemory) {
     this.#socket = socket;
@@ -17,10 +20,20 @@ class Http1Holder implements Holder {
   }
   /** Not the sum: what waits in the socket is mostly a part of a counted body. */
   get heldBytes(): number {
-    return Math.max(this.#bodyBytes, this.#socket.writableLength);
+    return this.#headBytes + Math.max(this.#bodyBytes, this.#socket.writableLength);
   }
   get sentBytes(): number {
     return this.#socket.bytesWritten;
+  }
+  readonly countHead = ({ length }: Buffer): void => {
+    if (this.#request?.complete === false) return;
+    this.#headBytes += length;
+    if (this.#headBytes >= COUNTED_BYTES_MIN) this.memory.note(this);
+  };
+  endHead(request: IncomingMessage): void {
+    const wasCounted = this.#headBytes >= COUNTED_BYTES_MIN;
+    [this.#request, this.#headBytes] = [request, 0];
+    if (wasCounted) this.memory.note(this);
   }
   holdUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
     message.once("close", () => this.#hold(-bytes));
@@ -43,6 +56,18 @@ export function countHttp1(socket: Socket, memory: SharedMemory): void {
   HOLDERS.set(socket, holder);
   memory.add(holder);
   socket.on("close", () => memory.forget(holder));
+}
+
+/** Counts heads while they arrive, before Node's parser reads them. Each needs a `noteHead`. */
+export function countHeads(socket: Duplex): void {
+  const holder = HOLDERS.get(socket);
+  if (holder !== undefined) socket.prependListener("data", holder.countHead);
+}
+/** A head is complete. No other follows that of an upgrade. */
+export function noteHead(request: IncomingMessage, kind: "request" | "upgrade"): void {
+  const holder = HOLDERS.get(request.socket);
+  holder?.endHead(request);
+  if (holder !== undefined && kind === "upgrade") request.socket.off("data", holder.countHead);
 }
 
 /** Call it when a write has returned false. */
