@@ -1,27 +1,26 @@
 import type { NodeNetwork } from "../network/index.js";
-import { familyOf, type ServiceRule } from "./rules/index.js";
+import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
 
 /** Removed in one go; more than that wait for the kernel to forget them. */
 const FLOWS_MAX = 256;
 
 interface Flow {
-  readonly address: string;
-  readonly backend: string;
+  /** undefined: any of the node's, at a node port. */
+  readonly address: string | undefined;
+  readonly port: number;
+  readonly backend: Backend;
 }
-/** By service address and backend. Node ports have no address of their own. */
+function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, inside, outside, outsideFromHere }: ServiceRule): readonly Flow[] {
+  const fronts = [
+    ...[clusterIp, ...externalIps, ...balancerIps].map((address) => ({ address, port })),
+    ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort }]),
+  ];
+  const backends = [inside, outside, outsideFromHere].flatMap((target) => (target.kind === "to" ? target.backends : []));
+  return backends.flatMap((backend) => fronts.map((front) => ({ ...front, backend })));
+}
 function udpFlows(rules: readonly ServiceRule[]): ReadonlyMap<string, Flow> {
-  const flows = rules
-    .filter(({ protocol }) => protocol === "udp")
-    .flatMap(({ clusterIp, externalIps, balancerIps, inside, outsideFromHere }) =>
-      [inside, outsideFromHere].flatMap((target) =>
-        target.kind !== "to"
-          ? []
-          : target.backends.flatMap((backend) =>
-              [clusterIp, ...externalIps, ...balancerIps].map((address) => ({ address, backend: backend.address })),
-            ),
-      ),
-    );
-  return new Map(flows.map((flow) => [`${flow.address} ${flow.backend}`, flow]));
+  const flows = rules.filter(({ protocol }) => protocol === "udp").flatMap(flowsOf);
+  return new Map(flows.map((flow) => [`${flow.address} ${flow.port} ${flow.backend.address} ${flow.backend.port}`, flow]));
 }
 
 export function staleFlows(before: readonly ServiceRule[], now: readonly ServiceRule[]): readonly Flow[] {
@@ -34,9 +33,11 @@ export function staleFlows(before: readonly ServiceRule[], now: readonly Service
  * forgotten here. Without `conntrack` they last for as long as the client speaks.
  */
 export async function forgetFlows(network: NodeNetwork, flows: readonly Flow[]): Promise<void> {
-  for (const { address, backend } of flows.slice(0, FLOWS_MAX)) {
-    const family = familyOf(address).toLowerCase();
-    const command = ["conntrack", "--delete", "--family", family, "--proto", "udp", "--orig-dst", address, "--reply-src", backend];
+  for (const { address, port, backend } of flows.slice(0, FLOWS_MAX)) {
+    const family = familyOf(backend.address).toLowerCase();
+    const front = [...(address === undefined ? [] : ["--orig-dst", address]), "--orig-port-dst", `${port}`];
+    const reply = ["--reply-src", backend.address, "--reply-port-src", `${backend.port}`];
+    const command = ["conntrack", "--delete", "--family", family, "--proto", "udp", ...front, ...reply];
     const result = await network.try(command).catch(() => undefined);
     if (result === undefined) return;
   }

@@ -108,6 +108,13 @@ describe("rules of services", () => {
     expect(rulesFor({ services: [...others, labelled as unknown as Service], slices: [], here, own: new Map() })).toEqual([]);
   });
 
+  test("a slice that is labelled as headless gives its service no backends", () => {
+    const plain = slice([{}]);
+    const labels = { ...plain.metadata.labels, "service.kubernetes.io/headless": "" };
+    expect(ends(rule({}, [plain])?.inside)).toBe("1");
+    expect(rule({}, [{ ...plain, metadata: { ...plain.metadata, labels } }])).toEqual(rule({}, []));
+  });
+
   test("a local policy for the outside leaves the cluster's address alone", () => {
     const made = rule({ type: "NodePort", externalTrafficPolicy: "Local" }, [slice([{ nodeName: "n2" }])]);
     expect([ends(made?.inside), ends(made?.outside), ends(made?.outsideFromHere), made?.keepsClient]).toEqual(["1", "drop", "1", true]);

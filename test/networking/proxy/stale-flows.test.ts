@@ -13,10 +13,10 @@ import { missingForContainers } from "../../node/containers/machine.js";
 
 const missing = missingForContainers() ?? missingProgram("conntrack");
 const SERVICE = "10.96.0.5";
-const rule = (address: string): ServiceRule => {
-  const target = { kind: "to", backends: [{ address, port: 53 }] } as const;
+const rule = (address: string, port = 53, nodePort?: number): ServiceRule => {
+  const target = { kind: "to", backends: [{ address, port }] } as const;
   return {
-    ...{ name: "ns/names/udp/53", protocol: "udp", port: 53, clusterIp: SERVICE, nodePort: undefined },
+    ...{ name: "ns/names/udp/53", protocol: "udp", port: 53, clusterIp: SERVICE, nodePort },
     ...{ externalIps: [], balancerIps: [], sourceRanges: [], keepsClient: false, affinitySeconds: 0 },
     ...{ inside: target, outside: target, outsideFromHere: target },
   };
@@ -24,39 +24,45 @@ const rule = (address: string): ServiceRule => {
 
 test("flows end with their endpoint, and with its service", () => {
   expect(staleFlows([rule("10.244.0.2")], [rule("10.244.0.2")])).toEqual([]);
-  const gone = [{ address: SERVICE, backend: "10.244.0.2" }];
+  const gone = [{ address: SERVICE, port: 53, backend: { address: "10.244.0.2", port: 53 } }];
   expect([staleFlows([rule("10.244.0.2")], [rule("10.244.0.3")]), staleFlows([rule("10.244.0.2")], [])]).toEqual([gone, gone]);
 });
 
-test.skipIf(lacks(missing))("a client of UDP that speaks on reaches the next endpoint", async () => {
+const NODE_PORT = 30_053;
+test.skipIf(lacks(missing)).each([
+  ["the next endpoint", { address: "10.244.0.3", port: 53 }, { address: SERVICE, port: 53 }],
+  ["another target port", { address: "10.244.0.2", port: 54 }, { address: SERVICE, port: 53 }],
+  ["another target port through a node port", { address: "10.244.0.2", port: 54 }, { address: "10.79.0.1", port: NODE_PORT }],
+])("a client of UDP that speaks on reaches %s", async (_name, next, front) => {
   const directory = mkdtempSync(join(tmpdir(), "trimast-flows-"));
   const file = join(directory, "net");
   writeFileSync(file, "");
   execFileSync("unshare", [`--net=${file}`, "ip", "link", "set", "lo", "up"]);
   const network = heldNetwork(file);
-  const pods = ["10.244.0.2", "10.244.0.3"] as const;
+  const backends = [{ address: "10.244.0.2", port: 53 }, next];
   try {
-    for (const address of ["10.79.0.1", ...pods]) await network.run(["ip", "address", "add", `${address}/32`, "dev", "lo"]);
+    for (const address of ["10.79.0.1", "10.244.0.2", "10.244.0.3"])
+      await network.run(["ip", "address", "add", `${address}/32`, "dev", "lo"]);
     await network.run(["ip", "route", "add", "default", "dev", "lo", "src", "10.79.0.1"]);
-    const servers = await Promise.all(pods.map((address) => network.bindUdp({ address, port: 53 })));
-    for (const [i, server] of servers.entries()) server.on("message", (_, { port, address }) => server.send(pods[i] ?? "", port, address));
+    const servers = await Promise.all(backends.map((backend) => network.bindUdp(backend)));
+    for (const [i, server] of servers.entries()) server.on("message", (_, { port, address }) => server.send(`${i}`, port, address));
     const client = await network.bindUdp({ address: "10.79.0.1", port: 0 });
     const ask = (): Promise<string> =>
       new Promise((resolve) => {
         client.once("message", (bytes) => resolve(bytes.toString()));
-        client.send("?", 53, SERVICE);
+        client.send("?", front.port, front.address);
       });
     const frame = { table: "trimast-test", linkGroup: 5, podRange: "10.244.0.0/24" };
     const plane = new NftablesPlane({ ...frame, network, log: createNodeLog({ level: "error" }), isOwnPod: () => true });
-    const [before, now] = [[rule(pods[0])], [rule(pods[1])]];
+    const [before, now] = [[rule("10.244.0.2", 53, NODE_PORT)], [rule(next.address, next.port, NODE_PORT)]];
     const ranges = { services: [], pods: [] };
     await plane.apply({ rules: before, ranges });
-    expect(await ask()).toBe(pods[0]);
+    expect(await ask()).toBe("0");
     await plane.apply({ rules: now, ranges });
     // The kernel remembers the flow.
-    expect(await ask()).toBe(pods[0]);
+    expect(await ask()).toBe("0");
     await forgetFlows(network, staleFlows(before, now));
-    expect(await ask()).toBe(pods[1]);
+    expect(await ask()).toBe("1");
     for (const socket of [client, ...servers]) socket.close();
   } finally {
     network.close();

@@ -5,6 +5,7 @@ import { type Family, familyOf, type NodePlace, type OwnServices, type Protocol,
 const SERVICE_LABEL = "kubernetes.io/service-name";
 /** Another proxy carries out services with this label. */
 const OTHER_PROXY_LABEL = "service.kubernetes.io/service-proxy-name";
+const HEADLESS_LABEL = "service.kubernetes.io/headless";
 /** Kubernetes' default. */
 const AFFINITY_SECONDS = 10_800;
 
@@ -71,9 +72,12 @@ const clusterIpOf = ({ spec: { clusterIP = "", clusterIPs = [clusterIP] } }: Ser
   clusterIPs.find((ip) => isOf(family, ip));
 const isOf = (family: Family, address: string): boolean => address !== "" && address !== "None" && familyOf(address) === family;
 
+/** Slices of headless services are for names alone, whichever service they name. */
+const isProxied = ({ metadata }: EndpointSlice): boolean => metadata.labels?.[HEADLESS_LABEL] === undefined;
+
 export function slicesByService(slices: readonly EndpointSlice[]): ReadonlyMap<string, readonly EndpointSlice[]> {
   const byService = new Map<string, EndpointSlice[]>();
-  for (const slice of slices) {
+  for (const slice of slices.filter(isProxied)) {
     const key = `${slice.metadata.namespace}/${slice.metadata.labels?.[SERVICE_LABEL]}`;
     const known = byService.get(key);
     if (known === undefined) byService.set(key, [slice]);
