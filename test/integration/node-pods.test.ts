@@ -109,8 +109,58 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     const patch = JSON.stringify({ spec: { containers: [{ name: "c", resources: more }] } });
     await cluster.kubectl("patch", "pod", "sure", "--subresource=resize", "-p", patch);
     await until("the group grows with its container", async () => cgroups.limits(sure)?.cpuQuotaMicros === 30_000);
+    const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "50m" }, limits: { cpu: "400m", memory: "96Mi" } } } });
+    await cluster.kubectl("patch", "pod", "whole", "--subresource=resize", "-p", smaller);
+    await until("the group follows the pod's own resources", async () => cgroups.limits(whole)?.cpuQuotaMicros === 40_000);
+    expect(cgroups.limits(whole)).toEqual({ cpuShares: 51, cpuQuotaMicros: 40_000, memoryBytes: 96 * 1024 * 1024 });
+    expect(
+      cgroups.limits(`${whole}/${cgroups.below(whole).find((name) => cgroups.limits(`${whole}/${name}`)?.memoryBytes)}`),
+    ).toMatchObject({
+      memoryBytes: 96 * 1024 * 1024,
+    });
     await cluster.kubectl("delete", "pod", "--all", "--now");
     await until("the groups are gone", async () => cgroups.limits(dirname(sure)) === undefined);
+  });
+
+  test("have the image's volumes, take long commands, and become unready while they terminate", async () => {
+    const readinessProbe = { exec: { command: ["ls", "/tmp/ready"] }, periodSeconds: 1, failureThreshold: 1 };
+    const command = ["sh", "-c", "trap 'rm /tmp/ready' TERM; touch /tmp/ready; while sleep 1; do :; done"];
+    await cluster.apply(pod("lingers", { command, readinessProbe }, { spec: { terminationGracePeriodSeconds: 600 } }));
+    await cluster.kubectl("wait", "--for=condition=Ready", "pod/lingers", "--timeout=60s");
+    expect(await cluster.inPod("lingers", "touch /var/lib/store/f && ls /var/lib/store")).toBe("f\n");
+    const long = "ü ".repeat(20_000);
+    expect(await cluster.kubectl("exec", "lingers", "--", "echo", long)).toBe(`${long}\n`);
+    await cluster.kubectl("delete", "pod", "lingers", "--wait=false");
+    await cluster.kubectl("wait", "--for=condition=Ready=false", "pod/lingers", "--timeout=60s");
+    await cluster.kubectl("delete", "pod", "lingers", "--now");
+  });
+
+  test("restart as a whole, init containers included, and the node counts what has terminated", async () => {
+    const volumeMounts = [{ name: "v", mountPath: "/v" }];
+    const restartPolicyRules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [42] } }];
+    const shell = (name: string, script: string, more = {}) => ({
+      name,
+      image: "test:1",
+      imagePullPolicy: "Never",
+      command: ["sh", "-c", script],
+      volumeMounts,
+      ...more,
+    });
+    const source = shell("source", "ls /v/once && exit 7; touch /v/once; exit 42", { restartPolicy: "Never", restartPolicyRules });
+    const spec = {
+      volumes: [{ name: "v", emptyDir: {} }],
+      initContainers: [shell("init", "exit 0")],
+      containers: [source, shell("other", "exec sleep 1000")],
+    };
+    await cluster.apply(pod("again", {}, { spec }));
+    const counts = () => cluster.kubectl("get", "pod", "again", "-o", "jsonpath={..restartCount}");
+    await until("each has run twice", async () => (await counts()) === "1 1 1");
+    const node = await cluster.kubectl("get", "pod", "again", "-o", "jsonpath={.spec.nodeName}");
+    const counted = 'kubelet_terminated_containers_total{container_type="container",exit_code="7",reason="Error"} 1';
+    await until("it is counted", async () =>
+      (await cluster.kubectl("get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`)).includes(counted),
+    );
+    await cluster.kubectl("delete", "pod", "again", "--now");
   });
 
   test("have devices that a plugin offers", async () => {

@@ -150,7 +150,7 @@ async function seenBy(users: OciUsers, id: string, { podMounts, mounts }: SeenFi
 }
 
 /**
- * What an image declares as a volume can be written in a read-only root too: a mount of its own has its own flags. For a privileged container it lies outside of
+ * What an image declares as a volume is there, also if no layer has it. It can be written in a read-only root too: a mount of its own has its own flags. For a privileged container it lies outside of
  * the root's overlay, since engines in containers lay overlays there, and the kernel takes none on another. Elsewhere the root itself takes what is written.
  * Mounts of the pod cover these.
  */
@@ -161,12 +161,12 @@ function declaredVolumes(
 ): ContainerParts["podMounts"] {
   const { readOnlyRoot, privileged } = config.security;
   const isOutside = privileged && users === undefined;
-  if (!readOnlyRoot && !isOutside) return [];
   const owner = users === undefined ? 0 : rootIdOf(users);
   const paths = image.config.volumes.map((path) => posix.resolve("/", path)).filter((path) => path !== "/");
-  return paths.map((path, i) => {
+  return paths.flatMap((path, i) => {
     const inRoot = makeInRoot(root, path, owner);
-    return { path, source: isOutside ? emptyLike(inRoot, join(directory, "declared", `${i}`)) : inRoot };
+    if (isOutside) return [{ path, source: emptyLike(inRoot, join(directory, "declared", `${i}`)) }];
+    return readOnlyRoot ? [{ path, source: inRoot }] : [];
   });
 }
 /** A directory with the owner and mode of another. One that has files stays where it is: they would have to be copied. */

@@ -3,20 +3,38 @@ import { changedResources, containersOf, ownResources } from "../config/index.js
 import type { Rejection } from "./admit.js";
 import { nodeWith, shortageOf, shortageText } from "./room.js";
 
-/** By the names of containers. */
+/** By the names of containers, and under WHOLE_POD what the pod has as a whole. */
 export type Allocation = ReadonlyMap<string, ResourceRequirements>;
 
-const wishOf = (pod: Pod): Allocation => new Map(containersOf(pod).map(({ name, resources = {} }) => [name, resources]));
+export const WHOLE_POD = "";
+
+const wishOf = (pod: Pod): Allocation =>
+  new Map([[WHOLE_POD, pod.spec.resources ?? {}], ...containersOf(pod).map(({ name, resources = {} }) => [name, resources] as const)]);
+
+/** The status has sums of the containers too, for what the spec does not set. */
+function wholeIn({ spec, status }: Pod): ResourceRequirements {
+  const { requests, limits } = spec.resources ?? {};
+  const told = (wish: Amounts, shown: Amounts = {}): Amounts =>
+    Object.fromEntries(Object.entries(wish).map(([name, amount]) => [name, shown[name] ?? amount]));
+  return {
+    ...(requests && { requests: told(requests, status?.allocatedResources) }),
+    ...(limits && { limits: told(limits, status?.resources?.limits) }),
+  };
+}
+type Amounts = Readonly<Record<string, string>>;
 
 /** The pod's allocated resources, from its status; its requested ones, where nothing is allocated yet. */
 export function allocationIn(pod: Pod): Allocation {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
+  // Pods with an overhead show it as part of their own resources.
+  const whole = pod.spec.overhead === undefined ? wholeIn(pod) : (pod.spec.resources ?? {});
+  const shown: Pod = { ...pod, spec: { ...pod.spec, resources: whole } };
   const told = [...initContainerStatuses, ...containerStatuses].flatMap(({ name, resources, allocatedResources }) =>
     resources === undefined || allocatedResources === undefined
       ? []
-      : [[name, { ...ownResources(pod, name, resources), requests: allocatedResources }] as const],
+      : [[name, { ...ownResources(shown, name, resources), requests: allocatedResources }] as const],
   );
-  return new Map([...wishOf(pod), ...told]);
+  return new Map([...wishOf(pod), [WHOLE_POD, whole], ...told]);
 }
 /** The pod with its allocated resources in place of the requested ones. */
 export function withAllocation(pod: Pod, allocation: Allocation): Pod {
@@ -27,7 +45,8 @@ export function withAllocation(pod: Pod, allocation: Allocation): Pod {
   });
   const { spec } = pod;
   const init = spec.initContainers === undefined ? {} : { initContainers: spec.initContainers.map(given) };
-  return { ...pod, spec: { ...spec, ...init, containers: spec.containers.map(given) } };
+  const whole = spec.resources && { resources: allocation.get(WHOLE_POD) ?? spec.resources };
+  return { ...pod, spec: { ...spec, ...init, ...whole, containers: spec.containers.map(given) } };
 }
 const isGiven = (pod: Pod, allocation: Allocation): boolean =>
   [...wishOf(pod)].every(([name, wish]) => changedResources(wish, allocation.get(name) ?? wish).length === 0);

@@ -8,7 +8,7 @@ export interface Standing {
   readonly init: readonly ContainerStatus[];
   readonly regular: readonly ContainerStatus[];
   readonly hasNetwork: boolean;
-  /** undefined: no rule has ever asked for it. */
+  /** undefined: no rule can ask for it. */
   readonly restartingAll: boolean | undefined;
   readonly resize: Resize;
   /** Why the node ends the pod although it did nothing wrong. */
@@ -20,6 +20,11 @@ export interface Resize {
   readonly inProgress: Omit<Verdict, "status"> | undefined;
 }
 export const RESIZE_CONDITIONS = ["PodResizePending", "PodResizeInProgress"] as const;
+const RESTARTING_ALL: Verdict = {
+  status: "True",
+  reason: "RestartAllContainersStarted",
+  message: "container exited with restart policy rule",
+};
 
 /** The conditions that a kubelet keeps, behind those of others. Times change with the status alone. */
 export function conditionsOf(pod: Pod, standing: Standing, nowMs: number): readonly PodCondition[] {
@@ -30,10 +35,12 @@ export function conditionsOf(pod: Pod, standing: Standing, nowMs: number): reado
     ["Initialized", initialization(pod, standing)],
     ["Ready", throughGates(pod, containersReady)],
     ["ContainersReady", containersReady],
+    ["PodScheduled", { status: "True" }],
   ];
   const { restartingAll } = standing;
   const ended = { Succeeded: "PodCompleted", Failed: "PodFailed" }[standing.phase as string];
-  const isRestarting: Verdict = { status: restartingAll ? "True" : "False", ...(ended === undefined ? {} : { reason: ended }) };
+  const isRestarting: Verdict =
+    ended === undefined ? (restartingAll ? RESTARTING_ALL : { status: "False" }) : { status: "False", reason: ended };
   const disruption: Verdict = { status: "True", reason: "TerminationByKubelet", message: standing.disruption ?? "" };
   const late: readonly (readonly [string, Verdict])[] = [
     ...(restartingAll === undefined ? [] : [["AllContainersRestarting", isRestarting] as const]),
@@ -45,13 +52,12 @@ export function conditionsOf(pod: Pod, standing: Standing, nowMs: number): reado
   );
   const isOwn = (type: string): boolean => [...own, ...late].some(([name]) => name === type) || RESIZE_CONDITIONS.some((t) => t === type);
   const others = existing.filter(({ type }) => !isOwn(type));
-  const scheduled = others.filter(({ type }) => type === "PodScheduled");
   const write = ([type, verdict]: readonly [string, Verdict]): PodCondition => {
     const before = existing.find((c) => c.type === type);
     const since = before?.status === verdict.status ? before.lastTransitionTime : secondsText(nowMs);
     return { type, observedGeneration: pod.metadata.generation ?? 1, lastProbeTime: null, lastTransitionTime: since, ...verdict };
   };
-  return [...others.filter((c) => !scheduled.includes(c)), ...resizes.map(write), ...own.map(write), ...scheduled, ...late.map(write)];
+  return [...others, ...[...resizes, ...own, ...late].map(write)];
 }
 
 function initialization(pod: Pod, { phase, init, regular }: Standing): Verdict {

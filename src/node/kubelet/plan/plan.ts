@@ -2,9 +2,9 @@ import type { Container, Pod } from "../../../kube/api/index.js";
 import { formatQuantity, type JsonObject, podAmounts, secondsText } from "../../../kube/meta/index.js";
 import { containersOf, podText } from "../config/index.js";
 import { conditionsOf, type Resize, type Standing } from "./conditions.js";
-import { containerStatus, probesOf, resizedOf, runsOf } from "./containers.js";
+import { containerStatus, isResized, probesOf, resizedOf, runsOf } from "./containers.js";
 import { GRACE_SECONDS_MIN } from "./limits.js";
-import { isOutdated, restartAllMs } from "./restart-all.js";
+import { isOutdated, leftOut, mayRestartAll, restartAllMs } from "./restart-all.js";
 import { crashesAfter, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.js";
 import type { ContainerRun, Observed, PodAction, PodPlan } from "./types.js";
 
@@ -80,8 +80,7 @@ function endOf(pod: Pod, observed: Observed): End | undefined {
     const run = latest[i];
     return run?.state === "exited" && !isRestarted(pod, c, run.exitCode);
   });
-  // A container's own policy does not end a pod that is to run always.
-  if (!isOver || pod.spec.restartPolicy === "Always") return undefined;
+  if (!isOver) return undefined;
   // Ended by it, not in time by themselves.
   const deadline = deadlineMs(pod, Number.POSITIVE_INFINITY) ?? Number.POSITIVE_INFINITY;
   if (latest.some((run) => (run?.finishedMs ?? 0) > deadline)) return { phase: "Failed", ...DEADLINE };
@@ -155,8 +154,13 @@ function runActions(pod: Pod, observed: Observed, nowMs: number): Steps {
     if (isAhead(retryMs, nowMs)) return { actions: [], wakeMs: retryMs };
     return { actions: [{ kind: "makeSandbox", attempt: sandbox === undefined ? 0 : sandbox.attempt + 1 }], wakeMs: undefined };
   }
+  const [late] = leftOut(pod, observed);
+  if (late !== undefined) {
+    const start = { kind: "start", container: late.name, attempt: 0, crashes: 0, isWithAll: false, knownAllMs: 0 } as const;
+    return { actions: operations.starting === undefined ? [start] : [], wakeMs: undefined };
+  }
   const stops = containersOf(pod).flatMap((c) => stopActions(pod, c, observed));
-  const resizes = stops.length > 0 ? [] : containersOf(pod).flatMap((c) => resizeActions(c, observed));
+  const resizes = stops.length > 0 ? [] : containersOf(pod).flatMap((c) => resizeActions(pod, c, observed));
   const steps = startable(pod, observed).map((c) => startStep(pod, c, observed, nowMs));
   const starts = steps.flatMap(({ actions }) => actions.filter(({ kind }) => kind === "start"));
   const tells = steps.flatMap(({ actions }) => actions.filter(({ kind }) => kind === "tell"));
@@ -175,7 +179,7 @@ function stopActions(pod: Pod, container: Container, observed: Observed): readon
   if (isOutdated(run, restartAllMs(pod, observed))) return stop(`Stopping container ${name}`, GRACE_SECONDS_MIN);
   const { failed } = probesOf(container, run, observed);
   if (isOfOtherImage(container, run)) return stop(`Container ${name} definition changed, will be restarted`);
-  if (requiresRestart(container, run, observed)) return stop(`Container ${name} resize requires restart`);
+  if (requiresRestart(pod, container, run, observed)) return stop(`Container ${name} resize requires restart`);
   if (failed === undefined) return [];
   const probe = failed === "liveness" ? container.livenessProbe : container.startupProbe;
   // 137: what it will end with.
@@ -185,14 +189,14 @@ function stopActions(pod: Pod, container: Container, observed: Observed): readon
   return stop(message, probe?.terminationGracePeriodSeconds);
 }
 
-function resizeActions(container: Container, observed: Observed): readonly PodAction[] {
+function resizeActions(pod: Pod, container: Container, observed: Observed): readonly PodAction[] {
   const [run] = runsOf(observed, container.name);
   const { resizing, stopping } = observed.operations;
-  if (!isRunning(run) || resizing.has(run.id) || stopping.has(run.id) || resizedOf(container, run, observed).length === 0) return [];
+  if (!isRunning(run) || resizing.has(run.id) || stopping.has(run.id) || !isResized(pod, container, run, observed)) return [];
   return [{ kind: "resize", container: container.name, id: run.id }];
 }
-const requiresRestart = (container: Container, run: ContainerRun, observed: Observed): boolean =>
-  resizedOf(container, run, observed).some((name) =>
+const requiresRestart = (pod: Pod, container: Container, run: ContainerRun, observed: Observed): boolean =>
+  resizedOf(pod, container, run, observed).some((name) =>
     container.resizePolicy?.some((p) => p.resourceName === name && p.restartPolicy === "RestartContainer"),
   );
 
@@ -224,7 +228,8 @@ function startStep(pod: Pod, container: Container & { readonly isOnce?: boolean 
   const nothing: Steps = { actions: [], wakeMs: undefined };
   const { name } = container;
   const [run] = runsOf(observed, name);
-  const isWithAll = isOutdated(run, restartAllMs(pod, observed));
+  const knownAllMs = restartAllMs(pod, observed);
+  const isWithAll = isOutdated(run, knownAllMs);
   const isCurrent = run !== undefined && run.sandboxId === observed.sandbox?.id;
   if (isRunning(run) || (run !== undefined && container.isOnce)) return nothing;
   const isInit = (pod.spec.initContainers ?? []).some((c) => c.name === name);
@@ -238,7 +243,8 @@ function startStep(pod: Pod, container: Container & { readonly isOnce?: boolean 
     return { actions: [{ kind: "tell", key: `backOff/${run.id}`, event }], wakeMs: crashRefusal(pod, name, run).retryMs };
   }
   const attempt = run === undefined ? 0 : run.attempt + 1;
-  return { ...nothing, actions: [{ kind: "start", container: name, attempt, crashes: isChanged ? 0 : crashesAfter(run), isWithAll }] };
+  const crashes = isChanged ? 0 : crashesAfter(run);
+  return { ...nothing, actions: [{ kind: "start", container: name, attempt, crashes, isWithAll, knownAllMs }] };
 }
 
 // ---------------------------------------------------------------- the status
@@ -290,7 +296,7 @@ function resizeOf(pod: Pod, observed: Observed): Resize {
     const [run] = runsOf(observed, c.name);
     // One that has ended gets its new resources when it runs again.
     if (run === undefined || (!isRunning(run) && !isRestarted(pod, c, run.exitCode))) return false;
-    return resizedOf(c, run, observed).length > 0;
+    return isResized(pod, c, run, observed);
   });
   return { pending, inProgress: !isChanging ? undefined : error === undefined ? {} : { reason: "Error", message: error } };
 }
@@ -307,11 +313,10 @@ function resourcesOf({ spec }: Pod): Pick<Pod["status"], "resources" | "allocate
   };
 }
 
-/** undefined: it never was so. */
+/** undefined: no rule can ask for it. */
 function restartingAll(pod: Pod, observed: Observed): boolean | undefined {
   const allMs = restartAllMs(pod, observed);
-  const latest = pod.spec.containers.map((c) => runsOf(observed, c.name)[0]);
-  return allMs === 0 ? undefined : latest.some((run) => isOutdated(run, allMs));
+  return mayRestartAll(pod) ? containersOf(pod).some((c) => isOutdated(runsOf(observed, c.name)[0], allMs)) : undefined;
 }
 
 type Statuses = NonNullable<Pod["status"]["containerStatuses"]>;

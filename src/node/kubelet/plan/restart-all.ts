@@ -1,4 +1,4 @@
-import type { Pod } from "../../../kube/api/index.js";
+import type { Container, Pod } from "../../../kube/api/index.js";
 import { containersOf } from "../config/index.js";
 import { restartRule } from "./restarts.js";
 import type { ContainerRun, Observed } from "./types.js";
@@ -13,9 +13,19 @@ export function restartAllMs(pod: Pod, { runs }: Pick<Observed, "runs">): number
   );
   return Math.max(0, ...times);
 }
-/** Runs that began before that count no more. */
+export const mayRestartAll = (pod: Pod): boolean =>
+  containersOf(pod).some(({ restartPolicyRules = [] }) => restartPolicyRules.some(({ action }) => action === "RestartAllContainers"));
+
+/** Runs count no more if they were planned before that was known: one that was being started may have begun later. */
 export const isOutdated = (run: ContainerRun | undefined, allMs: number): boolean =>
-  run !== undefined && (run.startedMs || run.finishedMs) < allMs;
+  run !== undefined && (run.knownAllMs ?? (run.startedMs || run.finishedMs)) < allMs;
+
+/** A kubelet starts all regular containers in one go, so each has run once when the first of them restarts all. These have not had their turn. */
+export function leftOut(pod: Pod, observed: Observed): readonly Container[] {
+  const allMs = restartAllMs(pod, observed);
+  if (!pod.spec.containers.some(({ name }) => isOutdated(observed.runs.get(name)?.[0], allMs))) return [];
+  return pod.spec.containers.filter(({ name }) => !observed.runs.has(name) && !observed.refusals.has(name));
+}
 
 /** The state of each container after a restart of all, whatever its exit code was. */
 export const RESTARTED_WITH_ALL = {

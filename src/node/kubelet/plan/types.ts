@@ -10,6 +10,8 @@ export interface ContainerRun {
   readonly crashes: number;
   /** It was started because all containers of the pod had to run again. */
   readonly isWithAll: boolean;
+  /** The last demand for that which was known when it was planned; 0: none. Releases before 0.4.0 did not note it. */
+  readonly knownAllMs: number | undefined;
   readonly state: "running" | "exited";
   readonly startedMs: number;
   readonly finishedMs: number;
@@ -51,6 +53,8 @@ export interface Refused {
 export interface ResizeView {
   /** What each run was told to keep to, by container id; no entry: what the pod says. */
   readonly applied: ReadonlyMap<string, ResourceRequirements>;
+  /** The same of the resources of the whole pod. */
+  readonly appliedWhole: ReadonlyMap<string, ResourceRequirements>;
   /** Why the pod has not got what it asks for by now. */
   readonly pending: Refused | undefined;
   /** Why the runtime could not change a container. */
@@ -105,7 +109,7 @@ export interface PodEvent {
 export type PodAction =
   | { readonly kind: "makeSandbox"; readonly attempt: number }
   | { readonly kind: "stopSandbox"; readonly id: string }
-  | { readonly kind: "start"; readonly container: string; readonly attempt: number; readonly crashes: number; readonly isWithAll: boolean }
+  | ({ readonly kind: "start"; readonly container: string } & Pick<ContainerRun, "attempt" | "crashes" | "isWithAll" | "knownAllMs">)
   | { readonly kind: "stop"; readonly container: string; readonly id: string; readonly graceSeconds: number; readonly message: string }
   /** The container goes on with other limits. */
   | { readonly kind: "resize"; readonly container: string; readonly id: string }

@@ -33,6 +33,7 @@ export interface Starting {
   readonly attempt: number;
   readonly crashes: number;
   readonly isWithAll: boolean;
+  readonly knownAllMs: number | undefined;
   readonly sandbox: ObservedSandbox;
   readonly runs: ReadonlyMap<string, readonly ContainerRun[]>;
   readonly volumes: PodVolumes;
@@ -47,7 +48,7 @@ export interface StartingImages {
 /** A container as the runtime is to make it. Rejects with a ConfigError where the pod asks for what is not there. */
 export async function containerConfig(context: NodeContext, starting: Starting, images: StartingImages): Promise<ContainerConfig> {
   const { image } = images;
-  const { pod, container, attempt, crashes, isWithAll } = starting;
+  const { pod, container, attempt, crashes, isWithAll, knownAllMs } = starting;
   refuseRoot(pod, container, image.user);
   const variables = await variablesOf(context, starting);
   const lookUp = (name: string): string | undefined => variables.get(name);
@@ -55,7 +56,7 @@ export async function containerConfig(context: NodeContext, starting: Starting, 
   const parts = await context.devices.partsFor(pod, container.name);
   const given = parts.flatMap(({ envs }) => envs).filter(({ key }) => !variables.has(key));
   const isIdMapped = pod.spec.hostUsers === false;
-  const notes = { attempt, crashes, isWithAll, image: container.image ?? "" };
+  const notes = { attempt, crashes, isWithAll, knownAllMs, image: container.image ?? "" };
   return {
     name: container.name,
     attempt,

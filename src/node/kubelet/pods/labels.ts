@@ -12,6 +12,7 @@ export const LABELS = {
 const RESTARTS = "io.kubernetes.container.restartCount";
 const CRASHES = "trimast.dev/crashes";
 const WITH_ALL = "trimast.dev/restarted-with-all";
+const KNOWN_ALL = "trimast.dev/known-restart-of-all";
 const IMAGE = "trimast.dev/image";
 
 export const podLabels = ({ metadata }: Pod, nodeName: string): Labels => ({
@@ -26,16 +27,19 @@ export interface RunNotes {
   readonly crashes: number;
   readonly image: string;
   readonly isWithAll: boolean;
+  readonly knownAllMs: number | undefined;
 }
-export const runAnnotations = ({ attempt, crashes, image, isWithAll }: RunNotes): Labels => ({
+export const runAnnotations = ({ attempt, crashes, image, isWithAll, knownAllMs }: RunNotes): Labels => ({
   [RESTARTS]: String(attempt),
   [CRASHES]: String(crashes),
   [IMAGE]: image,
   ...(isWithAll ? { [WITH_ALL]: "true" } : {}),
+  ...(knownAllMs === undefined ? {} : { [KNOWN_ALL]: String(knownAllMs) }),
 });
 export const notesOf = ({ annotations }: Container | ContainerStatus): RunNotes => ({
   attempt: Number(annotations[RESTARTS] ?? 0),
   crashes: Number(annotations[CRASHES] ?? 0),
   image: annotations[IMAGE] ?? "",
   isWithAll: annotations[WITH_ALL] === "true",
+  knownAllMs: annotations[KNOWN_ALL] === undefined ? undefined : Number(annotations[KNOWN_ALL]),
 });

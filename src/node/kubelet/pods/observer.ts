@@ -85,7 +85,7 @@ export class PodObserver {
     return lastWords(pod, { container: name, exitCode: status.exitCode, file, logPath: status.logPath });
   }
 }
-function notesAs(container: Container): Pick<ContainerRun, "attempt" | "crashes" | "isWithAll" | "requestedImage"> {
+function notesAs(container: Container): Pick<ContainerRun, "attempt" | "crashes" | "isWithAll" | "knownAllMs" | "requestedImage"> {
   const { image, ...notes } = notesOf(container);
   return { ...notes, requestedImage: image };
 }

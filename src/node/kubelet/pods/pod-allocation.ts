@@ -8,6 +8,7 @@ import {
   refuseProfiles,
   resizeText,
   reviewResize,
+  WHOLE_POD,
   withAllocation,
 } from "../allocation/index.js";
 import { containersOf, ownResources, resourcesOf } from "../config/index.js";
@@ -25,6 +26,7 @@ export class PodAllocation {
   readonly #neighbours: () => Neighbours;
   #given: Allocation;
   readonly #applied = new Map<string, ResourceRequirements>();
+  readonly #appliedWhole = new Map<string, ResourceRequirements>();
   #pending: Rejection | undefined;
   #error: string | undefined;
   #isChanging = false;
@@ -55,7 +57,7 @@ export class PodAllocation {
     return withAllocation(pod, this.#given);
   }
   get view(): ResizeView {
-    return { applied: this.#applied, pending: this.#pending, error: this.#error };
+    return { applied: this.#applied, appliedWhole: this.#appliedWhole, pending: this.#pending, error: this.#error };
   }
   get isPending(): boolean {
     return this.#pending !== undefined;
@@ -91,11 +93,19 @@ export class PodAllocation {
     for (const [name, [run]] of runs) {
       if (run === undefined || this.#applied.has(run.id)) continue;
       const told = [...initContainerStatuses, ...containerStatuses].find((s) => s.containerID?.endsWith(run.id));
-      const own = told?.resources && ownResources(pod, name, told.resources);
+      const own = told?.resources && ownResources(this.of(pod), name, told.resources);
       this.#applied.set(run.id, own ?? this.#given.get(name) ?? {});
+      this.#appliedWhole.set(run.id, this.#given.get(WHOLE_POD) ?? {});
     }
     const known = new Set([...runs.values()].flatMap((list) => list.map(({ id }) => id)));
-    for (const id of this.#applied.keys()) if (!known.has(id)) this.#applied.delete(id);
+    for (const map of [this.#applied, this.#appliedWhole]) for (const id of map.keys()) if (!known.has(id)) map.delete(id);
+  }
+  /** Starts a container. One that was restarted for a resize needs the pod's group changed too. */
+  async starting(given: Pod, start: () => Promise<void>): Promise<void> {
+    if (!this.#isChanging) return start();
+    await this.#context.groups.widen(given);
+    await start();
+    await this.#context.groups.limit(given);
   }
   /** Changes the limits of a container that runs. */
   async apply(pod: Pod, name: string, id: string): Promise<void> {
@@ -107,8 +117,9 @@ export class PodAllocation {
       // The group of the pod must never allow less than those in it.
       await groups.widen(given);
       await this.#context.cri.updateContainerResources(id, resourcesOf(given, container, this.#context.limitFacts));
-      this.#applied.set(id, this.#given.get(name) ?? {});
       await groups.limit(given);
+      this.#applied.set(id, container.resources ?? {});
+      this.#appliedWhole.set(id, given.spec.resources ?? {});
       this.#error = undefined;
     } catch (error) {
       const { message } = error as Error;

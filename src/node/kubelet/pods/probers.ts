@@ -27,7 +27,7 @@ export class PodProbers {
   results(): ReadonlyMap<string, ProbeResults> {
     return new Map([...this.#probers].map(([id, prober]) => [id, prober.results]));
   }
-  /** Begins with those that were started, and ends with those that are being stopped. */
+  /** Begins with those that were started, and ends with those that have ended. One that is being stopped may still say that it is not ready. */
   follow(pod: Pod, runs: ReadonlyMap<string, readonly ContainerRun[]>, { starting, stopping, ip }: Situation): void {
     this.#ip = ip;
     const probed = containersOf(pod).filter((c) => c.startupProbe ?? c.readinessProbe ?? c.livenessProbe);
@@ -37,12 +37,14 @@ export class PodProbers {
       if (run?.state === "running" && container.name !== starting) running.set(run.id, container);
     }
     for (const [id, prober] of this.#probers) {
-      if (running.has(id) && !stopping.has(id)) continue;
+      if (running.has(id)) continue;
       prober.stop();
-      if (!running.has(id)) this.#probers.delete(id);
+      this.#probers.delete(id);
     }
-    for (const [id, container] of running)
-      if (!this.#probers.has(id) && !stopping.has(id)) this.#probers.set(id, this.#begin(pod, container, id));
+    for (const [id, container] of running) {
+      if (!this.#probers.has(id)) this.#probers.set(id, this.#begin(pod, container, id));
+      if (stopping.has(id) || pod.metadata.deletionTimestamp !== undefined) this.#probers.get(id)?.stop(["startup", "liveness"]);
+    }
   }
   stop(): void {
     for (const prober of this.#probers.values()) prober.stop();

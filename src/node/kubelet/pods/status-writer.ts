@@ -55,7 +55,7 @@ function patchOf(pod: Pod, status: Pod["status"]): object {
   };
 }
 function conditionsPatch(pod: Pod, conditions: readonly PodCondition[]): object {
-  const own = conditions.filter(({ observedGeneration, type }) => observedGeneration !== undefined && type !== "PodScheduled");
+  const own = conditions.filter(({ observedGeneration }) => observedGeneration !== undefined);
   const over = RESIZE_CONDITIONS.filter((type) => isAmong(pod.status?.conditions, type) && !isAmong(conditions, type));
   return {
     conditions: [

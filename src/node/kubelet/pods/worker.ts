@@ -56,6 +56,7 @@ export class PodWorker {
   readonly #resizing = new Set<string>();
   readonly #told = new Set<string>();
   #pod: Pod;
+  #reported: Pod["status"] | undefined;
   #view: RuntimeView | undefined;
   /** One container starts at a time. */
   #starting: { readonly container: string; isPulling: boolean } | undefined;
@@ -77,6 +78,7 @@ export class PodWorker {
     const { uid } = pod.metadata;
     this.#context = context;
     this.#pod = pod;
+    this.#reported = pod.status;
     this.#finished = finished;
     this.#allocation = new PodAllocation(context, pod, neighbours);
     this.#observer = new PodObserver(context, uid);
@@ -235,6 +237,8 @@ export class PodWorker {
   }
   async #report(status: Pod["status"]): Promise<void> {
     const answer = await this.#record.write(this.#pod, status);
+    this.#context.metrics.reported(this.#reported, status);
+    this.#reported = status;
     if (answer === "gone") this.leave();
     else if (answer !== undefined) this.#pod = answer;
   }
@@ -353,7 +357,7 @@ export class PodWorker {
       await this.#volumes.prepare(this.#pod);
       const attempt = runs.has(name) ? notes.attempt : await nextAttempt(this.#context.logs.pathOf(pod.metadata), name);
       const starting = { pod, container, ...notes, attempt, sandbox, runs, volumes: this.#volumes };
-      await startContainer(this.#context, starting, { images: this.#images, pulled });
+      await this.#allocation.starting(pod, () => startContainer(this.#context, starting, { images: this.#images, pulled }));
       this.#refusals.delete(name);
       await this.#forgetRuns(name, (runs.get(name) ?? []).slice(ENDED_RUNS_MAX));
     };

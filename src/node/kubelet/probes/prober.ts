@@ -27,7 +27,8 @@ export class Prober {
   readonly #timers = new Map<Kind, Timer>();
   readonly #streaks = new Map<Kind, { isFine: boolean; count: number }>();
   #results: ProbeResults;
-  #isStopped = false;
+  /** Those that are not run any more. */
+  readonly #stopped = new Set<Kind>();
 
   constructor(options: ProberOptions) {
     this.#o = options;
@@ -40,9 +41,11 @@ export class Prober {
   get results(): ProbeResults {
     return this.#results;
   }
-  stop(): void {
-    this.#isStopped = true;
-    for (const timer of this.#timers.values()) timer.cancel();
+  stop(kinds: readonly Kind[] = ["startup", "liveness", "readiness"]): void {
+    for (const kind of kinds) {
+      this.#stopped.add(kind);
+      this.#timers.get(kind)?.cancel();
+    }
   }
 
   #begin(): void {
@@ -51,7 +54,7 @@ export class Prober {
     if (livenessProbe !== undefined) this.#schedule("liveness", livenessProbe, livenessProbe.initialDelaySeconds ?? 0);
   }
   #schedule(kind: Kind, probe: Probe, delaySeconds: number): void {
-    if (this.#isStopped) return;
+    if (this.#stopped.has(kind)) return;
     this.#timers.set(
       kind,
       this.#o.clock.after(delaySeconds * 1_000, () => void this.#probe(kind, probe)),
@@ -60,7 +63,7 @@ export class Prober {
   async #probe(kind: Kind, probe: Probe): Promise<void> {
     const beganMs = this.#o.clock.monotonicMs();
     const outcome = await runHandler(withVariables(probe, this.#o.target.container), this.#o.target, probe.timeoutSeconds);
-    if (this.#isStopped) return;
+    if (this.#stopped.has(kind)) return;
     const tookSeconds = (this.#o.clock.monotonicMs() - beganMs) / 1_000;
     if (!outcome.isFine && outcome.isUnknown) {
       this.#o.tell("Unhealthy", `${TITLES[kind]} probe errored and resulted in unknown state: ${outcome.output}`);

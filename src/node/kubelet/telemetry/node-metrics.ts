@@ -1,3 +1,4 @@
+import type { Pod } from "../../../kube/api/index.js";
 import {
   CounterVec,
   DURATION_SECONDS,
@@ -19,6 +20,12 @@ const POD_START_SECONDS: readonly number[] = [
 ];
 const STORAGE_SECONDS: readonly number[] = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600];
 
+const CONTAINER_TYPES = [
+  ["initContainerStatuses", "init_container"],
+  ["containerStatuses", "container"],
+  ["ephemeralContainerStatuses", "ephemeral_container"],
+] as const;
+
 /** Why a pod's worker had something to do. */
 export type PodWork = "create" | "update" | "sync";
 
@@ -35,6 +42,7 @@ export class NodeMetrics {
   readonly #relistSeconds = new Histogram(DURATION_SECONDS);
   readonly #relistInterval = new Histogram(DURATION_SECONDS);
   readonly #evictions = new CounterVec(SERIES_MAX);
+  readonly #terminations = new CounterVec(SERIES_MAX);
   #relistedMs: number | undefined;
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -76,6 +84,17 @@ export class NodeMetrics {
   podStarted(ms: number): void {
     this.#startSeconds.observe(ms / 1_000);
   }
+  /** Counts the containers that a new status is the first to show as terminated. */
+  reported(before: Pod["status"] | undefined, now: Pod["status"]): void {
+    for (const [list, type] of CONTAINER_TYPES) {
+      for (const { terminated } of (now[list] ?? []).map(({ state }) => state)) {
+        if (terminated === undefined || before?.[list]?.some(({ state }) => state.terminated?.containerID === terminated.containerID))
+          continue;
+        const labels = { container_type: type, exit_code: String(terminated.exitCode), reason: terminated.reason ?? "" };
+        this.#terminations.add(Object.values(labels).join(" "), () => labels);
+      }
+    }
+  }
   evicted(signal: string): void {
     this.#evictions.add(signal, () => ({ eviction_signal: signal }));
   }
@@ -110,6 +129,7 @@ export class NodeMetrics {
       ),
       one("kubelet_pleg_relist_duration_seconds", "Duration in seconds for relisting pods in PLEG.", this.#relistSeconds),
       one("kubelet_pleg_relist_interval_seconds", "Interval in seconds between relisting in PLEG.", this.#relistInterval),
+      this.#terminations.family("kubelet_terminated_containers_total", "Cumulative number of container terminations."),
       this.#evictions.family("kubelet_evictions", "Cumulative number of pod evictions by eviction signal"),
     ];
   }

@@ -22,6 +22,7 @@ function runOf(name: string, end?: number, more: Partial<ContainerRun> = {}): re
     attempt: 0,
     crashes: 0,
     isWithAll: false,
+    knownAllMs: 0,
     state: end === undefined ? "running" : "exited",
     startedMs: NOW_MS - 60_000,
     finishedMs: end === undefined ? 0 : NOW_MS,
@@ -44,7 +45,7 @@ const observedOf = (runs: readonly (readonly [string, readonly ContainerRun[]])[
   runs: new Map(runs),
   refusals: new Map(),
   probes: new Map(),
-  resize: { applied: new Map(), pending: undefined, error: undefined },
+  resize: { applied: new Map(), appliedWhole: new Map(), pending: undefined, error: undefined },
   rejection: undefined,
   end: undefined,
   operations: { isSandboxBusy: false, starting: undefined, isPulling: false, stopping: new Map(), resizing: new Set() },
@@ -81,6 +82,65 @@ describe("rules by exit code", () => {
   test("one container can make all run again: the others end first", () => {
     expect(stepsOf(planPod(pod, observedOf([runOf("a", 88), runOf("b")]), NOW_MS))).toEqual(["stop b"]);
     expect(stepsOf(planPod(pod, observedOf([runOf("a", 88), runOf("b", 137)]), NOW_MS))).toEqual(["start a"]);
+  });
+  test("a container that was being started meanwhile ends too, and then the init containers run again", () => {
+    const withInit = podOf({ ...pod.spec, initContainers: [INIT] });
+    const before = [runOf("i1", 0), runOf("a", 88)];
+    expect(stepsOf(planPod(withInit, observedOf(before), NOW_MS))).toEqual(["start b"]);
+    const late = { startedMs: NOW_MS + 1 };
+    expect(stepsOf(planPod(withInit, observedOf([...before, runOf("b", undefined, late)]), NOW_MS))).toEqual(["stop b"]);
+    expect(planPod(withInit, observedOf([...before, runOf("b", 137, late)]), NOW_MS).actions).toEqual([
+      expect.objectContaining({ container: "i1", isWithAll: true, knownAllMs: NOW_MS }),
+    ]);
+  });
+  test("runs of an earlier release are judged by when they began", () => {
+    const runs = [runOf("a", 88), runOf("b", undefined, { knownAllMs: undefined, startedMs: NOW_MS + 1 })];
+    expect(stepsOf(planPod(pod, observedOf(runs), NOW_MS))).toEqual(["start a"]);
+  });
+  test.each([
+    [undefined, { status: "False" }],
+    [88, { status: "True", reason: "RestartAllContainersStarted" }],
+  ])("the condition is there from the start, and says when it happens (exit code %s)", (code, condition) => {
+    const { status } = planPod(pod, observedOf([runOf("a", code), runOf("b")]), NOW_MS);
+    expect(status?.conditions?.at(-1)).toMatchObject({ type: "AllContainersRestarting", ...condition });
+  });
+
+  test.each([
+    ["Always", "Never", 1, "Failed"],
+    ["Always", "Never", 0, "Succeeded"],
+    ["Always", "OnFailure", 0, "Succeeded"],
+    ["Always", "OnFailure", 1, "Running"],
+    ["Never", "Always", 0, "Running"],
+    ["OnFailure", "Never", 1, "Failed"],
+  ])("a pod with %s whose container has %s and exits with %i is %s", (ofPod, restartPolicy, code, phase) => {
+    const one = podOf({ restartPolicy: ofPod, containers: [{ name: "a", image: "i", restartPolicy }] });
+    const { status } = planPod(one, observedOf([runOf("a", code)], { sandbox: { ...SANDBOX, isReady: false } }), NOW_MS);
+    expect(status?.phase).toBe(phase);
+  });
+});
+
+test("PodScheduled has the generation that the node has seen, and keeps its time", () => {
+  const scheduled = { type: "PodScheduled", status: "True", lastTransitionTime: "2025-12-31T00:00:00Z" };
+  const pod = podOf({}, { metadata: { generation: 3 }, status: { conditions: [scheduled] } });
+  expect(planPod(pod, observedOf([]), NOW_MS).status?.conditions?.at(-1)).toMatchObject({ ...scheduled, observedGeneration: 3 });
+});
+
+describe("a resize of the whole pod", () => {
+  const restarts = [{ resourceName: "memory", restartPolicy: "RestartContainer" }];
+  const resize = {
+    applied: new Map(),
+    appliedWhole: new Map([["a-0", { limits: { memory: "1Mi" } }]]),
+    pending: undefined,
+    error: undefined,
+  };
+  test.each([
+    ["reaches a container without limits", {}, "resize a"],
+    ["restarts it if its policy says so", { resizePolicy: restarts }, "stop a"],
+    ["but not one with a limit of its own", { resizePolicy: restarts, resources: { limits: { memory: "1Mi" } } }, "resize a"],
+  ])("%s", (_name, container, step) => {
+    const pod = podOf({ resources: { limits: { memory: "2Mi" } }, containers: [{ name: "a", image: "i", ...container }] });
+    const plan = planPod(pod, observedOf([runOf("a")], { resize }), NOW_MS);
+    expect([stepsOf(plan), plan.status?.conditions?.[0]?.type]).toEqual([[step], "PodResizeInProgress"]);
   });
 });
 
@@ -203,7 +263,12 @@ describe("a container with other resources than it has", () => {
   const more = { limits: { memory: "2Mi" } };
   const observed = (operations: Partial<Observed["operations"]> = {}): Observed => {
     const idle = observedOf([runOf("a")]);
-    const resize = { applied: new Map([["a-0", { limits: { memory: "1Mi" } }]]), pending: undefined, error: undefined };
+    const resize = {
+      applied: new Map([["a-0", { limits: { memory: "1Mi" } }]]),
+      appliedWhole: new Map(),
+      pending: undefined,
+      error: undefined,
+    };
     return { ...idle, resize, operations: { ...idle.operations, ...operations } };
   };
   const podWith = (restartPolicy: string): Pod =>
@@ -280,12 +345,6 @@ describe("the status", () => {
       observed: observedOf([runOf("a", 0)]),
       is: "undefined ",
     },
-    {
-      name: "a container with a policy of its own does not end a pod that always runs",
-      pod: podOf({ containers: [{ name: "a", image: "i", restartPolicy: "Never" }] }),
-      observed: observedOf([runOf("a", 2)]),
-      is: "Running exit 2",
-    },
   ];
   for (const { name, pod, observed, is } of cases) test(name, () => expect(phaseOf(pod, observed)).toBe(is));
 
@@ -299,6 +358,7 @@ describe("the status", () => {
       "Initialized True",
       "Ready False",
       "ContainersReady True",
+      "PodScheduled True",
     ]);
     expect(status?.conditions?.[3]?.message).toBe('the status of pod readiness gate "example.test/open" is not "True", but False');
   });
