@@ -119,7 +119,8 @@ async function dispatch(x: Exchange, found: Found): Promise<ApiResponse> {
   const { verb, subresource, name } = x.info;
   const allowed = found.row.subresources.find((s) => s.name === subresource)?.verbs ?? found.row.verbs;
   const known = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"].includes(verb);
-  if (!known || !(allowed as readonly string[]).includes(verb) || (verb === "create" && name !== "" && subresource === "")) {
+  const isMisplaced = verb === "create" && name !== "" && subresource === "" && found.row.custom === undefined;
+  if (!known || !(allowed as readonly string[]).includes(verb) || isMisplaced) {
     // A watch is a list with a query parameter: if the kind supports lists, the error is about the kind.
     const isKinds = found.row.custom !== undefined || (verb === "watch" && (allowed as readonly string[]).includes("list"));
     throw isKinds ? methodNotSupported(found.row, verb) : methodNotAllowed();

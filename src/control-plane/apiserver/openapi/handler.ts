@@ -90,10 +90,9 @@ export class OpenApi {
   }
 
   async #v3(request: ApiRequest, info: RequestInfo, name: string): Promise<ApiResponse> {
+    if (!groupNames(this.#table.rows).includes(name)) return { kind: "bytes", code: 404, headers: new Map(), body: [] };
     const form = formOf(request.header("accept"), 3);
     if (form === undefined) return notAcceptable();
-    // For an unknown group Kubernetes returns an empty response.
-    if (!groupNames(this.#table.rows).includes(name)) return { kind: "bytes", code: 200, headers: new Map([["vary", "Accept"]]), body: [] };
     const made = await this.#group(name, form);
     const asked = info.query.get("hash") ?? "";
     if (asked !== "" && asked !== made.etag) {

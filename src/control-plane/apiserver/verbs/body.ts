@@ -2,6 +2,8 @@ import {
   apiVersionOf,
   badRequest,
   failure,
+  invalid,
+  invalidObject,
   isObject,
   type Json,
   type KubeObject,
@@ -13,6 +15,7 @@ import {
   type Body,
   type Decoded,
   DecodeError,
+  encodeJson,
   type FieldValidation,
   type KindSchema,
   kindSchema,
@@ -113,7 +116,7 @@ export function keepEmptyOwners(value: Json | undefined, object: KubeObject): vo
   if (Array.isArray(given) && given.length === 0) object.metadata.managedFields = [];
 }
 
-/** The body may leave out what it is; what it says must be this. Gives what is wrong with the version of a custom object. */
+/** The body of a built-in kind may leave out what it is; what it says must be this. Returns what a custom object says wrongly. */
 function checkKind(
   body: Body,
   kind: KindSchema,
@@ -121,12 +124,12 @@ function checkKind(
 ): StatusError | undefined {
   const { group, version, kind: name } = kind.gvk;
   if (body.kind === name && body.apiVersion === apiVersionOf(kind.gvk)) return undefined;
+  if (!kind.protobuf) return customMismatch(body, kind);
   const gv = body.apiVersion === "" ? { group, version } : parseApiVersion(body.apiVersion);
   if (!gv) throw new DecodeError("kind", `unexpected GroupVersion string: ${body.apiVersion}`);
   const given = body.kind === "" ? name : body.kind;
   const refuse = (why: string) => badRequest(`${given} in version ${JSON.stringify(gv.version)} cannot be handled as a ${name}: ${why}`);
   if (given === name && gv.group === group && (gv.version === version || how.alike.includes(gv.version))) return undefined;
-  if (!kind.protobuf && given === name && gv.group === group) return mismatch(body.apiVersion, kind);
   const own = kindSchema({ ...gv, kind: given });
   if (own === undefined)
     throw refuse(`no kind ${JSON.stringify(given)} is registered for version ${JSON.stringify(apiVersionOf(gv))} in scheme "trimast.go:1"`);
@@ -135,6 +138,18 @@ function checkKind(
     throw refuse(unreadable(body, own, how) ?? `converting (${given}) to (${name}): unknown conversion`);
   }
   throw mismatch(body.apiVersion, kind);
+}
+/** A custom object has no Go type that would say what it is. */
+function customMismatch({ apiVersion, kind: given, value }: Body, kind: KindSchema): StatusError {
+  if (given === "") throw new DecodeError("kind", kindMissing(value));
+  if (!parseApiVersion(apiVersion)) throw new DecodeError("kind", `unexpected GroupVersion string: ${apiVersion}`);
+  return apiVersion === apiVersionOf(kind.gvk) ? wrongKind(kind.gvk, given, value) : mismatch(apiVersion, kind);
+}
+export const kindMissing = (value: Json | undefined): string => `Object 'Kind' is missing in '${encodeJson(value ?? null)}'`;
+export function wrongKind(own: { readonly group: string; readonly kind: string }, kind: string, value: Json | undefined): StatusError {
+  const metadata = isObject(value) ? value["metadata"] : undefined;
+  const name = isObject(metadata) && typeof metadata["name"] === "string" ? metadata["name"] : "";
+  return invalidObject({ group: own.group, kind }, name, [invalid("kind", kind, `must be ${own.kind}`)]);
 }
 function unreadable(body: Body, kind: KindSchema, how: { readonly fieldValidation: FieldValidation }): string | undefined {
   try {

@@ -34,7 +34,8 @@ export async function listVerb(x: Exchange): Promise<ApiResponse> {
 export async function listResponse(x: Exchange, listed: Listed, output: Output): Promise<ApiResponse> {
   const meta: ListMeta = {
     resourceVersion: String(listed.revision),
-    ...(listed.continue === "" && x.found.row.custom === undefined ? {} : { continue: listed.continue }),
+    // A list of custom objects has no Go type that would leave an empty token out.
+    ...(listed.continue === "" && (x.found.row.custom === undefined || output.as !== "object") ? {} : { continue: listed.continue }),
     ...(listed.remaining === undefined ? {} : { remainingItemCount: listed.remaining }),
   };
   const { row, version } = x.found;

@@ -1,4 +1,4 @@
-import { failure } from "../../../kube/meta/index.js";
+import { failure, type StatusError } from "../../../kube/meta/index.js";
 import { lookupTable } from "../../../lib/base/index.js";
 
 export type Format = "json" | "yaml" | "protobuf";
@@ -26,6 +26,8 @@ export interface Output {
 interface Offered {
   readonly tables: boolean;
   readonly metadata: boolean;
+  /** Custom kinds have protobuf only for their metadata, and no router that checks the header first. */
+  readonly isCustom?: boolean;
 }
 
 export interface Clause {
@@ -53,7 +55,7 @@ function clause(text: string): Clause {
 /** undefined: this clause asks for a shape that is not offered, and a later one may fit. */
 function shape(params: ReadonlyMap<string, string>, offered: Offered, format: Format): Omit<Output, "format"> | undefined {
   const as = params.get("as");
-  if (as === undefined) return { as: "object", metaVersion: "v1" };
+  if (as === undefined) return offered.isCustom && format === "protobuf" ? undefined : { as: "object", metaVersion: "v1" };
   const version = params.get("v") ?? "";
   if (params.get("g") !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1")) return undefined;
   if (as === "Table") return offered.tables && format !== "protobuf" ? { as, metaVersion: version } : undefined;
@@ -71,13 +73,13 @@ export function negotiate(accept: string | undefined, offered: Offered, use: Use
   for (const c of clauses(accept)) {
     for (const { type, format } of TYPES) {
       if (use === "stream" && format === "yaml") continue;
-      if (!matches(c, type)) continue;
+      if (!matches(c, type) && !(offered.isCustom && c.type === "application" && c.subtype === "*")) continue;
       const found = shape(c.params, offered, format);
       if (found) return { format, ...found };
     }
   }
   const all = clauses(accept);
-  if (!TYPES.some(({ type }) => all.some((c) => matches(c, type)))) {
+  if (!offered.isCustom && !TYPES.some(({ type }) => all.some((c) => matches(c, type)))) {
     const available = use === "value" ? AVAILABLE : `${AVAILABLE}, ${AVAILABLE_STREAMS}`;
     throw failure("NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${available}`, { details: {} });
   }
@@ -87,7 +89,7 @@ export function negotiate(accept: string | undefined, offered: Offered, use: Use
     `only the following media types are accepted: ${use === "stream" && isYaml ? AVAILABLE_STREAMS : AVAILABLE}`,
   );
 }
-/** Like Kubernetes, this supports a wildcard only for type and subtype together, not "application/*". */
+/** Like Kubernetes' router, this supports a wildcard only for type and subtype together, not "application/*". */
 function matches(c: Clause, type: string): boolean {
   if (c.type === "*" && c.subtype === "*") return type === "application/json" || c.params.has("as");
   return `${c.type}/${c.subtype}` === type;
@@ -105,5 +107,7 @@ export function bodyFormat(contentType: string | undefined): Format {
   if (type === "") return "json";
   const format = BODY_TYPES[type];
   if (format) return format;
-  throw failure("UnsupportedMediaType", `the body of the request was in an unknown format - accepted media types include: ${AVAILABLE}`);
+  throw unknownFormat(AVAILABLE);
 }
+export const unknownFormat = (accepted: string): StatusError =>
+  failure("UnsupportedMediaType", `the body of the request was in an unknown format - accepted media types include: ${accepted}`);

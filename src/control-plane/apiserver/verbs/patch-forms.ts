@@ -37,7 +37,7 @@ import {
 import { utf8Text } from "../../../lib/base/index.js";
 import type { Soon } from "../../../lib/host/index.js";
 import { fromStored, toStored } from "../registry/index.js";
-import { keepEmptyOwners } from "./body.js";
+import { keepEmptyOwners, kindMissing, wrongKind } from "./body.js";
 import { noteEmptied } from "./emptied.js";
 import type { Exchange } from "./exchange.js";
 import type { WriteOptions } from "./options.js";
@@ -155,7 +155,10 @@ function versionOf(x: Exchange, { value, shown }: Outcome) {
   const { row, version } = x.found;
   if (!isObject(value)) return version;
   const apiVersion = typeof value["apiVersion"] === "string" ? value["apiVersion"] : "";
-  const kind = (typeof value["kind"] === "string" ? value["kind"] : "") || row.kind;
+  const said = typeof value["kind"] === "string" ? value["kind"] : "";
+  if (row.custom !== undefined && said !== row.kind)
+    throw said === "" ? undecodable(shown(), kindMissing(value)) : wrongKind(row, said, value);
+  const kind = said || row.kind;
   if (apiVersion === "" && kind === row.kind) return version;
   const gv = parseApiVersion(apiVersion);
   if (gv === undefined) throw undecodable(shown(), `unexpected GroupVersion string: ${apiVersion}`);

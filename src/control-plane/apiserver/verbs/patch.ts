@@ -4,6 +4,7 @@ import type { ApiResponse } from "../chain/index.js";
 import { groupResource } from "../registry/index.js";
 import { applyVerb } from "./apply.js";
 import { type Exchange, targetOf } from "./exchange.js";
+import { unknownFormat } from "./negotiation.js";
 import { type WriteOptions, writeOptions } from "./options.js";
 import { type GivenPatch, givenBody, type PatchForm, patchedObject } from "./patch-forms.js";
 import { outputOf } from "./respond.js";
@@ -37,8 +38,8 @@ export function patchFormOf(x: Exchange): PatchForm | "apply" {
   const isBuiltin = x.found.version.schema().protobuf;
   const accepted = Object.keys(FORMS).filter((f) => isBuiltin || FORMS[f] !== "strategic");
   const form = accepted.includes(type) ? FORMS[type] : undefined;
-  if (form === undefined) throw failure("UnsupportedMediaType", "415: Unsupported Media Type", { details: {} });
-  return form;
+  if (form !== undefined) return form;
+  throw isBuiltin ? failure("UnsupportedMediaType", "415: Unsupported Media Type", { details: {} }) : unknownFormat(accepted.join(", "));
 }
 
 /** The object after the patch, with its field owners. */

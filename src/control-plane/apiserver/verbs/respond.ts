@@ -4,22 +4,25 @@ import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { type ApiResponse, bytesResponse, jsonText, wantsPretty } from "../chain/index.js";
 import { printerOf, SCALE } from "../printers/index.js";
 import { ordered, showsStored, storedObjects } from "../registry/index.js";
-import type { CachedObject } from "../storage/index.js";
+import { type CachedObject, withoutRevision } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
 import { CUT_WARNING_RUNES, WARNING_RUNES_MAX } from "./limits.js";
 import { MEDIA_TYPES, negotiate, type Output } from "./negotiation.js";
+
+const isCustom = (x: Exchange): boolean => x.found.row.custom !== undefined;
 
 export const outputOf = (x: Exchange): Output => {
   const { verb } = x.info;
   const shown = printerOf(x.found.row, x.found.version) !== undefined;
   const use = verb === "watch" ? "stream" : verb === "list" ? "collection" : "value";
-  const output = negotiate(x.request.header("accept"), { tables: shown, metadata: shown }, use);
+  const output = negotiate(x.request.header("accept"), { tables: shown, metadata: shown, isCustom: isCustom(x) }, use);
   if (output.as === "Table") checkIncludeObject(x);
   return output;
 };
 
 /** For answers of another kind than the resource's own: no tables, no metadata alone. */
-export const kindOutput = (x: Exchange): Output => negotiate(x.request.header("accept"), { tables: false, metadata: false }, "value");
+export const kindOutput = (x: Exchange): Output =>
+  negotiate(x.request.header("accept"), { tables: false, metadata: false, isCustom: isCustom(x) }, "value");
 
 /** "Warning: 299 - \"text\"", one header each. */
 export function warningHeaders(warnings: ReadonlySet<string>): readonly [string, readonly string[]][] {
@@ -58,8 +61,9 @@ export function storedResponse(x: Exchange, stored: CachedObject, output: Output
 
 /** One object, in the version of the request, as the client wants it. */
 export async function objectResponse(x: Exchange, object: KubeObject, output: Output, code = 200): Promise<ApiResponse> {
-  // Custom kinds have no Go types, so their keys are sorted alphabetically, in metadata too.
-  const whole = x.found.row.custom ? object : { ...object, metadata: ordered(object.metadata) };
+  // Custom kinds have no Go types, so their keys are sorted alphabetically, in metadata too. What a dry run creates has no revision.
+  const own = object.metadata.resourceVersion === "" ? withoutRevision(object) : object;
+  const whole = x.found.row.custom ? own : { ...object, metadata: ordered(object.metadata) };
   if (output.as === "PartialObjectMetadataList") {
     throw failure(
       "NotAcceptable",

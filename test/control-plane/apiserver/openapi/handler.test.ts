@@ -56,6 +56,9 @@ test("forms are negotiated; others are not made", async () => {
   expect((await get("/openapi/v2", { accept: "text/html" })).code).toBe(406);
   expect((await get("/openapi/v3/api/v1", { accept: "application/yaml" })).code).toBe(406);
 });
+test("a group or version that is not served has no document", async () => {
+  for (const name of ["apis/none.example/v1", "apis/apps/v9"]) expect((await get(`/openapi/v3/${name}`)).code).toBe(404);
+});
 test("a kind that comes or goes changes the documents", async () => {
   const rows = new ResourceTable(builtinRows);
   const changing = new OpenApi(rows, () => NOW);
