@@ -123,8 +123,8 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
   });
 
   test("have the image's volumes, take long commands, and become unready while they terminate", async () => {
-    const readinessProbe = { exec: { command: ["ls", "/tmp/ready"] }, periodSeconds: 1, failureThreshold: 1 };
-    const command = ["sh", "-c", "trap 'rm /tmp/ready' TERM; touch /tmp/ready; while sleep 1; do :; done"];
+    const readinessProbe = { exec: { command: ["ls", "/ready"] }, periodSeconds: 1, failureThreshold: 1 };
+    const command = ["sh", "-c", "trap 'rm /ready' TERM; touch /ready; while sleep 1; do :; done"];
     await cluster.apply(pod("lingers", { command, readinessProbe }, { spec: { terminationGracePeriodSeconds: 600 } }));
     await cluster.kubectl("wait", "--for=condition=Ready", "pod/lingers", "--timeout=60s");
     expect(await cluster.inPod("lingers", "touch /var/lib/store/f && ls /var/lib/store")).toBe("f\n");
