@@ -109,6 +109,12 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run",
     await expect.poll(left, { timeout: 60_000 }).toEqual([]);
   });
 
+  test("nothing is left after SIGKILL in the moment that the command starts", async () => {
+    const { start, left } = place();
+    expect(await start("run", ...SMALL, "--", "sh", "-c", "kill -KILL $PPID; sleep 300").ended).toBe("SIGKILL");
+    await expect.poll(left, { timeout: 60_000 }).toEqual([]);
+  });
+
   test.each([2, 4])("nothing is left after SIGKILL during the start, at %i processes", async (count) => {
     const { start, processes, left } = place();
     const { pid } = start("run", "--", "sleep", "300");

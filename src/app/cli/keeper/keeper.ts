@@ -48,6 +48,7 @@ export class Keeper {
   }
   /** Resolves when nothing is left. */
   async end(): Promise<void> {
+    this.#order({ kind: "done" });
     if (this.#child.connected) this.#child.disconnect();
     await waitForEnd(this.#child);
     if (this.#child.exitCode === 0 || this.#directory === "") return;

@@ -10,7 +10,9 @@ export interface Guarded extends ProcessRef {
 export type KeeperOrder =
   | { readonly kind: "up"; readonly flags: UpFlags }
   /** Replaces the list before it. */
-  | { readonly kind: "guard"; readonly processes: readonly Guarded[] };
+  | { readonly kind: "guard"; readonly processes: readonly Guarded[] }
+  /** The parent ends by itself: what its command left running on purpose stays. */
+  | { readonly kind: "done" };
 
 export type KeeperNews =
   | { readonly kind: "directory"; readonly path: string }

@@ -1,6 +1,6 @@
 // The body of a keeper: it owns a temporary directory, perhaps with a cluster in it, and removes both when its parent ends in any way.
-import { join } from "node:path";
-import { descendantsOf, isAlive, signal, signalGroup } from "../../../lib/host/process/index.js";
+import { join, sep } from "node:path";
+import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../../lib/host/process/index.js";
 import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
@@ -22,6 +22,7 @@ const out: Out = {
 const directory = makeDirectory();
 const ending = new AbortController();
 let guarded: readonly Guarded[] = [];
+let isParentDone = false;
 let cluster: Promise<unknown> = Promise.resolve();
 
 async function runCluster(flags: UpFlags): Promise<void> {
@@ -35,7 +36,9 @@ async function runCluster(flags: UpFlags): Promise<void> {
 }
 
 function endGuarded(): void {
-  for (const one of guarded.filter((ref) => isAlive(ref))) {
+  // A parent may be killed after it started a program, and before it named it. Each has its cache in this directory.
+  const unnamed = isParentDone ? [] : startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
+  for (const one of [...guarded, ...unnamed].filter((ref) => isAlive(ref))) {
     const descendants = descendantsOf(one.pid);
     if (one.isGroup) signalGroup(one.pid, "SIGKILL");
     for (const ref of [one, ...descendants]) signal(ref, "SIGKILL");
@@ -59,6 +62,7 @@ const exitAfterEnd = (): void => {
 
 process.on("message", (order: KeeperOrder) => {
   if (order.kind === "guard") guarded = order.processes;
+  else if (order.kind === "done") isParentDone = true;
   else cluster = runCluster(order.flags);
 });
 // Signals for a whole tree of processes come here too. The parent decides when the command is over, and its end closes the channel.

@@ -14,5 +14,6 @@ export {
   signal,
   signalGroup,
   signalPid,
+  startedWith,
   stateOf,
 } from "./process-ref.js";

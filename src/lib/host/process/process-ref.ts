@@ -79,12 +79,26 @@ export function signalGroup(pid: number, name: NodeJS.Signals): boolean {
 
 /** Children, their children and so on. Empty where the system has no /proc. */
 export function descendantsOf(pid: number): readonly ProcessRef[] {
-  const pids = process.platform === "linux" ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
-  const parents = pids.map((one) => [one, Number(statFields(one)?.[PARENT_FIELD])] as const);
+  const parents = allPids().map((one) => [one, Number(statFields(one)?.[PARENT_FIELD])] as const);
   const tree = new Set([pid]);
   for (const parent of tree) for (const [child, of] of parents) if (of === parent) tree.add(child);
   return [...tree].slice(1).flatMap((one) => identify(one) ?? []);
 }
+
+/** Those that were started with a variable whose `NAME=value` begins so. Empty where the system has no /proc. */
+export function startedWith(prefix: string): readonly ProcessRef[] {
+  const has = (pid: number): boolean => {
+    try {
+      return readFileSync(`/proc/${pid}/environ`, "utf8")
+        .split("\0")
+        .some((variable) => variable.startsWith(prefix));
+    } catch {
+      return false;
+    }
+  };
+  return allPids().flatMap((pid) => (has(pid) ? (identify(pid) ?? []) : []));
+}
+const allPids = (): readonly number[] => (process.platform === "linux" ? readdirSync("/proc").map(Number).filter(Number.isInteger) : []);
 
 /** A thread of the process or of a descendant runs, or waits for a CPU. False where the system has no /proc. */
 export function isRunnable(pid: number): boolean {
