@@ -22,6 +22,7 @@ import {
   withoutSpared,
 } from "./rules/index.js";
 import { forgetFlows, staleFlows } from "./stale-flows.js";
+import { StatusServer } from "./status-server.js";
 
 export interface ServiceProxyOptions {
   readonly clock: Clock;
@@ -34,8 +35,8 @@ export interface ServiceProxyOptions {
   readonly nodeName: string;
   /** The node's address. */
   readonly address: string;
-  /** Port of the machine for the health of all this; undefined: there is none. */
-  readonly healthPort?: number;
+  /** Ports of the machine for the health of all this, and for its mode and metrics; undefined: there are none. */
+  readonly ports?: { readonly health: number; readonly status: number };
   /** Stays as it is. */
   readonly own: OwnServices;
   /** Services of the node's own that the API may lack: a service that is made in another way keeps the address. */
@@ -58,6 +59,7 @@ export class ServiceProxy {
   readonly #ranges: Lister<ServiceCIDR>;
   readonly #health: ProxyHealth;
   readonly #healthServer: HealthServer;
+  readonly #statusServer: StatusServer;
   /** undefined: the data plane has all of them. */
   readonly #machinePorts: MachinePorts | undefined;
   readonly #sync: DelayedTask;
@@ -77,6 +79,8 @@ export class ServiceProxy {
     const health = new ProxyHealth(clock, options.secondPlane === undefined ? ["IPv4"] : ["IPv4", "IPv6"]);
     this.#health = health;
     this.#healthServer = new HealthServer({ network, clock, log, health, isEligible: () => isEligible(this.#nodes.get(nodeName)) });
+    const mode = options.plane.listens ? "userspace" : "nftables";
+    this.#statusServer = new StatusServer({ network, log, mode, families: () => this.families() });
     this.#machinePorts =
       network.isMachine && options.plane.listens
         ? undefined
@@ -128,7 +132,9 @@ export class ServiceProxy {
       this.#applied.push(resolve);
       this.#sync.after(0);
     });
-    if (this.#options.healthPort !== undefined && this.#opensPorts) await this.#healthServer.open(this.#options.healthPort);
+    const { ports } = this.#options;
+    if (ports === undefined || !this.#opensPorts) return;
+    await Promise.all([this.#healthServer.open(ports.health), this.#statusServer.open(ports.status)]);
   }
   /**
    * From now on it listens at the machine's ports, and, without a packet filter, at services' addresses. Of several nodes in a network one does, for all
@@ -142,6 +148,7 @@ export class ServiceProxy {
     for (const stop of this.#stopListening) stop();
     this.#sync.stop();
     this.#healthServer.close();
+    this.#statusServer.close();
     this.#machinePorts?.close();
   }
 
@@ -151,7 +158,7 @@ export class ServiceProxy {
     if (object !== undefined) this.#options.portTaken(object, nodePort, why);
   }
   async #apply(): Promise<boolean> {
-    const { network } = this.#options;
+    const { network, address } = this.#options;
     const waiting = this.#applied.splice(0);
     const here = this.#place();
     const [services, slices] = [this.#services.list(), this.#slices.list()];
@@ -169,7 +176,7 @@ export class ServiceProxy {
     const before = this.#rules;
     this.#rules = rules;
     for (const resolve of waiting) resolve();
-    await forgetFlows(network, staleFlows(before, rules));
+    await forgetFlows(network, staleFlows(before, rules, address));
     return true;
   }
   async #carryOut(here: NodePlace, services: readonly Service[], slices: readonly EndpointSlice[]): Promise<readonly ServiceRule[]> {

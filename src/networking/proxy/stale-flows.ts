@@ -4,29 +4,46 @@ import { type Backend, familyOf, type ServiceRule } from "./rules/index.js";
 /** Removed in one go; more than that wait for the kernel to forget them. */
 const FLOWS_MAX = 256;
 
+type Rules = readonly ServiceRule[];
 interface Flow {
   /** undefined: any of the node's, at a node port. */
   readonly address: string | undefined;
   readonly port: number;
   readonly backend: Backend;
 }
-function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, inside, outside, outsideFromHere }: ServiceRule): readonly Flow[] {
+function flowsOf({ clusterIp, externalIps, balancerIps, port, nodePort, serving }: ServiceRule): readonly Flow[] {
   const fronts = [
     ...[clusterIp, ...externalIps, ...balancerIps].map((address) => ({ address, port })),
     ...(nodePort === undefined ? [] : [{ address: undefined, port: nodePort }]),
   ];
-  const backends = [inside, outside, outsideFromHere].flatMap((target) => (target.kind === "to" ? target.backends : []));
-  return backends.flatMap((backend) => fronts.map((front) => ({ ...front, backend })));
+  return serving.flatMap((backend) => fronts.map((front) => ({ ...front, backend })));
 }
-function udpFlows(rules: readonly ServiceRule[]): ReadonlyMap<string, Flow> {
-  const flows = rules.filter(({ protocol }) => protocol === "udp").flatMap(flowsOf);
-  return new Map(flows.map((flow) => [`${flow.address} ${flow.port} ${flow.backend.address} ${flow.backend.port}`, flow]));
+/** Those that began before the service had the address, and so were never translated. A cluster IP has none: its whole range is dropped. */
+function earlyFlowsOf({ externalIps, balancerIps, port, nodePort }: ServiceRule, nodeAddress: string): readonly Flow[] {
+  const fronts = [
+    ...[...externalIps, ...balancerIps].map((address) => ({ address, port })),
+    ...(nodePort === undefined ? [] : [{ address: nodeAddress, port: nodePort }]),
+  ];
+  return fronts.map((front) => ({ ...front, backend: front }));
+}
+/** The UDP flows of `rules` that `others` lack. */
+function flowsOnlyOf(rules: Rules, others: Rules, of: (rule: ServiceRule) => readonly Flow[]): readonly Flow[] {
+  const keyed = (some: Rules): ReadonlyMap<string, Flow> => {
+    const flows = some.filter(({ protocol }) => protocol === "udp").flatMap(of);
+    return new Map(flows.map((flow) => [`${flow.address} ${flow.port} ${flow.backend.address} ${flow.backend.port}`, flow]));
+  };
+  const shared = keyed(others);
+  return [...keyed(rules)].filter(([key]) => !shared.has(key)).map(([, flow]) => flow);
 }
 
-export function staleFlows(before: readonly ServiceRule[], now: readonly ServiceRule[]): readonly Flow[] {
-  const living = udpFlows(now);
-  return [...udpFlows(before)].filter(([key]) => !living.has(key)).map(([, flow]) => flow);
-}
+/**
+ * What a change of the rules leaves behind. kube-proxy compares the kernel's whole table with its endpoints; here the table also has the flows of other
+ * nodes and clusters on the machine, with the same service addresses.
+ */
+export const staleFlows = (before: Rules, now: Rules, nodeAddress: string): readonly Flow[] => [
+  ...flowsOnlyOf(before, now, flowsOf),
+  ...flowsOnlyOf(now, before, (rule) => earlyFlowsOf(rule, nodeAddress)),
+];
 
 /**
  * The kernel goes on sending a client's packets to where the first one went. UDP clients do not notice a lost backend, so its flows are

@@ -120,6 +120,12 @@ describe("rules of services", () => {
     expect([ends(made?.inside), ends(made?.outside), ends(made?.outsideFromHere), made?.keepsClient]).toEqual(["1", "drop", "1", true]);
   });
 
+  test("flows of UDP may go on to every endpoint that answers, whichever gets new clients", () => {
+    const port = { name: "names", protocol: "UDP", port: 53 };
+    const made = rule({ ports: [port], internalTrafficPolicy: "Local" }, [slice([ending, gone, { nodeName: "n1" }, {}], port)]);
+    expect([ends(made?.inside), ends({ kind: "to", backends: made?.serving ?? [] })]).toEqual(["3", "1 3 4"]);
+  });
+
   test("balancers' addresses count unless their packets arrive for the node's", () => {
     const ingress = [{ ip: "192.0.2.1" }, { ip: "192.0.2.2", ipMode: "VIP" }, { ip: "192.0.2.3", ipMode: "Proxy" }, { hostname: "a" }];
     expect(rule({ type: "LoadBalancer" }, [], { ingress })?.balancerIps).toEqual(["192.0.2.1", "192.0.2.2"]);

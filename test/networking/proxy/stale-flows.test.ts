@@ -13,19 +13,25 @@ import { missingForContainers } from "../../node/containers/machine.js";
 
 const missing = missingForContainers() ?? missingProgram("conntrack");
 const SERVICE = "10.96.0.5";
+const NODE = "10.79.0.1";
 const rule = (address: string, port = 53, nodePort?: number): ServiceRule => {
   const target = { kind: "to", backends: [{ address, port }] } as const;
   return {
     ...{ name: "ns/names/udp/53", protocol: "udp", port: 53, clusterIp: SERVICE, nodePort },
     ...{ externalIps: [], balancerIps: [], sourceRanges: [], keepsClient: false, affinitySeconds: 0 },
-    ...{ inside: target, outside: target, outsideFromHere: target },
+    ...{ inside: target, outside: target, outsideFromHere: target, serving: target.backends },
   };
 };
 
 test("flows end with their endpoint, and with its service", () => {
-  expect(staleFlows([rule("10.244.0.2")], [rule("10.244.0.2")])).toEqual([]);
+  expect(staleFlows([rule("10.244.0.2")], [rule("10.244.0.2")], NODE)).toEqual([]);
   const gone = [{ address: SERVICE, port: 53, backend: { address: "10.244.0.2", port: 53 } }];
-  expect([staleFlows([rule("10.244.0.2")], [rule("10.244.0.3")]), staleFlows([rule("10.244.0.2")], [])]).toEqual([gone, gone]);
+  expect([staleFlows([rule("10.244.0.2")], [rule("10.244.0.3")], NODE), staleFlows([rule("10.244.0.2")], [], NODE)]).toEqual([gone, gone]);
+});
+
+test("flows go on to an endpoint that gets no new clients and still answers", () => {
+  const [old, next] = [rule("10.244.0.2"), rule("10.244.0.3")];
+  expect(staleFlows([old], [{ ...next, serving: [...old.serving, ...next.serving] }], NODE)).toEqual([]);
 });
 
 const NODE_PORT = 30_053;
@@ -33,13 +39,14 @@ test.skipIf(lacks(missing)).each([
   ["the next endpoint", { address: "10.244.0.3", port: 53 }, { address: SERVICE, port: 53 }],
   ["another target port", { address: "10.244.0.2", port: 54 }, { address: SERVICE, port: 53 }],
   ["another target port through a node port", { address: "10.244.0.2", port: 54 }, { address: "10.79.0.1", port: NODE_PORT }],
-])("a client of UDP that speaks on reaches %s", async (_name, next, front) => {
+  ["a node port that is younger than its flow", { address: "10.244.0.3", port: 53 }, { address: NODE, port: NODE_PORT }, true],
+])("a client of UDP that speaks on reaches %s", async (_name, next, front, isEarly = false) => {
   const directory = mkdtempSync(join(tmpdir(), "trimast-flows-"));
   const file = join(directory, "net");
   writeFileSync(file, "");
   execFileSync("unshare", [`--net=${file}`, "ip", "link", "set", "lo", "up"]);
   const network = heldNetwork(file);
-  const backends = [{ address: "10.244.0.2", port: 53 }, next];
+  const backends = [isEarly ? front : { address: "10.244.0.2", port: 53 }, next];
   try {
     for (const address of ["10.79.0.1", "10.244.0.2", "10.244.0.3"])
       await network.run(["ip", "address", "add", `${address}/32`, "dev", "lo"]);
@@ -54,14 +61,14 @@ test.skipIf(lacks(missing)).each([
       });
     const frame = { table: "trimast-test", linkGroup: 5, podRange: "10.244.0.0/24" };
     const plane = new NftablesPlane({ ...frame, network, log: createNodeLog({ level: "error" }), isOwnPod: () => true });
-    const [before, now] = [[rule("10.244.0.2", 53, NODE_PORT)], [rule(next.address, next.port, NODE_PORT)]];
+    const [before, now] = [[rule("10.244.0.2", 53, isEarly ? undefined : NODE_PORT)], [rule(next.address, next.port, NODE_PORT)]];
     const ranges = { services: [], pods: [] };
     await plane.apply({ rules: before, ranges });
     expect(await ask()).toBe("0");
     await plane.apply({ rules: now, ranges });
     // The kernel remembers the flow.
     expect(await ask()).toBe("0");
-    await forgetFlows(network, staleFlows(before, now));
+    await forgetFlows(network, staleFlows(before, now, NODE));
     expect(await ask()).toBe("1");
     for (const socket of [client, ...servers]) socket.close();
   } finally {

@@ -72,7 +72,7 @@ const DOMAIN = "cluster.local";
 const STARTED_MS_MAX = 5_000;
 const PUBLISH_AGAIN_MS = 250;
 /** Where balancers and monitors ask whether a node serves. Source: kube-proxy. */
-const PROXY_HEALTH_PORT = 10_256;
+const PROXY_PORTS = { health: 10_256, status: 10_249 } as const;
 /** How often the machine's own packet filter is looked at. As kube-proxy writes its rules anew. */
 const FILTERS_MS = 30_000;
 
@@ -164,7 +164,7 @@ export class Traffic {
     const proxy = new ServiceProxy({
       ...{ clock, log, informers, network, plane, secondPlane, nodeName, address },
       own: places,
-      healthPort: PROXY_HEALTH_PORT,
+      ports: PROXY_PORTS,
       expected: this.#expected(),
       portTaken: this.#tellTakenPorts(),
     });

@@ -53,6 +53,9 @@ function usable(endpoints: readonly PortEndpoint[]): readonly PortEndpoint[] {
   return ready.length > 0 ? ready : endpoints.filter(({ isLastResort }) => isLastResort);
 }
 
+export const servingOf = (endpoints: readonly PortEndpoint[]): readonly Backend[] =>
+  endpoints.filter(({ isReady, isLastResort }) => isReady || isLastResort).map(({ address, port }) => ({ address, port }));
+
 /** Hints are followed only if every ready endpoint has one, and one of them is for this place: otherwise some endpoint would get no traffic. */
 function nearest(endpoints: readonly PortEndpoint[], here: NodePlace): readonly PortEndpoint[] {
   if (!endpoints.some(({ isReady }) => isReady)) return endpoints;

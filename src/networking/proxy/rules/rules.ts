@@ -1,5 +1,5 @@
 import type { EndpointSlice, Service, ServicePort } from "../../../kube/api/index.js";
-import { clusterTarget, endpointsOf, localTarget, machineTarget } from "./endpoints.js";
+import { clusterTarget, endpointsOf, localTarget, machineTarget, servingOf } from "./endpoints.js";
 import { type Family, familyOf, type NodePlace, type OwnServices, type Protocol, type ServiceRule, type Target } from "./types.js";
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
@@ -120,6 +120,7 @@ function ruleFor(service: Service, port: ServicePort, { slices, here, own, famil
     inside: spec.internalTrafficPolicy === "Local" ? local(localTarget) : everywhere,
     outside: keepsClient ? local(machineTarget) : everywhere,
     outsideFromHere: everywhere,
+    serving: protocol !== "udp" ? [] : ownBackend === undefined ? servingOf(endpoints) : [ownBackend],
     keepsClient,
     affinitySeconds: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? AFFINITY_SECONDS) : 0,
   };

@@ -1,0 +1,62 @@
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { EXPOSITION_TYPE, type Family, familiesText } from "../../lib/base/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { HttpSockets, type Listener, listenOnMachine, type NodeNetwork } from "../network/index.js";
+
+const [OK, NOT_FOUND] = [200, 404];
+const CONNECTIONS_MAX = 64;
+const PLAIN = "text/plain; charset=utf-8";
+
+export interface StatusServerOptions {
+  readonly network: NodeNetwork;
+  readonly log: Log;
+  readonly mode: "nftables" | "userspace";
+  families(): readonly Family[];
+}
+
+/** What kube-proxy serves at its `metricsBindAddress`. It asks for no credentials, so it listens on loopback alone. */
+export class StatusServer {
+  readonly #options: StatusServerOptions;
+  readonly #sockets = new HttpSockets(
+    createServer((request, response) => this.#answer(request, response)),
+    CONNECTIONS_MAX,
+  );
+  #listener: Listener | undefined;
+  #opening: Promise<void> | undefined;
+  #isClosed = false;
+  constructor(options: StatusServerOptions) {
+    this.#options = options;
+  }
+
+  /** If the port is taken, no other stands in: nobody would look there, and the kubelet has the same metrics. */
+  open(port: number): Promise<void> {
+    this.#opening ??= this.#open(port);
+    return this.#opening;
+  }
+  async #open(port: number): Promise<void> {
+    const { network, log } = this.#options;
+    const failed = ({ message }: Error): undefined =>
+      void log.info("the service proxy's metrics are served by the kubelet alone", { port, why: message });
+    this.#listener = await listenOnMachine(network, { address: "127.0.0.1", port }, this.#sockets.accept).catch(failed);
+    if (this.#isClosed) this.#listener?.close();
+  }
+  get port(): number | undefined {
+    return this.#listener?.port;
+  }
+  close(): void {
+    this.#isClosed = true;
+    this.#listener?.close();
+    this.#sockets.close();
+  }
+
+  #answer(request: IncomingMessage, response: ServerResponse): void {
+    request.resume();
+    const send = (code: number, type: string, text: string): void =>
+      void response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff", connection: "close" }).end(text);
+    const path = request.url?.split("?")[0];
+    if (path === "/metrics") send(OK, EXPOSITION_TYPE, familiesText(this.#options.families()));
+    else if (path === "/proxyMode") send(OK, PLAIN, this.#options.mode);
+    else if (path === "/healthz") send(OK, PLAIN, "ok");
+    else send(NOT_FOUND, PLAIN, "404 page not found\n");
+  }
+}
