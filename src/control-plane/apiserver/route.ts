@@ -115,8 +115,9 @@ const pathTail = (info: RequestInfo): number => (info.subresource === "proxy" ? 
 const NAMELESS_NAMESPACE = /\/namespaces\/\//;
 
 async function dispatch(x: Exchange, found: Found): Promise<ApiResponse> {
-  if (x.request.method === "HEAD") throw methodNotAllowed();
   const { verb, subresource, name } = x.info;
+  // Kubernetes routes built-in kinds by the method, and custom ones by the verb.
+  if (x.request.method === "HEAD" && (found.row.custom === undefined || verb === "watch")) throw methodNotAllowed();
   const allowed = found.row.subresources.find((s) => s.name === subresource)?.verbs ?? found.row.verbs;
   const known = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"].includes(verb);
   const isMisplaced = verb === "create" && name !== "" && subresource === "" && found.row.custom === undefined;

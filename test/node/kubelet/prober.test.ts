@@ -29,7 +29,7 @@ test("a container that is not ready is asked again soon, and one that is ready e
   prober.stop();
 });
 
-test("probes begin after their delay; a liveness probe, when the startup probe has succeeded", async () => {
+test("each probe's delay counts from the container's start, also behind a startup probe", async () => {
   const clock = new ManualClock();
   const cri = new MemoryCri(() => 0);
   const asked: string[] = [];
@@ -49,7 +49,7 @@ test("probes begin after their delay; a liveness probe, when the startup probe h
     clock.advance(i === 0 ? 0 : 1_000);
     await new Promise(setImmediate);
   }
-  expect(asked).toEqual(["3 started", "7 alive", "9 alive"]);
+  expect(asked).toEqual(["3 started", "4 alive", "6 alive"]);
   expect(prober.results.failed).toBe("liveness");
   prober.stop();
 });

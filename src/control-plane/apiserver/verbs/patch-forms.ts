@@ -158,6 +158,7 @@ function versionOf(x: Exchange, { value, shown }: Outcome) {
   const said = typeof value["kind"] === "string" ? value["kind"] : "";
   if (row.custom !== undefined && said !== row.kind)
     throw said === "" ? undecodable(shown(), kindMissing(value)) : wrongKind(row, said, value);
+  if (row.custom !== undefined && apiVersion === "") throw undecodable(shown(), "Object 'apiVersion' is missing");
   const kind = said || row.kind;
   if (apiVersion === "" && kind === row.kind) return version;
   const gv = parseApiVersion(apiVersion);

@@ -67,7 +67,9 @@ function initialization(pod: Pod, { phase, init, regular }: Standing): Verdict {
     const container = pod.spec.initContainers?.[i];
     return container !== undefined && isSidecar(container) ? status.started !== true : !status.ready;
   });
-  if (hasBegun || incomplete.length === 0) return { status: "True" };
+  // It stays so while init containers run again, after a restart of all.
+  const wasInitialized = pod.status?.conditions?.some(({ type, status }) => type === "Initialized" && status === "True");
+  if (hasBegun || wasInitialized || incomplete.length === 0) return { status: "True" };
   return { status: "False", reason: "ContainersNotInitialized", message: `containers with incomplete status: ${namesText(incomplete)}` };
 }
 const namesText = (statuses: readonly ContainerStatus[]): string => `[${statuses.map(({ name }) => name).join(" ")}]`;

@@ -26,12 +26,14 @@ export class Prober {
   readonly #o: ProberOptions;
   readonly #timers = new Map<Kind, Timer>();
   readonly #streaks = new Map<Kind, { isFine: boolean; count: number }>();
+  readonly #beganMs: number;
   #results: ProbeResults;
   /** Those that are not run any more. */
   readonly #stopped = new Set<Kind>();
 
   constructor(options: ProberOptions) {
     this.#o = options;
+    this.#beganMs = options.clock.monotonicMs();
     const { startupProbe, readinessProbe } = options.target.container;
     const isStarted = startupProbe === undefined || options.initial.isStarted;
     this.#results = { isStarted, isReady: isStarted && (readinessProbe === undefined || options.initial.isReady), failed: undefined };
@@ -50,8 +52,11 @@ export class Prober {
 
   #begin(): void {
     const { readinessProbe, livenessProbe } = this.#o.target.container;
-    if (readinessProbe !== undefined) this.#schedule("readiness", readinessProbe, readinessProbe.initialDelaySeconds ?? 0);
-    if (livenessProbe !== undefined) this.#schedule("liveness", livenessProbe, livenessProbe.initialDelaySeconds ?? 0);
+    // A kubelet counts each delay from the container's start, not from the end of the startup probe.
+    const passedSeconds = (this.#o.clock.monotonicMs() - this.#beganMs) / 1_000;
+    const restOf = ({ initialDelaySeconds = 0 }: Probe): number => Math.max(0, initialDelaySeconds - passedSeconds);
+    if (readinessProbe !== undefined) this.#schedule("readiness", readinessProbe, restOf(readinessProbe));
+    if (livenessProbe !== undefined) this.#schedule("liveness", livenessProbe, restOf(livenessProbe));
   }
   #schedule(kind: Kind, probe: Probe, delaySeconds: number): void {
     if (this.#stopped.has(kind)) return;

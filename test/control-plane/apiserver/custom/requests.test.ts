@@ -60,6 +60,7 @@ test.each([
   ["PATCH", "/a", MERGE, { kind: "Axe" }, 422, "must be Saw"],
   ["POST", "", {}, saw("b", { kind: undefined }), 400, "Object 'Kind' is missing"],
   ["PATCH", "/a", MERGE, { kind: null }, 422, "Object 'Kind' is missing"],
+  ["PATCH", "/a", MERGE, { apiVersion: null }, 422, "Object 'apiVersion' is missing"],
   ["POST", "", {}, saw("b", { apiVersion: undefined }), 400, "the API version in the data () does not match"],
   ["POST", "", {}, saw("b", { apiVersion: "v1", kind: "ConfigMap" }), 400, "the API version in the data (v1) does not match"],
   ["PATCH", "/a", { "content-type": "application/strategic-merge-patch+json" }, {}, 415, "include: application/json-patch+json"],
@@ -77,4 +78,15 @@ test("empty tokens and versions are written only in the kind's own list", async 
     expect(await metadataOf("GET", PATH, { accept: `application/json;as=${as}${META}` })).not.toHaveProperty("continue");
   }
   expect(await metadataOf("POST", `${PATH}?dryRun=All`, {}, saw("dry"))).not.toHaveProperty("resourceVersion");
+});
+
+test.each([
+  [PATH, 200],
+  [`${PATH}/a`, 200],
+  [`${PATH}/a/status`, 200],
+  [`${PATH}/none`, 404],
+  [`${PATH}?watch=1`, 405],
+  ["/api/v1/namespaces/default/configmaps", 405],
+])("HEAD %s is answered with %i", async (path, code) => {
+  expect(await ask("HEAD", path)).toMatchObject({ code, text: "" });
 });

@@ -93,6 +93,11 @@ describe("rules by exit code", () => {
       expect.objectContaining({ container: "i1", isWithAll: true, knownAllMs: NOW_MS }),
     ]);
   });
+  test.each(["True", "False"])("Initialized stays %s while an init container runs", (status) => {
+    const again = podOf({ ...pod.spec, initContainers: [INIT] }, { status: { conditions: [{ type: "Initialized", status }] } });
+    const { conditions } = planPod(again, observedOf([runOf("i1")]), NOW_MS).status ?? {};
+    expect(conditions).toContainEqual(expect.objectContaining({ type: "Initialized", status }));
+  });
   test("runs of an earlier release are judged by when they began", () => {
     const runs = [runOf("a", 88), runOf("b", undefined, { knownAllMs: undefined, startedMs: NOW_MS + 1 })];
     expect(stepsOf(planPod(pod, observedOf(runs), NOW_MS))).toEqual(["start a"]);
