@@ -5,6 +5,7 @@ import { isHollowNode } from "../../kube/meta/index.js";
 import type { Family as MetricFamily } from "../../lib/base/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "../network/index.js";
+import { keepHalfClosed } from "./half-closed.js";
 import { HealthServer } from "./health-server.js";
 import { MachinePorts } from "./machine-ports.js";
 import type { DataPlane, DesiredTraffic } from "./plane.js";
@@ -132,7 +133,10 @@ export class ServiceProxy {
       this.#applied.push(resolve);
       this.#sync.after(0);
     });
-    const { ports } = this.#options;
+    const { ports, plane, network, log } = this.#options;
+    const failed = ({ message }: Error): void => log.info("half-closed connections keep the kernel's time limit", { why: message });
+    // The kernel has the setting once a rule needs it.
+    if (!plane.listens) await keepHalfClosed(network).catch(failed);
     if (ports === undefined || !this.#opensPorts) return;
     await Promise.all([this.#healthServer.open(ports.health), this.#statusServer.open(ports.status)]);
   }
