@@ -7,7 +7,8 @@ import { requireProgram } from "./programs.js";
  * is on every machine that has dpkg. The program runs only while it is used.
  *
  * - port NUMBER: connects to a port of this network's loopback. `+` on stderr says that the connection stands.
- * - attach SOCKET INPUT: conmon's socket, whose packets begin with the number of the output; INPUT is 1 or 0.
+ * - attach SOCKET INPUT: conmon's socket, whose packets begin with the number of the output; INPUT is 0 for none, 1 if output goes on after its end, and 2
+ *   if its end is that of the session.
  */
 const BRIDGE = String.raw`use strict;
 use warnings;
@@ -58,7 +59,7 @@ if ($mode eq 'port') {
   connect($link, pack_sockaddr_un($rest[0])) or die "connect: $!\n";
   connected();
   # The end of this input would be the end of the container's.
-  my $writer = $rest[1] ? beside(sub { copy(*STDIN, $link); shutdown($link, 1) }) : 0;
+  my $writer = $rest[1] ? beside(sub { copy(*STDIN, $link); shutdown($link, $rest[1] == 2 ? SHUT_RDWR : SHUT_WR) }) : 0;
   my $packet;
   while (sysread($link, $packet, 65536)) {
     put(ord($packet) == 3 ? *STDERR : *STDOUT, substr($packet, 1)) or last;

@@ -78,8 +78,10 @@ export class Processes {
     const { containers } = this.#parts;
     const record = this.#running(id);
     const directory = containers.directory(id);
+    // As with containerd: a client whose input has ended waits for more output only if the container's input has ended too.
+    const input = streams.stdin === undefined ? "0" : record.config.stdinOnce && !record.config.tty ? "1" : "2";
     // Paths of sockets are short, so the program is started beside it.
-    const bridge = await startBridge("attach", ["attach", streams.stdin === undefined ? "0" : "1"], { cwd: directory });
+    const bridge = await startBridge("attach", ["attach", input], { cwd: directory });
     const ended = endOf(bridge);
     await connected(bridge);
     if (record.config.tty)
