@@ -1,12 +1,20 @@
 /** Debian's packages of the programs that are not named as their package. */
 const PACKAGES: Readonly<Record<string, string>> = {
+  blkid: "util-linux",
+  btrfs: "btrfs-progs",
   ip: "iproute2",
+  "mkfs.btrfs": "btrfs-progs",
+  "mkfs.ext3": "e2fsprogs",
+  "mkfs.ext4": "e2fsprogs",
+  "mkfs.xfs": "xfsprogs",
   mount: "util-linux",
   nft: "nftables",
   nsenter: "util-linux",
   perl: "perl-base",
+  resize2fs: "e2fsprogs",
   umount: "util-linux",
   unshare: "util-linux",
+  xfs_growfs: "xfsprogs",
 };
 
 /** The package that has a program; the program may be a path. */

@@ -8,9 +8,9 @@ const run = promisify(execFile);
 /** In a pod's folder: a file for each of its loop devices, with the path of the file behind it. */
 const LOOPS = "loops";
 
-/** One after another: a pod must not find the device that another one is about to detach. */
 let busy: Promise<unknown> = Promise.resolve();
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
+/** One after another: a pod must not find the device that another one is about to detach, or is formatting. */
+export function inTurn<T>(work: () => Promise<T>): Promise<T> {
   const next = busy.then(work);
   busy = next.catch(() => {});
   return next;

@@ -1,7 +1,8 @@
 import type { PersistentVolume, PersistentVolumeSpec, Pod, Volume } from "../../../kube/api/index.js";
 import { prepareEmptyDir } from "./empty-dir.js";
+import { mountDisk } from "./file-system.js";
 import { prepareHostPath } from "./host-path.js";
-import { checkThere, localPath } from "./local.js";
+import { checkThere, isDevice, localPath } from "./local.js";
 import { mountNfs } from "./nfs.js";
 import { giveToGroup } from "./ownership.js";
 
@@ -14,6 +15,8 @@ interface Site {
   readonly bound?: PersistentVolume;
   /** Where the volumes are that were made on this machine, if any are. */
   readonly claims?: string | undefined;
+  /** The pod may not write to it. */
+  readonly isReadOnly?: boolean;
 }
 type Sources = Pick<Volume, "configMap" | "downwardAPI" | "emptyDir" | "hostPath" | "nfs" | "projected" | "secret"> &
   Pick<PersistentVolumeSpec, "local">;
@@ -44,11 +47,13 @@ const KINDS: { readonly [Field in keyof Required<Sources>]: Kind<NonNullable<Sou
   local: {
     plugin: "local-volume",
     isData: true,
-    prepare: async ({ path: named }, { pod, bound, claims }) => {
+    prepare: async ({ path: named, fsType }, { pod, bound, claims, folder, isReadOnly = false }) => {
       const path = bound === undefined ? named : localPath(bound, claims);
       await checkThere(path);
-      await giveToGroup(path, pod);
-      return path;
+      const isDisk = await isDevice(path);
+      if (isDisk) await mountDisk({ device: path, folder }, { fsType, isReadOnly, flags: bound?.spec.mountOptions ?? [] });
+      await giveToGroup(isDisk ? folder : path, pod);
+      return isDisk ? folder : path;
     },
   },
   nfs: { plugin: "nfs", keepsLabels: true, prepare: (nfs, { folder, bound }) => mountNfs(folder, nfs, bound?.spec.mountOptions) },

@@ -12,6 +12,8 @@ export function localPath(volume: PersistentVolume, claims: string | undefined):
   return claims !== undefined && isFolderVolume(volume) ? join(claims, volume.metadata.name) : (volume.spec.local?.path ?? "");
 }
 
+export const isDevice = async (path: string): Promise<boolean> => (await stat(path)).isBlockDevice();
+
 /** Before a mount is tried. */
 export class MissingPath extends ConfigError {}
 

@@ -4,15 +4,16 @@ import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES,
 import type { RestClient } from "../../../kube/client/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { type DriverVolume, type DriverVolumes, inlineVolume, volumeOfClaim } from "../../csi/index.js";
-import { grownStatus } from "../claims/index.js";
+import { grownStatus, isFolderVolume } from "../claims/index.js";
 import { ConfigError, containersOf, filesOf, type NodeView, type VolumeFile, wholeOf } from "../config/index.js";
 import type { MountedClaim, NodeMetrics, VolumeCounts } from "../telemetry/index.js";
 import { fingerprintOf, writeAtomically } from "./atomic-writer.js";
 import { blockDevice } from "./block.js";
 import { openToAll } from "./empty-dir.js";
+import { growDisk } from "./file-system.js";
 import { keepsLabels, pluginOf, prepareKind } from "./kinds.js";
 import { KEY_FILE_BYTES_MAX, REFRESH_MS } from "./limits.js";
-import { checkThere, localPath, MissingPath } from "./local.js";
+import { checkThere, isDevice, localPath, MissingPath } from "./local.js";
 import { mountMemory, mountOpened, PARTS } from "./mounts.js";
 import { PodObjects } from "./objects.js";
 import { openInside, pathOfOpened, readInside } from "./open-inside.js";
@@ -216,19 +217,32 @@ export class PodVolumes {
     const mode = bound.spec.volumeMode ?? "Filesystem";
     checkMode(pod, volume.name, mode);
     const ofDriver = volumeOfClaim(bound);
-    if (mode === "Block" && ofDriver === undefined) {
-      if (bound.spec.local === undefined) throw new ConfigError("block devices come from local volumes and drivers only");
-      const path = localPath(bound, this.#o.claims);
-      await checkThere(path);
-      return blockDevice(this.#o.root, volume.name, path);
-    }
     if (ofDriver !== undefined) {
       const path = await this.#ofDriver(pod, volume.name, ofDriver);
-      await this.#grow(pod, { claim, bound, ofDriver, path });
+      if (!ofDriver.readOnly) await this.#grow(claim, bound, (bytes) => this.#o.drivers.grow(pod, { volume: ofDriver, path, bytes }));
       return path;
     }
+    const path = this.#paths.get(volume.name) ?? (await this.#withoutDriver(pod, volume, bound));
+    // The masters grow the volumes that they made.
+    if (bound.spec.local === undefined || isFolderVolume(bound) || isReadOnly(volume)) return path;
+    this.#renewed.add(volume.name);
+    const device = bound.spec.local.path;
+    await this.#grow(claim, bound, async () => {
+      if (mode === "Filesystem" && (await isDevice(device))) await growDisk({ device, folder: path });
+      return true;
+    });
+    return path;
+  }
+  async #withoutDriver(pod: Pod, volume: Volume, bound: PersistentVolume): Promise<string> {
+    const { claims, root } = this.#o;
+    if (bound.spec.volumeMode === "Block") {
+      if (bound.spec.local === undefined) throw new ConfigError("block devices come from local volumes and drivers only");
+      const path = localPath(bound, claims);
+      await checkThere(path);
+      return blockDevice(root, volume.name, path);
+    }
     const folderOf = (plugin: string): string => this.#folderOf(plugin, bound.metadata.name);
-    const prepared = await prepareKind(bound.spec, { pod, bound, claims: this.#o.claims, folderOf });
+    const prepared = await prepareKind(bound.spec, { pod, bound, claims, folderOf, isReadOnly: isReadOnly(volume) });
     if (prepared === undefined) throw new ConfigError("this node has no driver for such volumes");
     if (prepared.isData) this.#data.add(prepared.path);
     return prepared.path;
@@ -240,11 +254,10 @@ export class PodVolumes {
     if (needsGroup && !this.#paths.has(name)) await giveToGroup(path, pod);
     return path;
   }
-  /** A volume that became larger elsewhere: its file system follows here, and then the claim says so. */
-  async #grow(pod: Pod, { claim, bound, ofDriver, path }: ClaimedVolume): Promise<void> {
+  /** A volume that became larger elsewhere: its file system follows here, and then the claim says so, unless `follow` returns false. */
+  async #grow(claim: PersistentVolumeClaim, bound: PersistentVolume, follow: (bytes: number) => Promise<boolean>): Promise<void> {
     const [now, then] = [bound.spec.capacity, claim.status?.capacity].map((amounts) => wholeOf(amounts?.["storage"]));
-    if (now === undefined || then === undefined || then === 0 || now <= then || ofDriver.readOnly) return;
-    if (!(await this.#o.drivers.grow(pod, { volume: ofDriver, path, bytes: now }))) return;
+    if (now === undefined || then === undefined || then === 0 || now <= then || !(await follow(now))) return;
     await this.#o.client
       .resource(RESOURCES.persistentVolumeClaims, claim.metadata.namespace)
       .patch(claim.metadata.name, "strategic", { status: grownStatus(bound.spec.capacity?.["storage"]) }, { subresource: "status" });
@@ -257,13 +270,6 @@ const unlessUnrelated =
   (error: unknown): void => {
     if (volume.projected !== undefined || !(error instanceof ConfigError)) throw error;
   };
-
-interface ClaimedVolume {
-  readonly claim: PersistentVolumeClaim;
-  readonly bound: PersistentVolume;
-  readonly ofDriver: DriverVolume;
-  readonly path: string;
-}
 
 export interface VolumePart {
   readonly volume: string;
@@ -283,9 +289,9 @@ interface Writing {
 class WrongMode extends ConfigError {}
 function checkMode(pod: Pod, name: string, mode: string): void {
   const containers = containersOf(pod);
-  const isDevice = containers.some((c) => c.volumeDevices?.some((device) => device.name === name));
+  const isBlock = containers.some((c) => c.volumeDevices?.some((device) => device.name === name));
   const isFolder = containers.some((c) => c.volumeMounts?.some((mount) => mount.name === name));
-  const wrong = mode === "Block" ? isFolder && "volumeMounts" : isDevice && "volumeDevices";
+  const wrong = mode === "Block" ? isFolder && "volumeMounts" : isBlock && "volumeDevices";
   if (wrong) throw new WrongMode(`volume ${name} has volumeMode ${mode}, but is specified in ${wrong}`);
 }
 /** In Kubernetes' words. */

@@ -1,0 +1,86 @@
+import { mkdir, open } from "node:fs/promises";
+import { findProgram, runProgram, tryProgram } from "../../../lib/host/programs/index.js";
+import { ConfigError } from "../config/index.js";
+import { inTurn } from "./block.js";
+import { FILE_SYSTEM_MS_MAX } from "./limits.js";
+import { isMounted } from "./mounts.js";
+
+export interface Disk {
+  readonly device: string;
+  /** Where the pod has it. */
+  readonly folder: string;
+}
+export interface DiskOptions {
+  readonly fsType: string | undefined;
+  readonly isReadOnly: boolean;
+  readonly flags: readonly string[];
+}
+interface FileSystem {
+  /** Options of its `mkfs`. */
+  readonly make: readonly string[];
+  /** The command that makes it fill its device while it is mounted. */
+  grow(disk: Disk): readonly [string, ...string[]];
+}
+const EXT: FileSystem = { make: ["-F", "-m0"], grow: ({ device }) => ["resize2fs", device] };
+/** Others are made without options, and do not grow. Source: k8s.io/mount-utils. */
+const FILE_SYSTEMS: ReadonlyMap<string, FileSystem> = new Map([
+  ["ext3", EXT],
+  ["ext4", EXT],
+  ["xfs", { make: ["-f"], grow: ({ folder }) => ["xfs_growfs", "-d", folder] }],
+  ["btrfs", { make: [], grow: ({ folder }) => ["btrfs", "filesystem", "resize", "max", folder] }],
+]);
+const DEFAULT_TYPE = "ext4";
+/** It becomes part of a program's name. */
+const TYPE_NAME = /^[a-z0-9]+$/;
+const BLKID_FOUND_NOTHING = 2;
+const FSCK_LEFT_ERRORS = 4;
+const PROBED_BYTES = 64 * 1024;
+const SLOWLY = { timeoutMs: FILE_SYSTEM_MS_MAX };
+
+/** Mounts the file system of a device, and makes one first if the device has nothing on it. It goes with the pod's other mounts. */
+export const mountDisk = (disk: Disk, options: DiskOptions): Promise<void> => inTurn(() => mount(disk, options));
+async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: DiskOptions): Promise<void> {
+  if (await isMounted(folder)) return;
+  const type = fsType || DEFAULT_TYPE;
+  if (!TYPE_NAME.test(type)) throw new ConfigError(`fsType "${type}" is not the name of a file system`);
+  const found = await contentOf(device);
+  if (found === undefined && isReadOnly) throw new ConfigError(`${device} has no file system, and a read-only volume gets none`);
+  if (found === undefined) await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], SLOWLY);
+  else if (!isReadOnly) await repair(device);
+  await mkdir(folder, { recursive: true, mode: 0o750 });
+  // Containers mount it read-only by themselves. Here that would keep other pods of the node from writing.
+  const options = flags.length === 0 ? [] : ["-o", flags.join()];
+  await runProgram("mount", ["-t", type, ...options, "--", device, folder], SLOWLY).catch((error: Error) => {
+    const why = found === undefined || found === type ? error.message : `it holds ${found}, and the volume's fsType is ${type}`;
+    throw new ConfigError(`cannot mount ${device}: ${why}`, { cause: error });
+  });
+}
+
+/** The kind of data on a device; undefined: none that is known. Rejects if it cannot tell. */
+async function contentOf(device: string): Promise<string | undefined> {
+  // blkid finds nothing on a device that it cannot read, too.
+  const file = await open(device);
+  await file.read(Buffer.alloc(PROBED_BYTES)).finally(() => file.close());
+  const { exitCode, stdout, stderr } = await tryProgram("blkid", ["-p", "-s", "TYPE", "-s", "PTTYPE", "-o", "export", device]);
+  if (exitCode === BLKID_FOUND_NOTHING && stderr === "") return undefined;
+  if (exitCode !== 0) throw new ConfigError(`cannot tell what ${device} holds: ${stderr.trim()}`);
+  const tags = new Map(stdout.split("\n").map((line) => [line.split("=")[0], line.split("=")[1]]));
+  // A partition has tags of its own, whatever is in it.
+  return tags.has("PTTYPE") ? "partitions" : tags.get("TYPE");
+}
+
+/** Other results do not matter: fsck also fails for a device that another pod has mounted. */
+async function repair(device: string): Promise<void> {
+  if (findProgram("fsck") === undefined) return;
+  const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], SLOWLY);
+  if (exitCode === FSCK_LEFT_ERRORS) throw new ConfigError(`${device} has errors that need a run of fsck by hand: ${stdout.trim()}`);
+}
+
+/** After the device has become larger. */
+export const growDisk = (disk: Disk): Promise<void> => inTurn(() => grow(disk));
+async function grow(disk: Disk): Promise<void> {
+  const type = (await contentOf(disk.device)) ?? "nothing";
+  const command = FILE_SYSTEMS.get(type)?.grow(disk);
+  if (command === undefined) throw new ConfigError(`${disk.device} holds ${type}, which cannot grow`);
+  await runProgram(command[0], command.slice(1), SLOWLY);
+}
