@@ -81,6 +81,13 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     await cluster.kubectl("delete", "events", "--all");
   });
 
+  const groupOf = async (name: string): Promise<string> => {
+    const id = (await cluster.kubectl("get", "pod", name, "-o", "jsonpath={.status.containerStatuses[0].containerID}")).split("//")[1];
+    const pid = execFileSync("pgrep", ["-f", `conmon .*-c ${id}`], { encoding: "utf8" }).trim();
+    const child = execFileSync("pgrep", ["-P", pid], { encoding: "utf8" }).trim();
+    const lines = readFileSync(`/proc/${child}/cgroup`, "utf8").split("\n");
+    return dirname((lines.find((line) => line.includes(":memory:")) ?? lines[0] ?? "").split(":")[2] ?? "");
+  };
   test("have a control group for the whole pod, in one for its class", async () => {
     const busy = (name: string, resources: object, whole = {}): object =>
       pod(name, { command: ["sleep", "1000"], resources }, { spec: { resources: whole } });
@@ -90,13 +97,6 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
       busy("best", {}),
     );
     await cluster.kubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
-    const groupOf = async (name: string): Promise<string> => {
-      const id = (await cluster.kubectl("get", "pod", name, "-o", "jsonpath={.status.containerStatuses[0].containerID}")).split("//")[1];
-      const pid = execFileSync("pgrep", ["-f", `conmon .*-c ${id}`], { encoding: "utf8" }).trim();
-      const child = execFileSync("pgrep", ["-P", pid], { encoding: "utf8" }).trim();
-      const lines = readFileSync(`/proc/${child}/cgroup`, "utf8").split("\n");
-      return dirname((lines.find((line) => line.includes(":memory:")) ?? lines[0] ?? "").split(":")[2] ?? "");
-    };
     const [whole, sure, best] = [await groupOf("whole"), await groupOf("sure"), await groupOf("best")];
     expect(whole).toMatch(/^\/trimast\/[^/]+\/burstable\/pod/);
     expect(sure).toMatch(/^\/trimast\/[^/]+\/pod/);
@@ -120,6 +120,23 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     });
     await cluster.kubectl("delete", "pod", "--all", "--now");
     await until("the groups are gone", async () => cgroups.limits(dirname(sure)) === undefined);
+  });
+
+  test.skipIf(cgroups.isVersion2)("are being resized until the kernel has taken the new limit of the whole pod", async () => {
+    await cluster.apply(pod("held", { command: ["sleep", "1000"] }, { spec: { resources: { limits: { cpu: "500m" } } } }));
+    await cluster.kubectl("wait", "--for=condition=Ready", "pod/held", "--timeout=30s");
+    const group = await groupOf("held");
+    // Version 1 refuses a quota below that of a child.
+    await cgroups.limit(`${group}/left`, { cpuShares: 2, cpuQuotaMicros: 50_000 });
+    const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
+    await cluster.kubectl("patch", "pod", "held", "--subresource=resize", "-p", smaller);
+    const progress = (): Promise<string> =>
+      cluster.kubectl("get", "pod", "held", "-o", 'jsonpath={.status.conditions[?(@.type=="PodResizeInProgress")]}');
+    await until("the refusal is in the status", async () => (await progress()).includes("EINVAL"));
+    await cgroups.remove(`${group}/left`);
+    await until("the resize is over", async () => (await progress()) === "");
+    expect(cgroups.limits(group)?.cpuQuotaMicros).toBe(20_000);
+    await cluster.kubectl("delete", "pod", "held", "--now");
   });
 
   test("have the image's volumes, take long commands, and become unready while they terminate", async () => {

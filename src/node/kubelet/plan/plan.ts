@@ -160,7 +160,10 @@ function runActions(pod: Pod, observed: Observed, nowMs: number): Steps {
     return { actions: operations.starting === undefined ? [start] : [], wakeMs: undefined };
   }
   const stops = containersOf(pod).flatMap((c) => stopActions(pod, c, observed));
-  const resizes = stops.length > 0 ? [] : containersOf(pod).flatMap((c) => resizeActions(pod, c, observed));
+  const resizes =
+    stops.length > 0
+      ? []
+      : [...containersOf(pod).flatMap((c) => resizeActions(pod, c, observed)), ...groupActions(pod, observed, sandbox.id)];
   const steps = startable(pod, observed).map((c) => startStep(pod, c, observed, nowMs));
   const starts = steps.flatMap(({ actions }) => actions.filter(({ kind }) => kind === "start"));
   const tells = steps.flatMap(({ actions }) => actions.filter(({ kind }) => kind === "tell"));
@@ -195,6 +198,18 @@ function resizeActions(pod: Pod, container: Container, observed: Observed): read
   if (!isRunning(run) || resizing.has(run.id) || stopping.has(run.id) || !isResized(pod, container, run, observed)) return [];
   return [{ kind: "resize", container: container.name, id: run.id }];
 }
+/** Last: a group cannot allow less than one of the containers in it. */
+function groupActions(pod: Pod, observed: Observed, id: string): readonly PodAction[] {
+  const isDue = observed.resize.isGroupBehind && observed.operations.resizing.size === 0 && !hasResizedContainer(pod, observed);
+  return isDue ? [{ kind: "resizeGroup", id }] : [];
+}
+const hasResizedContainer = (pod: Pod, observed: Observed): boolean =>
+  [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].some((c) => {
+    const [run] = runsOf(observed, c.name);
+    // One that has ended gets its new resources when it runs again.
+    if (run === undefined || (!isRunning(run) && !isRestarted(pod, c, run.exitCode))) return false;
+    return isResized(pod, c, run, observed);
+  });
 const requiresRestart = (pod: Pod, container: Container, run: ContainerRun, observed: Observed): boolean =>
   resizedOf(pod, container, run, observed).some((name) =>
     container.resizePolicy?.some((p) => p.resourceName === name && p.restartPolicy === "RestartContainer"),
@@ -285,19 +300,16 @@ function statusOf(pod: Pod, observed: Observed, end: End | undefined, nowMs: num
     ...(init.length === 0 ? {} : { initContainerStatuses: init }),
     containerStatuses: regular,
     ...resourcesOf(pod),
+    // What is in force, not what is to come.
+    ...(standing.resize.inProgress && pod.status?.resources && { resources: pod.status.resources }),
     ...(ephemeral.length === 0 ? {} : { ephemeralContainerStatuses: ephemeral }),
   };
 }
 
 const NO_RESIZE: Resize = { pending: undefined, inProgress: undefined };
 function resizeOf(pod: Pod, observed: Observed): Resize {
-  const { pending, error } = observed.resize;
-  const isChanging = [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].some((c) => {
-    const [run] = runsOf(observed, c.name);
-    // One that has ended gets its new resources when it runs again.
-    if (run === undefined || (!isRunning(run) && !isRestarted(pod, c, run.exitCode))) return false;
-    return isResized(pod, c, run, observed);
-  });
+  const { pending, error, isGroupBehind } = observed.resize;
+  const isChanging = isGroupBehind || hasResizedContainer(pod, observed);
   return { pending, inProgress: !isChanging ? undefined : error === undefined ? {} : { reason: "Error", message: error } };
 }
 /** Resources of the pod as a whole. */

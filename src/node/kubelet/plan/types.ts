@@ -55,9 +55,11 @@ export interface ResizeView {
   readonly applied: ReadonlyMap<string, ResourceRequirements>;
   /** The same of the resources of the whole pod. */
   readonly appliedWhole: ReadonlyMap<string, ResourceRequirements>;
+  /** The group of the whole pod may still allow what the pod had before. */
+  readonly isGroupBehind: boolean;
   /** Why the pod has not got what it asks for by now. */
   readonly pending: Refused | undefined;
-  /** Why the runtime could not change a container. */
+  /** Why the runtime could not change a container, or the node the group. */
   readonly error: string | undefined;
 }
 /** The node itself ends the pod: something is short, or the file that described it is gone. */
@@ -96,7 +98,7 @@ export interface Operations {
   readonly isPulling: boolean;
   /** Ids of containers that are being stopped, and the seconds that each was given. */
   readonly stopping: ReadonlyMap<string, number>;
-  /** Ids of containers whose limits are being changed. */
+  /** Ids of containers whose limits are being changed, and that of the sandbox while its group's are. */
   readonly resizing: ReadonlySet<string>;
 }
 
@@ -113,6 +115,8 @@ export type PodAction =
   | { readonly kind: "stop"; readonly container: string; readonly id: string; readonly graceSeconds: number; readonly message: string }
   /** The container goes on with other limits. */
   | { readonly kind: "resize"; readonly container: string; readonly id: string }
+  /** All containers have their new limits: the group of the pod gets its own. `id`: of the sandbox. */
+  | { readonly kind: "resizeGroup"; readonly id: string }
   /** Told once for each key. */
   | { readonly kind: "tell"; readonly key: string; readonly event: PodEvent }
   /** The API may forget the pod. */

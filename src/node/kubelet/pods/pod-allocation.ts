@@ -1,4 +1,5 @@
 import type { Pod, ResourceRequirements } from "../../../kube/api/index.js";
+import { pause } from "../../../kube/client/index.js";
 import {
   type Allocation,
   allocationIn,
@@ -11,10 +12,12 @@ import {
   WHOLE_POD,
   withAllocation,
 } from "../allocation/index.js";
-import { containersOf, ownResources, resourcesOf } from "../config/index.js";
+import { containersOf, ownResources, resourcesOf, wholeOf } from "../config/index.js";
 import { refuseUnder } from "../eviction/index.js";
 import type { ResizeView } from "../plan/index.js";
 import { type NodeContext, tell } from "./context.js";
+import { GROUP_SETTLE_MS } from "./limits.js";
+import { checkUsage, isLowered } from "./memory-limit.js";
 import type { RuntimeView } from "./observer.js";
 
 /**
@@ -30,12 +33,15 @@ export class PodAllocation {
   #pending: Rejection | undefined;
   #error: string | undefined;
   #isChanging = false;
+  #isGroupBehind: boolean;
   #rejection: Rejection | undefined;
 
   constructor(context: NodeContext, pod: Pod, neighbours: () => Neighbours) {
     this.#context = context;
     this.#neighbours = neighbours;
     this.#given = allocationIn(pod);
+    // An earlier process may have ended before the last step.
+    this.#isGroupBehind = pod.status?.conditions?.some(({ type }) => type === "PodResizeInProgress") === true;
     const { node, others } = isNew(pod) ? neighbours() : { node: undefined, others: [] };
     const pressure = node && refuseUnder(context.pressures(), pod);
     const refused = node && (refuseProfiles(pod, context.hasAppArmor) ?? refusePod(pod, node, others));
@@ -57,7 +63,13 @@ export class PodAllocation {
     return withAllocation(pod, this.#given);
   }
   get view(): ResizeView {
-    return { applied: this.#applied, appliedWhole: this.#appliedWhole, pending: this.#pending, error: this.#error };
+    return {
+      applied: this.#applied,
+      appliedWhole: this.#appliedWhole,
+      isGroupBehind: this.#isGroupBehind,
+      pending: this.#pending,
+      error: this.#error,
+    };
   }
   get isPending(): boolean {
     return this.#pending !== undefined;
@@ -72,6 +84,7 @@ export class PodAllocation {
       this.#given = review.allocation;
       this.#error = undefined;
       this.#isChanging = true;
+      this.#isGroupBehind = true;
       tell(this.#context, pod, { type: "Normal", reason: "ResizeStarted", message: resizeText(pod, "started") });
     }
     if (review.kind === "pending" && review.why.message !== this.#pending?.message) {
@@ -100,31 +113,57 @@ export class PodAllocation {
     const known = new Set([...runs.values()].flatMap((list) => list.map(({ id }) => id)));
     for (const map of [this.#applied, this.#appliedWhole]) for (const id of map.keys()) if (!known.has(id)) map.delete(id);
   }
-  /** Starts a container. One that was restarted for a resize needs the pod's group changed too. */
-  async starting(given: Pod, start: () => Promise<void>): Promise<void> {
-    if (!this.#isChanging) return start();
-    await this.#context.groups.widen(given);
-    await start();
-    await this.#context.groups.limit(given);
+  /** Before a container starts. One that was restarted for a resize may get more than the pod's group allows. */
+  async makeRoom(given: Pod): Promise<void> {
+    // A refusal does not keep the container down: the last step meets it again, and reports it.
+    if (this.#isGroupBehind) await this.#context.groups.widen(given).catch(() => {});
   }
   /** Changes the limits of a container that runs. */
   async apply(pod: Pod, name: string, id: string): Promise<void> {
     const given = this.of(pod);
     const container = containersOf(given).find((c) => c.name === name);
     if (container === undefined) return;
-    const { groups } = this.#context;
-    try {
+    await this.#attempt(given, async () => {
+      const { groups, cri, limitFacts } = this.#context;
+      const resources = resourcesOf(given, container, limitFacts);
+      groups.checkMemory(given);
+      await this.#checkMemory(name, id, resources.memoryLimitBytes);
       // The group of the pod must never allow less than those in it.
       await groups.widen(given);
-      await this.#context.cri.updateContainerResources(id, resourcesOf(given, container, this.#context.limitFacts));
-      await groups.limit(given);
+      await cri.updateContainerResources(id, resources);
       this.#applied.set(id, container.resources ?? {});
       this.#appliedWhole.set(id, given.spec.resources ?? {});
+    });
+  }
+  async #checkMemory(name: string, id: string, limitBytes: number): Promise<void> {
+    const before = this.#applied.get(id)?.limits?.["memory"] ?? this.#appliedWhole.get(id)?.limits?.["memory"];
+    if (!isLowered(wholeOf(before), limitBytes)) return;
+    const usage = (await this.#context.cri.listContainerUsage()).find((one) => one.id === id);
+    checkUsage(`container "${name}"`, limitBytes, usage?.memoryWorkingSetBytes);
+  }
+  /** The last step of a resize. */
+  async applyToGroup(pod: Pod): Promise<void> {
+    const [allocation, given] = [this.#given, this.of(pod)];
+    const { groups, clock } = this.#context;
+    const again = async (): Promise<void> => {
+      // With cgroup v1, the quota of a container that has just ended still counts for a moment.
+      await pause(clock, GROUP_SETTLE_MS);
+      if (this.#given === allocation) await groups.resize(given);
+    };
+    await this.#attempt(given, async () => {
+      groups.checkMemory(given);
+      await groups.resize(given).catch(again);
+    });
+    if (this.#given === allocation) this.#isGroupBehind = false;
+  }
+  async #attempt(given: Pod, step: () => Promise<void>): Promise<void> {
+    try {
+      await step();
       this.#error = undefined;
     } catch (error) {
       const { message } = error as Error;
       if (message !== this.#error)
-        tell(this.#context, pod, { type: "Warning", reason: "ResizeError", message: resizeText(given, "error", message) });
+        tell(this.#context, given, { type: "Warning", reason: "ResizeError", message: resizeText(given, "error", message) });
       this.#error = message;
       throw error;
     }

@@ -6,6 +6,7 @@ import { tryProgram } from "../../../lib/host/programs/index.js";
 import type { RuntimeInfo } from "../../cri/api/index.js";
 import { type WholeLimits, wholeLimitsOf } from "../config/index.js";
 import type { NodeMetrics } from "../telemetry/index.js";
+import { checkUsage, isLowered } from "./memory-limit.js";
 
 export interface PodGroupsOptions {
   readonly nodeName: string;
@@ -58,13 +59,29 @@ export class PodGroups {
     return name in CLASSES ? this.#maker.pathIn(this.#root, CLASSES[name as keyof typeof CLASSES]) : this.#root;
   }
 
-  /** Makes the pod's group, or changes it. */
+  /** Makes the pod's group. */
   limit(pod: Pod): Promise<void> {
     if (!this.#isUsed && pod.spec.resources?.limits !== undefined)
       this.#o.log.warn("pod-level limits have no effect", { pod: pod.metadata.name, why: "there are no control groups" });
-    return this.#alone("create", () => this.#set(pod, wholeLimitsOf(pod)));
+    return this.#alone("create", () => this.#set(pod, wholeLimitsOf(pod))).catch((error: Error) => {
+      // Containers have their own limits all the same.
+      this.#o.log.warn("cannot apply pod-level limits", { pod: pod.metadata.name, why: error.message });
+    });
   }
-  /** Before its containers get more. */
+  /** When its containers have their new limits. Rejects if the kernel refuses. */
+  resize(pod: Pod): Promise<void> {
+    return this.#alone("update", async () => {
+      if (this.#maker.limits(this.pathOf(pod)) !== undefined) await this.#set(pod, wholeLimitsOf(pod));
+    });
+  }
+  /** Throws if the pod's new limit is lower than what its group uses. */
+  checkMemory(pod: Pod): void {
+    const has = this.#isUsed ? this.#maker.limits(this.pathOf(pod)) : undefined;
+    const limit = wholeLimitsOf(pod).memoryBytes;
+    if (has === undefined || !isLowered(has.memoryBytes, limit)) return;
+    checkUsage("pod", limit, cgroups.usage(this.pathOf(pod))?.memoryWorkingSetBytes);
+  }
+  /** Before its containers get more. Rejects if the kernel refuses. */
   widen(pod: Pod): Promise<void> {
     return this.#alone("update", () => this.#widen(pod));
   }
@@ -80,19 +97,16 @@ export class PodGroups {
     });
   }
   #alone(operation: "create" | "update" | "destroy", work: () => Promise<void>): Promise<void> {
-    if (this.#isUsed) this.#busy = this.#busy.then(() => this.#o.metrics.group(operation, work));
-    return this.#busy;
+    if (!this.#isUsed) return Promise.resolve();
+    const done = this.#busy.then(() => this.#o.metrics.group(operation, work));
+    this.#busy = done.catch(() => {});
+    return done;
   }
   async #set(pod: Pod, limits: WholeLimits): Promise<void> {
-    try {
-      await this.#maker.limit(this.#root, { cpuShares: this.#o.cpus * SHARES_OF_CPU, processes: this.#processesMax });
-      await this.#maker.limit(this.#classPath("BestEffort"), { cpuShares: SHARES_MIN });
-      await this.#maker.limit(this.pathOf(pod), limits);
-      await this.#shareOut();
-    } catch (error) {
-      // Containers have their own limits all the same.
-      this.#o.log.warn("cannot apply pod-level limits", { pod: pod.metadata.name, why: (error as Error).message });
-    }
+    await this.#maker.limit(this.#root, { cpuShares: this.#o.cpus * SHARES_OF_CPU, processes: this.#processesMax });
+    await this.#maker.limit(this.#classPath("BestEffort"), { cpuShares: SHARES_MIN });
+    await this.#maker.limit(this.pathOf(pod), limits);
+    await this.#shareOut();
   }
   /** Burstable pods together get what they request. */
   async #shareOut(): Promise<void> {

@@ -281,7 +281,9 @@ export class PodWorker {
       case "stop":
         return this.#stop(action);
       case "resize":
-        return this.#resize(action);
+        return this.#resize(action.id, this.#allocation.apply(this.#pod, action.container, action.id));
+      case "resizeGroup":
+        return this.#resize(action.id, this.#allocation.applyToGroup(this.#pod));
       case "release":
         return this.#withSandbox(() => this.#release());
       case "cleanUp":
@@ -357,7 +359,8 @@ export class PodWorker {
       await this.#volumes.prepare(this.#pod);
       const attempt = runs.has(name) ? notes.attempt : await nextAttempt(this.#context.logs.pathOf(pod.metadata), name);
       const starting = { pod, container, ...notes, attempt, sandbox, runs, volumes: this.#volumes };
-      await this.#allocation.starting(pod, () => startContainer(this.#context, starting, { images: this.#images, pulled }));
+      await this.#allocation.makeRoom(pod);
+      await startContainer(this.#context, starting, { images: this.#images, pulled });
       this.#refusals.delete(name);
       await this.#forgetRuns(name, (runs.get(name) ?? []).slice(ENDED_RUNS_MAX));
     };
@@ -390,9 +393,9 @@ export class PodWorker {
     });
   }
 
-  #resize({ container, id }: Extract<PodAction, { kind: "resize" }>): void {
+  #resize(id: string, step: Promise<void>): void {
     this.#resizing.add(id);
-    const applied = this.#allocation.apply(this.#pod, container, id).catch(() => pause(this.#context.clock, RETRY_MS));
+    const applied = step.catch(() => pause(this.#context.clock, RETRY_MS));
     this.#run(applied, () => {
       this.#resizing.delete(id);
     });

@@ -147,6 +147,19 @@ describe("a resize of the whole pod", () => {
     const plan = planPod(pod, observedOf([runOf("a")], { resize }), NOW_MS);
     expect([stepsOf(plan), plan.status?.conditions?.[0]?.type]).toEqual([[step], "PodResizeInProgress"]);
   });
+
+  const busy = { isSandboxBusy: false, starting: undefined, isPulling: false, stopping: new Map(), resizing: new Set([SANDBOX.id]) };
+  const done = { ...resize, appliedWhole: new Map() };
+  test.each([
+    ["waits for the containers", { resize: { ...resize, isGroupBehind: true } }, ["resize"], true],
+    ["comes last", { resize: { ...done, isGroupBehind: true } }, ["resizeGroup"], true],
+    ["is changed once at a time", { resize: { ...done, isGroupBehind: true }, operations: busy }, [], true],
+    ["ends it", { resize: { ...done, isGroupBehind: false } }, [], false],
+  ])("the pod's group %s", (_name, more, kinds, isInProgress) => {
+    const pod = podOf({ resources: { limits: { memory: "2Mi" } }, containers: [{ name: "a", image: "i" }] });
+    const { actions, status } = planPod(pod, observedOf([runOf("a")], more), NOW_MS);
+    expect([actions.map(({ kind }) => kind), status?.conditions?.[0]?.type === "PodResizeInProgress"]).toEqual([kinds, isInProgress]);
+  });
 });
 
 describe("the next steps", () => {

@@ -61,3 +61,25 @@ test("a pod that the node cannot take fails, and says why", async () => {
   await node.pods().delete("huge", {});
   await node.untilForgotten("huge");
 });
+
+test.each([
+  ["its own", (memory: string) => ({ containers: [{ name: "full", resources: { requests: { memory: "1Ki" }, limits: { memory } } }] })],
+  ["the pod's", (memory: string) => ({ resources: { requests: { memory: "1Ki" }, limits: { memory } } })],
+])("a container keeps running when %s memory limit is to go below its usage, and takes one above", async (whose, specOf) => {
+  const name = whose === "its own" ? "own" : "whole";
+  const first: { containers?: object[] } = specOf("20Mi");
+  await node.create(name, { ...first, containers: [{ name: "full", image: "i", ...first.containers?.[0] }] });
+  await node.untilPod(name, "runs", isReady);
+  const limit = (memory: string) => node.pods().patch(name, "strategic", { spec: specOf(memory) }, { subresource: "resize" });
+  const progress = ({ status }: Pod) => status.conditions?.find(({ type }) => type === "PodResizeInProgress");
+  await limit("512Ki");
+  const held = await node.untilPod(name, "is refused", (pod) => progress(pod)?.reason === "Error");
+  expect(progress(held)?.message).toContain('container "full" memory limit (524288) below current usage (1048576)');
+  expect([held.status.resources?.limits, cri.runs("full").at(-1)?.limits]).toEqual([{ memory: "20Mi" }, undefined]);
+  await limit("2Mi");
+  await node.untilPod(name, "has less", (pod) => {
+    clock.advance(10_000);
+    return isSettled(pod) && pod.status.resources?.limits?.["memory"] === "2Mi";
+  });
+  expect(cri.runs("full").at(-1)?.limits?.memoryLimitBytes).toBe(2 * 1_048_576);
+});
