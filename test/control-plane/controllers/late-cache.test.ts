@@ -22,7 +22,7 @@ const makePod = (name: string, spec: object) =>
     .resource(RESOURCES.pods, "default")
     .create({ metadata: { name }, spec: { nodeName: "n1", containers: [{ name: "c", image: "none" }], ...spec } } as never);
 
-test("a claim whose pod is not in the cache keeps its protection; an unused one loses it", async () => {
+test("a claim whose pod is not in the cache keeps its protection until that pod is gone; an unused one loses it", async () => {
   const claims = client.resource<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims, "default");
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   for (const name of ["used", "unused"]) await claims.create({ metadata: { name }, spec } as never);
@@ -32,6 +32,10 @@ test("a claim whose pod is not in the cache keeps its protection; an unused one 
   loop.lookAgain("default/used", "default/unused");
   await loop.turn();
   expect((await claims.list()).items.map(({ metadata }) => metadata.name)).toEqual(["used"]);
+  await client.resource(RESOURCES.pods, "default").delete("p", { gracePeriodSeconds: 0 });
+  loop.lookAgain("default/used");
+  await loop.turn();
+  expect((await claims.list()).items).toEqual([]);
   await loop.stop();
 });
 

@@ -61,13 +61,13 @@ class ClaimProtection implements RunningController {
     const finalizers = plan(claim, CLAIM_FINALIZER, () => this.#pods.lister.by("claim", key).some((pod) => usesClaim(pod, claim)));
     const isLosing = claim.metadata.deletionTimestamp !== undefined && finalizers !== undefined;
     // The cache may not show a pod yet that was given a node: its data would go while it starts.
-    if (isLosing && (await this.#live.before(claim)).some((pod) => usesClaim(pod, claim))) return undefined;
+    if (isLosing && (await this.#live.use(claim))) return undefined;
     await writeFinalizers(this.#client, RESOURCES.persistentVolumeClaims, claim, finalizers);
     return undefined;
   }
 }
 
-/** The pods of a namespace according to the server. One list serves all claims whose deletion was seen before it was asked for. */
+/** The pods of a namespace according to the server. One list frees all claims whose deletion was seen before it was asked for. */
 class LivePods {
   readonly #client: RestClient;
   /** Counts lists. */
@@ -84,12 +84,15 @@ class LivePods {
     // No claim waits for it any more.
     if (this.#seen.size === 0) this.#last = undefined;
   }
-  async before({ metadata: { namespace = "", uid } }: PersistentVolumeClaim): Promise<readonly Pod[]> {
+  async use(claim: PersistentVolumeClaim): Promise<boolean> {
+    const { namespace = "", uid } = claim.metadata;
+    const hasUser = (pods: readonly Pod[]): boolean => pods.some((pod) => usesClaim(pod, claim));
     const last = this.#last;
-    if (last?.namespace === namespace && last.turn > (this.#seen.get(uid) ?? this.#turn)) return last.pods;
+    // A user in an earlier list proves nothing: it may be gone by now, and then no further event comes for the claim.
+    if (last?.namespace === namespace && last.turn > (this.#seen.get(uid) ?? this.#turn) && !hasUser(last.pods)) return false;
     const turn = ++this.#turn;
     const { items } = await this.#client.resource<Pod>(RESOURCES.pods, namespace).list();
     this.#last = { namespace, turn, pods: items };
-    return items;
+    return hasUser(items);
   }
 }
