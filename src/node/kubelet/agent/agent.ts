@@ -5,7 +5,7 @@ import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import type { CriApi } from "../../cri/api/index.js";
 import { FIRST_ROUND_MS, FIRST_ROUNDS, LEASE_RENEW_MS, LEASE_SECONDS, RUNTIME_DOWN_MS, STATUS_MS } from "./limits.js";
 import { type Machine, secondMachineAddress } from "./machine.js";
-import { type NodeFacts, nodeLabels, nodeStatus } from "./node-object.js";
+import { advertisedChanges, type NodeFacts, nodeLabels, nodeStatus } from "./node-object.js";
 
 export interface AgentOptions {
   readonly client: RestClient;
@@ -35,8 +35,8 @@ export class NodeAgent {
   #told = "";
   #toldMs = 0;
   #podCidr: string | undefined;
-  /** As the API has them. */
-  #addresses: readonly NodeAddress[] = [];
+  /** As the API has it. */
+  #shown: NonNullable<Node["status"]> = {};
   #isReady = false;
   #runtime: (Pick<NodeFacts, "runtime" | "images"> & { readonly answeredMs: number }) | undefined;
   #rounds = 0;
@@ -95,18 +95,19 @@ export class NodeAgent {
     const nowMs = this.#o.clock.monotonicMs();
     const hasNetwork = this.#podCidr !== undefined || this.#rounds > FIRST_ROUNDS;
     this.#isReady = hasNetwork && status.conditions.every(({ type, status: is }) => type !== "Ready" || is === "True");
-    if (hasNetwork && text === this.#told && nowMs - this.#toldMs < STATUS_MS) return;
+    const advertised = advertisedChanges(this.#shown, status.capacity);
+    if (hasNetwork && text === this.#told && Object.keys(advertised).length === 0 && nowMs - this.#toldMs < STATUS_MS) return;
     const nodes = this.#o.client.resource<Node>(RESOURCES.nodes);
-    const { addresses, ...others } = status;
+    const { addresses, ...others } = { ...status, allocatable: { ...status.allocatable, ...advertised } };
     const patch = this.#o.cloud === undefined ? { ...others, addresses: this.#merged(addresses) } : others;
     const node = await nodes.patch(this.#o.name, "strategic", { status: patch }, { subresource: "status" });
-    this.#addresses = node.status?.addresses ?? [];
     this.#told = text;
     this.#toldMs = nowMs;
     await this.see(node);
   }
   /** The node as the API has it: its part of the pods' network comes a moment after it has registered, and only then it is ready. */
   async see({ spec, status }: Node): Promise<void> {
+    this.#shown = status ?? {};
     // After a silence the controller has marked its conditions as unknown, and nothing but the next report takes that back.
     for (const { type, status: shown } of status?.conditions ?? []) {
       if ((this.#since.get(type)?.status ?? shown) === shown) continue;
@@ -121,7 +122,7 @@ export class NodeAgent {
   #merged(own: readonly NodeAddress[]): readonly object[] {
     const types = new Set(own.map(({ type }) => type));
     if (types.size === own.length) return own;
-    return [{ $patch: "replace" }, ...own, ...this.#addresses.filter(({ type }) => !types.has(type))];
+    return [{ $patch: "replace" }, ...own, ...(this.#shown.addresses ?? []).filter(({ type }) => !types.has(type))];
   }
   /** Runtimes that make the pods' network themselves need the node's part of it. */
   async #usePodCidr(podCidr: string | undefined): Promise<void> {

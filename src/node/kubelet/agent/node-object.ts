@@ -47,6 +47,20 @@ export function capacityOf({ cpus, memoryBytes, diskBytes, hugePages }: Pick<Mac
   };
 }
 
+type Amounts = Readonly<Record<string, string>>;
+/**
+ * Administrators advertise extended resources in a node's capacity, and the node makes them allocatable. Returns the changes for that, as a patch.
+ * `own`: what the node counts itself.
+ */
+export function advertisedChanges(
+  { capacity = {}, allocatable = {} }: { readonly capacity?: Amounts; readonly allocatable?: Amounts },
+  own: Amounts,
+): Readonly<Record<string, string | null>> {
+  const changed = Object.entries(capacity).filter(([name, amount]) => allocatable[name] !== amount);
+  const withdrawn = Object.keys(allocatable).filter((name) => !Object.hasOwn(capacity, name) && name.includes("/"));
+  return Object.fromEntries([...changed, ...withdrawn.map((name) => [name, null] as const)].filter(([name]) => !Object.hasOwn(own, name)));
+}
+
 /** What each condition says while all is well, and while something is short. */
 const PRESSURES = [
   {

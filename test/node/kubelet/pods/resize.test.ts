@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Pod } from "../../../../src/kube/api/index.js";
+import { type Pod, RESOURCES } from "../../../../src/kube/api/index.js";
 import { MemoryCri } from "../../../kit/memory-cri.js";
 import { MovableClock } from "../../../kit/movable-clock.js";
 import { isReady, NodeApi } from "../../../kit/node-api.js";
+import { until } from "../../../kit/until.js";
 
 const clock = new MovableClock();
 const cri = new MemoryCri(() => clock.wallMs());
@@ -82,4 +83,17 @@ test.each([
     return isSettled(pod) && pod.status.resources?.limits?.["memory"] === "2Mi";
   });
   expect(cri.runs("full").at(-1)?.limits?.memoryLimitBytes).toBe(2 * 1_048_576);
+});
+
+test("an extended resource that is advertised in the node's capacity becomes allocatable, until it is withdrawn", async () => {
+  const nodes = node.client.resource(RESOURCES.nodes);
+  for (const amount of ["4", "2", null]) {
+    await nodes.patch("n1", "merge", { status: { capacity: { "example.com/dongle": amount } } }, { subresource: "status" });
+    await until(`it has ${amount}`, async () => {
+      clock.advance(10_000);
+      return ((await nodes.get("n1")).status?.allocatable?.["example.com/dongle"] ?? null) === amount;
+    });
+  }
+  const { capacity, allocatable } = (await nodes.get("n1")).status ?? {};
+  expect(allocatable?.["memory"]).not.toBe(capacity?.["memory"]);
 });
