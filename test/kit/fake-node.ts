@@ -16,6 +16,8 @@ export interface FakeNode {
   say(line: string): void;
   /** Sizes of terminals that clients told of. */
   readonly sizes: string[];
+  /** Endless commands whose clients have left. */
+  readonly ended: string[];
   /** Commands that wait for their client to leave. */
   running(): number;
   /** Breaks all connections, as a node does that loses its network. */
@@ -25,6 +27,7 @@ export interface FakeNode {
 
 export async function startFakeNode(ca: string): Promise<FakeNode> {
   const sizes: string[] = [];
+  const ended: string[] = [];
   const hanging = new Set<ProcessStreams>();
   const followers = new Set<PassThrough>();
   const program = createServer((socket) => {
@@ -53,7 +56,7 @@ export async function startFakeNode(ca: string): Promise<FakeNode> {
       }
       return out;
     },
-    exec: (_ref, command, streams) => (command[0] === "hang" ? hang(streams, hanging) : script(command, streams, sizes)),
+    exec: (_ref, command, streams) => (command[0] === "hang" ? hang(streams, hanging) : script(command, streams, { sizes, ended })),
     attach: async (_ref, { stdout, stdin }) => {
       stdout?.write("attached\n");
       if (stdin !== undefined) for await (const bytes of stdin) stdout?.write(bytes);
@@ -70,6 +73,7 @@ export async function startFakeNode(ca: string): Promise<FakeNode> {
     server,
     port,
     sizes,
+    ended,
     running: () => hanging.size,
     cut: network.cut,
     say: (line) => {
@@ -121,7 +125,11 @@ async function hang(streams: ProcessStreams, all: Set<ProcessStreams>): Promise<
 }
 
 /** The commands that it has. */
-async function script(command: readonly string[], streams: ProcessStreams, sizes: string[]): Promise<CommandEnd> {
+async function script(
+  command: readonly string[],
+  streams: ProcessStreams,
+  { sizes, ended }: Pick<FakeNode, "sizes" | "ended">,
+): Promise<CommandEnd> {
   const [name, ...words] = command;
   streams.onResize(({ width, height }) => sizes.push(`${width}x${height}`));
   switch (name) {
@@ -139,6 +147,14 @@ async function script(command: readonly string[], streams: ProcessStreams, sizes
           if (streams.stdout?.write(bytes) === false) await new Promise((taken) => streams.stdout?.once("drain", taken));
       return { kind: "exited", code: 0 };
     }
+    case "yes":
+      // A process writes for a moment after its client has left.
+      for (let late = 0; late < 3; late += Number(streams.signal.aborted)) {
+        streams.stdout?.write("y\n");
+        await new Promise(setImmediate);
+      }
+      ended.push("yes");
+      return { kind: "exited", code: 137 };
     default:
       return { kind: "failed", message: `${name}: no such command` };
   }

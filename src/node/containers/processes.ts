@@ -66,6 +66,7 @@ export class Processes {
     connectOutput(child.stdout, streams.stdout);
     connectOutput(child.stderr, streams.stderr);
     streams.signal.addEventListener("abort", running.kill, { once: true });
+    if (streams.signal.aborted) running.kill();
     try {
       return await running.ended;
     } finally {
@@ -91,6 +92,7 @@ export class Processes {
     connectOutput(bridge.stderr, streams.stderr);
     const leave = (): void => signalChild(bridge, "SIGKILL");
     streams.signal.addEventListener("abort", leave, { once: true });
+    if (streams.signal.aborted) leave();
     await ended;
     streams.signal.removeEventListener("abort", leave);
     if (bridge.stdin !== null) streams.stdin?.unpipe(bridge.stdin);

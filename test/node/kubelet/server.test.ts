@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { get } from "node:https";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { utf8 } from "../../../src/lib/base/index.js";
@@ -111,6 +112,19 @@ describe("commands over WebSocket", () => {
     expect(await webSocket(`${base}${EXEC}&command=echo`, KNOWN, ["v9.channel.k8s.io"])).toMatchObject({ kind: "refused", code: 403 });
     expect(await webSocket(`${base}/exec/default/web/main?command=echo`, KNOWN, ["v5.channel.k8s.io"])).toMatchObject({ code: 400 });
   });
+  test.each(["end", "destroy"])(
+    "a client that leaves in the middle of the output (%s) ends the command, and nothing else",
+    async (leave) => {
+      const headers = { upgrade: "websocket", "sec-websocket-version": "13", "sec-websocket-key": "x" };
+      const answer = await upgrade(`${base}${EXEC}&command=yes`, KNOWN, { ...headers, "sec-websocket-protocol": "v5.channel.k8s.io" });
+      if (answer.kind !== "upgraded") throw new Error("not upgraded");
+      node.ended.length = 0;
+      await once(answer.socket, "data");
+      answer.socket.on("error", () => {})[leave]();
+      await until("the command ends", () => node.ended.includes("yes"));
+      expect((await fetched("/healthz", KNOWN)).code).toBe(200);
+    },
+  );
   test("who breaks the protocol is cut off, and the node lives on", async () => {
     const answer = await upgrade(`${base}${EXEC}&input=1&command=cat`, KNOWN, {
       upgrade: "websocket",

@@ -24,7 +24,6 @@ export class Feed {
   constructor(parts: OneFeed) {
     this.#parts = parts;
     const { socket, master, version, nowMs } = parts;
-    socket.on("error", () => {});
     socket.on("data", (message: Bytes) => this.#order(message));
     socket.on("end", () => this.close());
     socket.on("drain", () => {

@@ -44,6 +44,8 @@ export class WebSocketStream extends Duplex {
     this.#reader = new WebSocketReader({ from: "client", ...(options.bytesMax === undefined ? {} : { bytesMax: options.bytesMax }) });
     socket.on("data", (chunk: Bytes) => this.#receive(chunk));
     socket.on("error", () => {});
+    // Its end tells of a failure too: without a listener the error would end the process.
+    this.on("error", () => {});
     socket.once("close", () => this.destroy());
     socket.once("end", () => {
       if (!this.readableEnded) this.push(null);

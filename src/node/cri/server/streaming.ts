@@ -162,6 +162,7 @@ function servePorts(socket: Duplex, connect: (port: number) => Promise<Duplex>):
 async function forward(client: Duplex, connecting: Promise<Duplex>, fail: (error: Error) => void): Promise<void> {
   try {
     const target = await connecting;
+    if (client.destroyed) return void target.destroy();
     client.once("close", () => target.destroy());
     target.on("error", fail);
     client.pipe(target);

@@ -171,7 +171,6 @@ function overChannels({ request, socket, head }: Upgrading, wanted: Wanted): Ope
   const isBase64 = protocol.includes("base64");
   const open = async (): Promise<Opened> => {
     const messages = new WebSocketStream(socket, head, { text: isBase64 });
-    messages.on("error", () => {});
     return channelCommand(messages, wanted, { isBase64, isJson: /^v[45]/.test(protocol) });
   };
   return { kind: "accepted", headers, open };
@@ -185,8 +184,9 @@ function channelCommand(
   const gone = new AbortController();
   const resizes = new Resizes();
   const stdin = wanted.stdin ? new PassThrough() : undefined;
+  // What a client that has left does not take is dropped: the command may write until it is ended.
   const output = (channel: number): Writable =>
-    new Writable({ write: (chunk: Bytes, _encoding, done) => void messages.write(tagged(channel, chunk, isBase64), done) });
+    new Writable({ write: (chunk: Bytes, _encoding, done) => void messages.write(tagged(channel, chunk, isBase64), () => done()) });
   const stdout = wanted.stdout ? output(CHANNEL.stdout) : undefined;
   const stderr = wanted.stderr && !wanted.tty ? output(CHANNEL.stderr) : undefined;
   messages.on("close", () => gone.abort());

@@ -35,7 +35,6 @@ export function servePortForward(upgrading: Upgrading, ports: readonly number[],
   if (protocol === CHANNELS && (ports.length === 0 || ports.length > PORTS_MAX)) return refuse("ports are missing or too many");
   return switchProtocol(upgrading, headers, () => {
     const messages = new WebSocketStream(socket, head);
-    messages.on("error", () => {});
     if (protocol === TUNNEL) overSpdy(messages, pod);
     else overChannels(messages, ports, pod);
   });
@@ -81,6 +80,7 @@ async function joined(client: Duplex, connecting: Promise<Duplex>, failed: (why:
     client.end();
     return;
   }
+  if (client.destroyed) return void target.destroy();
   await new Promise<void>((resolve) => {
     target.on("error", (error) => {
       failed(error.message);
@@ -115,6 +115,7 @@ function overChannels(messages: WebSocketStream, ports: readonly number[], pod: 
     const output = new Writable({ write: (chunk: Bytes, _encoding, done) => send(2 * i, chunk, done) });
     pod.connect(port).then(
       (target) => {
+        if (messages.destroyed) return void target.destroy();
         messages.once("close", () => target.destroy());
         input.pipe(target);
         pipeline(target, output, (error) => {
