@@ -169,15 +169,21 @@ const CHECKS: Readonly<Record<string, Check>> = {
 };
 
 /** A kubelet writes only what belongs to its node. The authorizer cannot see what is in an object; this does. */
-export const nodeRestriction = (parts: RestrictionParts): AdmissionPlugin => ({
-  name: "NodeRestriction",
-  concerns: ({ row }) => `${row.group}/${row.resource}` in CHECKS,
-  admit: async (request) => {
+export function nodeRestriction(parts: RestrictionParts): AdmissionPlugin {
+  const check = async (request: AdmissionRequest): Promise<void> => {
     const node = nodeOf(request.user);
     if (node === undefined) return;
     const { group, resource } = request.row;
     const user = JSON.stringify(request.user.name);
     const fault = node === "" ? `could not determine node from user ${user}` : await CHECKS[`${group}/${resource}`]?.(node, request, parts);
     if (fault !== undefined) throw forbidden({ group, resource }, request.name, fault);
-  },
-});
+  };
+  return {
+    name: "NodeRestriction",
+    concerns: ({ row }) => `${row.group}/${row.resource}` in CHECKS,
+    admit: (request) => (request.operation === "DELETE" && isSlices(request) ? undefined : check(request)),
+    // Only this phase has the object that is deleted, also for each one of a collection.
+    validate: (request) => (request.operation === "DELETE" && isSlices(request) ? check(request) : undefined),
+  };
+}
+const isSlices = ({ row }: AdmissionRequest): boolean => row.resource === "resourceslices";

@@ -136,6 +136,19 @@ describe("a kubelet writes", () => {
     });
   });
 
+  test("deletions of its own ResourceSlices, one by one and as a collection", async () => {
+    const [node, admin, path] = [asNode(cluster, "n1"), askerOf(cluster.client), "/apis/resource.k8s.io/v1/resourceslices"];
+    for (const [name, nodeName] of Object.entries({ first: "n1", second: "n1", theirs: "n2" })) {
+      const spec = { driver: "gpu.example", nodeName, pool: { name: nodeName, generation: 1, resourceSliceCount: 2 } };
+      await admin.request("POST", path, { metadata: { name }, spec });
+    }
+    await node.request("DELETE", `${path}/first`);
+    await node.request("DELETE", `${path}?fieldSelector=spec.nodeName%3Dn1`);
+    for (const tail of ["/theirs", "?fieldSelector=spec.nodeName%3Dn2"])
+      expect(await refusalOf(node.request("DELETE", path + tail))).toMatchObject({ code: 403 });
+    expect(await admin.request("GET", path)).toMatchObject({ items: [{ metadata: { name: "theirs" } }] });
+  });
+
   test("tokens for its own pods and what they ask for", async () => {
     const node = asNode(cluster, "n1");
     const { metadata } = (await askerOf(cluster.client).request("GET", `${NS}/pods/mine`)) as { metadata: { uid: string } };
