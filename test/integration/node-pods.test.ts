@@ -2,7 +2,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { cgroups } from "../../src/lib/host/cgroups/index.js";
 import { lacks } from "../kit/needs.js";
 import { missingForNodeCluster, NodeCluster, pod } from "../kit/node-cluster.js";
@@ -128,14 +128,19 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     const group = await groupOf("held");
     // Version 1 refuses a quota below that of a child.
     await cgroups.limit(`${group}/left`, { cpuShares: 2, cpuQuotaMicros: 50_000 });
+    const sleeper = spawn("sleep", ["1000"]);
+    onTestFinished(() => void sleeper.kill());
+    await cgroups.adopt(sleeper.pid, `${group}/left`);
     const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
     await cluster.kubectl("patch", "pod", "held", "--subresource=resize", "-p", smaller);
     const progress = (): Promise<string> =>
       cluster.kubectl("get", "pod", "held", "-o", 'jsonpath={.status.conditions[?(@.type=="PodResizeInProgress")]}');
     await until("the refusal is in the status", async () => (await progress()).includes("EINVAL"));
-    await cgroups.remove(`${group}/left`);
+    // Its group stays, as that of a container that has ended.
+    sleeper.kill();
     await until("the resize is over", async () => (await progress()) === "");
     expect(cgroups.limits(group)?.cpuQuotaMicros).toBe(20_000);
+    await cgroups.remove(`${group}/left`);
     await cluster.kubectl("delete", "pod", "held", "--now");
   });
 

@@ -130,6 +130,16 @@ export class Cgroups {
     }
   }
 
+  /** Version 1 refuses a quota below that of a child, even of one without processes. Takes the quota from those that are in the way. */
+  async liftIdleQuotas(path: string, quotaMicros: number): Promise<void> {
+    if (this.isVersion2) return;
+    for (const child of this.below(path).map((name) => join(path, name))) {
+      if ((this.limits(child)?.cpuQuotaMicros ?? 0) <= quotaMicros || this.processes(child).length > 0) continue;
+      // It may have been removed meanwhile. Any other failure shows when the parent's quota is set.
+      await writeFile(join(this.#root, "cpu", child, "cpu.cfs_quota_us"), "-1").catch(() => {});
+    }
+  }
+
   /** What a group has, as `limit` gives it; undefined: there is no such group. */
   limits(path: string): GroupLimits | undefined {
     const read = (controller: string, file: string): string =>

@@ -19,5 +19,3 @@ export const LOG_MESSAGE_LINES_MAX = 80;
 export const STOP_SECONDS_MIN = 2;
 /** How long a command that cannot be started is told, before the container waits as one that crashes. Ours: a kubelet does at its next sync. */
 export const START_TOLD_MS = 2_000;
-/** How long the kernel may take to forget a control group that was removed. */
-export const GROUP_SETTLE_MS = 1_000;

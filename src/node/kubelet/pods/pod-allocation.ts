@@ -1,5 +1,4 @@
 import type { Pod, ResourceRequirements } from "../../../kube/api/index.js";
-import { pause } from "../../../kube/client/index.js";
 import {
   type Allocation,
   allocationIn,
@@ -16,7 +15,6 @@ import { containersOf, ownResources, resourcesOf, wholeOf } from "../config/inde
 import { refuseUnder } from "../eviction/index.js";
 import type { ResizeView } from "../plan/index.js";
 import { type NodeContext, tell } from "./context.js";
-import { GROUP_SETTLE_MS } from "./limits.js";
 import { checkUsage, isLowered } from "./memory-limit.js";
 import type { RuntimeView } from "./observer.js";
 
@@ -144,15 +142,10 @@ export class PodAllocation {
   /** The last step of a resize. */
   async applyToGroup(pod: Pod): Promise<void> {
     const [allocation, given] = [this.#given, this.of(pod)];
-    const { groups, clock } = this.#context;
-    const again = async (): Promise<void> => {
-      // With cgroup v1, the quota of a container that has just ended still counts for a moment.
-      await pause(clock, GROUP_SETTLE_MS);
-      if (this.#given === allocation) await groups.resize(given);
-    };
+    const { groups } = this.#context;
     await this.#attempt(given, async () => {
       groups.checkMemory(given);
-      await groups.resize(given).catch(again);
+      await groups.resize(given);
     });
     if (this.#given === allocation) this.#isGroupBehind = false;
   }

@@ -71,7 +71,11 @@ export class PodGroups {
   /** When its containers have their new limits. Rejects if the kernel refuses. */
   resize(pod: Pod): Promise<void> {
     return this.#alone("update", async () => {
-      if (this.#maker.limits(this.pathOf(pod)) !== undefined) await this.#set(pod, wholeLimitsOf(pod));
+      const [path, limits] = [this.pathOf(pod), wholeLimitsOf(pod)];
+      if (this.#maker.limits(path) === undefined) return;
+      // The group of a container that has ended stays until the container is removed.
+      if (limits.cpuQuotaMicros !== undefined) await cgroups.liftIdleQuotas(path, limits.cpuQuotaMicros);
+      await this.#set(pod, limits);
     });
   }
   /** Throws if the pod's new limit is lower than what its group uses. */
