@@ -122,27 +122,30 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     await until("the groups are gone", async () => cgroups.limits(dirname(sure)) === undefined);
   });
 
-  test.skipIf(cgroups.isVersion2)("are being resized until the kernel has taken the new limit of the whole pod", async () => {
-    await cluster.apply(pod("held", { command: ["sleep", "1000"] }, { spec: { resources: { limits: { cpu: "500m" } } } }));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/held", "--timeout=30s");
-    const group = await groupOf("held");
-    // Version 1 refuses a quota below that of a child.
-    await cgroups.limit(`${group}/left`, { cpuShares: 2, cpuQuotaMicros: 50_000 });
-    const sleeper = spawn("sleep", ["1000"]);
-    onTestFinished(() => void sleeper.kill());
-    await cgroups.adopt(sleeper.pid, `${group}/left`);
-    const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
-    await cluster.kubectl("patch", "pod", "held", "--subresource=resize", "-p", smaller);
-    const progress = (): Promise<string> =>
-      cluster.kubectl("get", "pod", "held", "-o", 'jsonpath={.status.conditions[?(@.type=="PodResizeInProgress")]}');
-    await until("the refusal is in the status", async () => (await progress()).includes("EINVAL"));
-    // Its group stays, as that of a container that has ended.
-    sleeper.kill();
-    await until("the resize is over", async () => (await progress()) === "");
-    expect(cgroups.limits(group)?.cpuQuotaMicros).toBe(20_000);
-    await cgroups.remove(`${group}/left`);
-    await cluster.kubectl("delete", "pod", "held", "--now");
-  });
+  test.skipIf(lacks(cgroups.isVersion2 ? "needs cgroup v1" : undefined))(
+    "are being resized until the kernel has taken the new limit of the whole pod",
+    async () => {
+      await cluster.apply(pod("held", { command: ["sleep", "1000"] }, { spec: { resources: { limits: { cpu: "500m" } } } }));
+      await cluster.kubectl("wait", "--for=condition=Ready", "pod/held", "--timeout=30s");
+      const group = await groupOf("held");
+      // Version 1 refuses a quota below that of a child.
+      await cgroups.limit(`${group}/left`, { cpuShares: 2, cpuQuotaMicros: 50_000 });
+      const sleeper = spawn("sleep", ["1000"]);
+      onTestFinished(() => void sleeper.kill());
+      await cgroups.adopt(sleeper.pid, `${group}/left`);
+      const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
+      await cluster.kubectl("patch", "pod", "held", "--subresource=resize", "-p", smaller);
+      const progress = (): Promise<string> =>
+        cluster.kubectl("get", "pod", "held", "-o", 'jsonpath={.status.conditions[?(@.type=="PodResizeInProgress")]}');
+      await until("the refusal is in the status", async () => (await progress()).includes("EINVAL"));
+      // Its group stays, as that of a container that has ended.
+      sleeper.kill();
+      await until("the resize is over", async () => (await progress()) === "");
+      expect(cgroups.limits(group)?.cpuQuotaMicros).toBe(20_000);
+      await cgroups.remove(`${group}/left`);
+      await cluster.kubectl("delete", "pod", "held", "--now");
+    },
+  );
 
   test("have the image's volumes, take long commands, and become unready while they terminate", async () => {
     const readinessProbe = { exec: { command: ["ls", "/ready"] }, periodSeconds: 1, failureThreshold: 1 };
