@@ -132,7 +132,7 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
       await cgroups.limit(`${group}/left`, { cpuShares: 2, cpuQuotaMicros: 50_000 });
       const sleeper = spawn("sleep", ["1000"]);
       onTestFinished(() => void sleeper.kill());
-      await cgroups.adopt(sleeper.pid, `${group}/left`);
+      await cgroups.adopt(Number(sleeper.pid), `${group}/left`);
       const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
       await cluster.kubectl("patch", "pod", "held", "--subresource=resize", "-p", smaller);
       const progress = (): Promise<string> =>

@@ -49,6 +49,7 @@ const rule = (i: number): ServiceRule => {
     inside,
     outside: keepsClient ? target() : inside,
     outsideFromHere: inside,
+    serving: [],
     keepsClient,
     affinitySeconds: pick([0, 60]),
   };

@@ -29,7 +29,7 @@ const rule = (backends: readonly string[], more: Partial<ServiceRule> = {}): Ser
     protocol: "tcp",
     port: 80,
     clusterIp: SERVICE,
-    ...{ externalIps: [], balancerIps: [], sourceRanges: [], nodePort: undefined, keepsClient: false, affinitySeconds: 0 },
+    ...{ externalIps: [], balancerIps: [], sourceRanges: [], nodePort: undefined, serving: [], keepsClient: false, affinitySeconds: 0 },
     ...{ inside: target, outside: target, outsideFromHere: target },
     ...more,
   };

@@ -121,7 +121,7 @@ describe("rules of services", () => {
   });
 
   test("flows of UDP may go on to every endpoint that answers, whichever gets new clients", () => {
-    const port = { name: "names", protocol: "UDP", port: 53 };
+    const port = { name: "names", protocol: "UDP", port: 53, targetPort: 53 } as const;
     const made = rule({ ports: [port], internalTrafficPolicy: "Local" }, [slice([ending, gone, { nodeName: "n1" }, {}], port)]);
     expect([ends(made?.inside), ends({ kind: "to", backends: made?.serving ?? [] })]).toEqual(["3", "1 3 4"]);
   });

@@ -322,7 +322,7 @@ describe.skipIf(lacks(missing)).each(places)("containers %s", (_, overSocket) =>
 
   test("a client leaves at the end of its input if the container's stays open, and all of it arrives", async () => {
     const bytes = 1_000_000;
-    const id = await start(`head -c ${2 * bytes} | tee /tmp/got && test $(wc -c < /tmp/got) = ${2 * bytes}`, { stdin: true });
+    const id = await start(`cd /tmp && head -c ${2 * bytes} | tee got && test $(wc -c < got) = ${2 * bytes}`, { stdin: true });
     for (const letter of "ab") await machine.runtime.attach(id, streams(new PassThrough().end(`${letter}\n`.repeat(bytes / 2))));
     expect(await end(id)).toMatchObject({ exitCode: 0 });
   });

@@ -18,7 +18,7 @@ const missingXfs = () => (readFileSync("/proc/filesystems", "utf8").includes("xf
 const run = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: "utf8", stdio: "pipe" }).trim();
 
 /** A volume on a new device, and its claim. `start` gives the content of the device's first bytes. */
-function disk({ fsType, mebibytes = 16, start = Buffer.alloc(0), ...spec } = {}) {
+function disk({ fsType = "", mebibytes = 16, start = Buffer.alloc(0), mountOptions = [] as string[] } = {}) {
   const root = mkdtempSync(join(tmpdir(), "disks-"));
   const file = join(root, "disk");
   writeFileSync(file, start);
@@ -29,7 +29,7 @@ function disk({ fsType, mebibytes = 16, start = Buffer.alloc(0), ...spec } = {})
     run("losetup", "--detach", device);
   });
   const capacity = { storage: `${mebibytes}Mi` };
-  const volume = { metadata: { name: "v" }, spec: { local: { path: device, fsType }, capacity, ...spec } };
+  const volume = { metadata: { name: "v" }, spec: { local: { path: device, fsType }, capacity, mountOptions } };
   const claim = { metadata: { name: "c" }, spec: { volumeName: "v" }, status: { capacity } };
   const resource = {
     get: async (name: string) => (name === "v" ? volume : claim),

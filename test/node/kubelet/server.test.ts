@@ -112,7 +112,7 @@ describe("commands over WebSocket", () => {
     expect(await webSocket(`${base}${EXEC}&command=echo`, KNOWN, ["v9.channel.k8s.io"])).toMatchObject({ kind: "refused", code: 403 });
     expect(await webSocket(`${base}/exec/default/web/main?command=echo`, KNOWN, ["v5.channel.k8s.io"])).toMatchObject({ code: 400 });
   });
-  test.each(["end", "destroy"])(
+  test.each(["end", "destroy"] as const)(
     "a client that leaves in the middle of the output (%s) ends the command, and nothing else",
     async (leave) => {
       const headers = { upgrade: "websocket", "sec-websocket-version": "13", "sec-websocket-key": "x" };

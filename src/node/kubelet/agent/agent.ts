@@ -36,7 +36,7 @@ export class NodeAgent {
   #toldMs = 0;
   #podCidr: string | undefined;
   /** As the API has it. */
-  #shown: NonNullable<Node["status"]> = {};
+  #shown: Partial<Node["status"]> = {};
   #isReady = false;
   #runtime: (Pick<NodeFacts, "runtime" | "images"> & { readonly answeredMs: number }) | undefined;
   #rounds = 0;

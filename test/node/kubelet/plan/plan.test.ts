@@ -45,7 +45,7 @@ const observedOf = (runs: readonly (readonly [string, readonly ContainerRun[]])[
   runs: new Map(runs),
   refusals: new Map(),
   probes: new Map(),
-  resize: { applied: new Map(), appliedWhole: new Map(), pending: undefined, error: undefined },
+  resize: { applied: new Map(), appliedWhole: new Map(), isGroupBehind: false, pending: undefined, error: undefined },
   rejection: undefined,
   end: undefined,
   operations: { isSandboxBusy: false, starting: undefined, isPulling: false, stopping: new Map(), resizing: new Set() },
@@ -135,6 +135,7 @@ describe("a resize of the whole pod", () => {
   const resize = {
     applied: new Map(),
     appliedWhole: new Map([["a-0", { limits: { memory: "1Mi" } }]]),
+    isGroupBehind: false,
     pending: undefined,
     error: undefined,
   };
@@ -284,6 +285,7 @@ describe("a container with other resources than it has", () => {
     const resize = {
       applied: new Map([["a-0", { limits: { memory: "1Mi" } }]]),
       appliedWhole: new Map(),
+      isGroupBehind: false,
       pending: undefined,
       error: undefined,
     };

@@ -68,7 +68,7 @@ test.each([
   ["the pod's", (memory: string) => ({ resources: { requests: { memory: "1Ki" }, limits: { memory } } })],
 ])("a container keeps running when %s memory limit is to go below its usage, and takes one above", async (whose, specOf) => {
   const name = whose === "its own" ? "own" : "whole";
-  const first: { containers?: object[] } = specOf("20Mi");
+  const first: { containers?: object[]; resources?: object } = specOf("20Mi");
   await node.create(name, { ...first, containers: [{ name: "full", image: "i", ...first.containers?.[0] }] });
   await node.untilPod(name, "runs", isReady);
   const limit = (memory: string) => node.pods().patch(name, "strategic", { spec: specOf(memory) }, { subresource: "resize" });
