@@ -5,3 +5,5 @@ export const CRASH_PAUSE_MS_MAX = 300_000;
 export const HEALTHY_RUN_MS = 600_000;
 /** The least that a container gets to stop. Source: the kubelet. */
 export const GRACE_SECONDS_MIN = 2;
+/** How long the status may still show a container that is being replaced. Source: how often a kubelet lists its containers. */
+export const REPLACE_MS_MAX = 1_000;

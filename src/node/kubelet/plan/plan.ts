@@ -3,7 +3,7 @@ import { formatQuantity, type JsonObject, podAmounts, secondsText } from "../../
 import { containersOf, podText } from "../config/index.js";
 import { conditionsOf, type Resize, type Standing } from "./conditions.js";
 import { containerStatus, isResized, probesOf, resizedOf, runsOf } from "./containers.js";
-import { GRACE_SECONDS_MIN } from "./limits.js";
+import { GRACE_SECONDS_MIN, REPLACE_MS_MAX } from "./limits.js";
 import { isOutdated, leftOut, mayRestartAll, restartAllMs } from "./restart-all.js";
 import { crashesAfter, crashRefusal, isAhead, isOfOtherImage, isRestarted, isSidecar, restartMs } from "./restarts.js";
 import type { ContainerRun, Observed, PodAction, PodPlan } from "./types.js";
@@ -14,7 +14,17 @@ export function planPod(pod: Pod, observed: Observed, nowMs: number): PodPlan {
   const next = runActions(pod, observed, nowMs);
   const end = endOf(pod, observed) ?? deadlineOf(pod, observed, next, nowMs);
   const { actions, wakeMs } = end === undefined ? next : endActions(pod, observed, end, nowMs);
-  return { status: statusOf(pod, observed, end, nowMs), actions, wakeMs: earliest(wakeMs, deadlineMs(pod, nowMs)) };
+  const quietMs = end === undefined ? replacingUntilMs(pod, observed, nowMs) : undefined;
+  const status = quietMs === undefined ? statusOf(pod, observed, end, nowMs) : undefined;
+  return { status, actions, wakeMs: earliest(earliest(wakeMs, quietMs), deadlineMs(pod, nowMs)) };
+}
+/** A kubelet replaces a container whose image has changed in one step, and reports no state in between. Here a replacement that takes long shows. */
+function replacingUntilMs(pod: Pod, observed: Observed, nowMs: number): number | undefined {
+  const times = containersOf(pod).flatMap((c) => {
+    const [run] = runsOf(observed, c.name);
+    return run?.state === "exited" && isOfOtherImage(c, run) ? run.finishedMs + REPLACE_MS_MAX : [];
+  });
+  return times.find((atMs) => atMs > nowMs && atMs - nowMs <= REPLACE_MS_MAX);
 }
 interface Steps {
   readonly actions: readonly PodAction[];

@@ -124,6 +124,13 @@ describe("rules by exit code", () => {
   });
 });
 
+test("a container whose image has changed shows as not ready only if its replacement takes more than a second", () => {
+  const pod = podOf({ containers: [{ name: "a", image: "other" }] });
+  const observed = observedOf([runOf("a", 0, { finishedMs: NOW_MS })]);
+  expect(planPod(pod, observed, NOW_MS + 10)).toMatchObject({ status: undefined, actions: [{ kind: "start" }], wakeMs: NOW_MS + 1_000 });
+  expect(planPod(pod, observed, NOW_MS + 1_000).status?.containerStatuses).toMatchObject([{ ready: false }]);
+});
+
 test("PodScheduled has the generation that the node has seen, and keeps its time", () => {
   const scheduled = { type: "PodScheduled", status: "True", lastTransitionTime: "2025-12-31T00:00:00Z" };
   const pod = podOf({}, { metadata: { generation: 3 }, status: { conditions: [scheduled] } });
@@ -317,7 +324,7 @@ describe("a pod that its node evicts", () => {
 
 test("a container that crashes does not have to wait for its new image", () => {
   const pod = podOf({ containers: [{ name: "a", image: "better" }] });
-  const plan = planPod(pod, observedOf([runOf("a", 1, { crashes: 5 })]), NOW_MS);
+  const plan = planPod(pod, observedOf([runOf("a", 1, { crashes: 5, finishedMs: NOW_MS - 2_000 })]), NOW_MS);
   expect(plan.actions).toMatchObject([{ kind: "start", container: "a", crashes: 0 }]);
   expect(stateOf(plan)).toBe("exit 1");
 });
