@@ -1,6 +1,6 @@
 // Local volumes whose path is a block device, on loop devices.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, statfsSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, statfsSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -19,13 +19,16 @@ const run = (program: string, ...args: string[]): string => execFileSync(program
 
 /** A volume on a new device, and its claim. `start` gives the content of the device's first bytes. */
 function disk({ fsType = "", mebibytes = 16, start = Buffer.alloc(0), mountOptions = [] as string[] } = {}) {
-  const root = mkdtempSync(join(tmpdir(), "disks-"));
+  const real = mkdtempSync(join(tmpdir(), "disks-"));
+  // The kernel lists mounts by their real paths.
+  const root = join(real, "link");
+  symlinkSync(real, root);
   const file = join(root, "disk");
   writeFileSync(file, start);
   truncateSync(file, mebibytes * MIB);
   const device = run("losetup", "--find", "--show", file);
   onTestFinished(async () => {
-    await removePodFolder(root);
+    await removePodFolder(real);
     run("losetup", "--detach", device);
   });
   const capacity = { storage: `${mebibytes}Mi` };

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
-import { type FileHandle, lstat, mkdir, readFile, rm, rmdir, writeFile } from "node:fs/promises";
-import { dirname, sep } from "node:path";
+import { type FileHandle, lstat, mkdir, readFile, realpath, rm, rmdir, writeFile } from "node:fs/promises";
+import { basename, dirname, join, sep } from "node:path";
 import { promisify } from "node:util";
 import { pathOfOpened } from "./open-inside.js";
 
@@ -12,7 +12,8 @@ export async function removePodFolder(root: string): Promise<void> {
   await rm(root, { recursive: true, force: true });
 }
 /** When nothing runs any more that uses them. */
-export async function unmountBelow(root: string): Promise<void> {
+export async function unmountBelow(folder: string): Promise<void> {
+  const root = await realpath(folder).catch(() => folder);
   await unmountParts(root);
   for (const path of await mountsBelow(root)) await run("umount", [path]);
 }
@@ -63,11 +64,17 @@ export async function mountHugePages(path: string, pageSize: string): Promise<vo
 
 export const isMounted = async (path: string): Promise<boolean> => (await mountsBelow(path)).includes(path);
 
-/** The deepest first. */
+/** The deepest first. The kernel names them without the links that lead to `root`: one that was missed would be emptied with the pod's folder. */
 async function mountsBelow(root: string): Promise<readonly string[]> {
+  // Not `root` itself, which may be the mount of a server that does not answer.
+  const parent = await realpath(dirname(root)).catch(() => dirname(root));
+  const real = join(parent, basename(root));
   const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");
   const paths = lines.map((line) =>
     (line.split(" ")[4] ?? "").replace(/\\(\d{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8))),
   );
-  return paths.filter((path) => path === root || path.startsWith(root + sep)).sort((a, b) => b.length - a.length);
+  return paths
+    .filter((path) => path === real || path.startsWith(real + sep))
+    .map((path) => root + path.slice(real.length))
+    .sort((a, b) => b.length - a.length);
 }
