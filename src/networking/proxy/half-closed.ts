@@ -6,7 +6,7 @@ const CLOSE_WAIT_SECONDS = 3_600;
 
 /**
  * The kernel forgets a half-closed connection after a silent minute, and with it how its addresses are translated: an answer that comes later is lost.
- * A longer time that somebody has set stays.
+ * An existing larger value is not lowered.
  */
 export async function keepHalfClosed(network: NodeNetwork): Promise<void> {
   const { stdout } = await network.run(["cat", FILE]);

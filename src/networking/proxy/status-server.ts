@@ -28,7 +28,7 @@ export class StatusServer {
     this.#options = options;
   }
 
-  /** If the port is taken, no other stands in: nobody would look there, and the kubelet has the same metrics. */
+  /** There is no fallback port: scrapers expect this one, and the kubelet serves the same metrics. */
   open(port: number): Promise<void> {
     this.#opening ??= this.#open(port);
     return this.#opening;
