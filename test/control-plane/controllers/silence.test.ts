@@ -11,7 +11,7 @@ const node = (taints: readonly object[]): Node =>
 
 test("taints that put pods out are taken back when no node is heard", () => {
   const [stays, evicts] = ["NoSchedule", "NoExecute"].map((effect) => ({ key: UNREACHABLE, effect }));
-  const heard = { cutOff: false, mayEvict: () => true };
+  const heard = { cutOff: false, isCheck: true, mayEvict: () => true };
   expect(taintPlan(node([]), "now", heard).taints).toMatchObject([stays, evicts]);
   expect(taintPlan(node([stays as object, evicts as object]), "now", { ...heard, cutOff: true }).taints).toEqual([stays]);
   expect(taintPlan(node([stays as object]), "now", { ...heard, cutOff: true }).taints).toBeUndefined();
@@ -69,4 +69,17 @@ test("when all nodes fall silent nothing is evicted; when one is heard again, th
     return pod === undefined || pod.metadata.deletionTimestamp !== undefined;
   });
   expect(await evicting("b")).toBe(false);
+});
+
+test("a taint that evicts, set by hand on a ready node, lasts until the next check", async () => {
+  await nodes().create({ metadata: { name: "c" } } as Thing);
+  await beat("c");
+  const taint = () => nodes().patch("c", "merge", { spec: { taints: [{ key: UNREACHABLE, effect: "NoExecute" }] } });
+  await taint();
+  await cluster.until(async () => !(await evicting("c")), "7s");
+  await taint();
+  await cluster.advance("3s");
+  expect(await evicting("c")).toBe(true);
+  await cluster.advance("4s");
+  expect(await evicting("c")).toBe(false);
 });

@@ -53,17 +53,19 @@ const same = (a: Pick<Taint, "key" | "effect">, b: Pick<Taint, "key" | "effect">
 interface TaintPlan {
   /** The whole list that the node should have; undefined: it has it. */
   readonly taints: readonly Taint[] | undefined;
-  /** An evicting taint is due, but the eviction rate did not allow it yet. */
+  /** An evicting taint has to be added or removed later: the eviction rate did not allow it, or no check is due. */
   readonly held: boolean;
 }
 interface Evictions {
   /** No node of the cluster sends heartbeats. Then this controller is cut off, and taints that evict pods are removed. */
   readonly cutOff: boolean;
+  /** Whether this is a check of the node's health. Only those remove evicting taints from a ready node (monitorNodeHealth). */
+  readonly isCheck: boolean;
   /** Called only if an evicting taint would be added. */
   readonly mayEvict: () => boolean;
 }
 /** Taints of others are left alone. */
-export function taintPlan(node: Node, now: string, { cutOff, mayEvict }: Evictions): TaintPlan {
+export function taintPlan(node: Node, now: string, { cutOff, isCheck, mayEvict }: Evictions): TaintPlan {
   const has = node.spec?.taints ?? [];
   const meant = wanted(node);
   const want = cutOff ? meant.filter((t) => t.effect !== "NoExecute") : meant;
@@ -76,8 +78,10 @@ export function taintPlan(node: Node, now: string, { cutOff, mayEvict }: Evictio
     if (taint.effect === "NoExecute" && !evicts && !mayEvict()) held = true;
     else added.push({ ...taint, timeAdded: now });
   }
-  const kept = has.filter((t) => !OURS.has(t.key) || want.some((w) => same(w, t)));
-  return { taints: added.length === 0 && kept.length === has.length ? undefined : [...kept, ...added], held };
+  const stale = has.filter((t) => OURS.has(t.key) && !want.some((w) => same(w, t)));
+  const removed = isCheck || readyOf(node) !== "True" ? stale : stale.filter((t) => t.effect !== "NoExecute");
+  const kept = has.filter((t) => !removed.includes(t));
+  return { taints: added.length + removed.length === 0 ? undefined : [...kept, ...added], held: held || removed.length < stale.length };
 }
 
 /** Labels of the old names follow the new ones. */

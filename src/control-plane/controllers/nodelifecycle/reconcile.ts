@@ -66,6 +66,8 @@ class NodeLifecycle implements RunningController {
   #isCutOff = false;
   readonly #ranges = new PodRanges();
   readonly #done = new Map<string, Done>();
+  /** The last check of each node's health, and whether the node was ready then. */
+  readonly #checks = new Map<string, { readonly atMs: number; readonly isReady: boolean }>();
 
   constructor(context: ControllerContext) {
     this.#x = context;
@@ -136,6 +138,7 @@ class NodeLifecycle implements RunningController {
     this.#known.delete(name);
     this.#unmarked.delete(name);
     this.#done.delete(name);
+    this.#checks.delete(name);
     // The event for its registration was never written, so write none for its removal.
     if (this.#joined.delete(name)) return;
     const about = { kind: "Node", apiVersion: "v1", name, uid: name };
@@ -204,6 +207,7 @@ class NodeLifecycle implements RunningController {
     const { name, resourceVersion = "" } = node.metadata;
     const { taints, held } = taintPlan(node, timeText(this.#x.clock.wallMs()), {
       cutOff: this.#alive.size === 0,
+      isCheck: this.#beginCheck(node),
       mayEvict: () => this.#mayEvict(node),
     });
     const done = this.#done.get(name);
@@ -214,6 +218,14 @@ class NodeLifecycle implements RunningController {
     if (patch !== undefined) await this.#client().unread.patch(name, "merge", patch);
     this.#done.set(name, { version: resourceVersion, isWritten: patch !== undefined });
     return held;
+  }
+  /** True once in each period, and when the node's readiness changes: a node that recovers need not wait for the period's end. */
+  #beginCheck(node: Node): boolean {
+    const check = { atMs: this.#x.clock.monotonicMs(), isReady: readyOf(node) === "True" };
+    const last = this.#checks.get(node.metadata.name);
+    if (last?.isReady === check.isReady && check.atMs - last.atMs < MONITOR_MS) return false;
+    this.#checks.set(node.metadata.name, check);
+    return true;
   }
   #given(node: Node): Pick<NodeChanges, "annotations" | "podRanges"> {
     const annotations = ttlPlan(node, this.#nodes.lister.size);

@@ -34,10 +34,12 @@ interface Tainting extends NodeGiven {
   readonly isHeld?: boolean;
   /** No node at all is heard. */
   readonly isCutOff?: boolean;
+  /** The node changed between two checks of its health. */
+  readonly isBetweenChecks?: boolean;
 }
 const short = ({ key, effect }: Taint): string => `${key.replace("node.kubernetes.io/", "")}:${effect}`;
-function taints({ isHeld = false, isCutOff = false, ...given }: Tainting): string {
-  const { taints: after, held } = taintPlan(node(given), time(0), { cutOff: isCutOff, mayEvict: () => !isHeld });
+function taints({ isHeld = false, isCutOff = false, isBetweenChecks = false, ...given }: Tainting): string {
+  const { taints: after, held } = taintPlan(node(given), time(0), { cutOff: isCutOff, isCheck: !isBetweenChecks, mayEvict: () => !isHeld });
   return words(after && (after.length === 0 ? "no taints" : after.map(short).join(" ")), held && "evict later");
 }
 const NOT_READY = ["node.kubernetes.io/not-ready:NoSchedule", "node.kubernetes.io/not-ready:NoExecute"];
@@ -53,6 +55,7 @@ decisions("nodelifecycle: taints", taints, [
     "unreachable:NoSchedule unreachable:NoExecute",
   ],
   ["processTaintBaseEviction", "it is ready again", { taints: NOT_READY }, "no taints"],
+  ["monitorNodeHealth", "it is tainted by hand", { taints: NOT_READY, isBetweenChecks: true }, "not-ready:NoExecute; evict later"],
   ["processTaintBaseEviction", "it is not ready yet", { is: { Ready: "False" }, taints: NOT_READY }, "nothing"],
   [
     "doNoExecuteTaintingPass",
