@@ -2,9 +2,11 @@ import "./test/kit/home.js";
 
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
-import { countReporter } from "./test/kit/reporter.js";
-import { LongestFirst } from "./test/kit/sequencer.js";
-import { testFiles } from "./test/kit/tiers.js";
+import { RUN_SEED } from "./test/kit/seeds.js";
+import { countReporter } from "./test/runner/reporter.js";
+import { LongestFirst } from "./test/runner/sequencer.js";
+import { parseShard } from "./test/runner/shards.js";
+import { testFiles } from "./test/runner/tiers.js";
 
 /** Many files wait for processes of their own: one more than there are cores keeps them busy. */
 const WORKERS = Math.min(availableParallelism() + 1, 8);
@@ -14,9 +16,9 @@ for (const name of ["NODE_EXTRA_CA_CERTS", "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH"]) 
 
 export default defineConfig(({ mode }) => {
   const tier = mode === "quick" || mode === "rest" ? mode : "all";
-  const { together, alone } = testFiles(import.meta.dirname, tier);
+  const { together, alone } = testFiles(import.meta.dirname, tier, parseShard(process.env["TRIMAST_SHARD"]));
   // Projects evaluate this file again without the mode, so they get the tier as a value.
-  const env = { TRIMAST_VERIFY: "1", TRIMAST_TEST_TIER: tier };
+  const env = { TRIMAST_VERIFY: "1", TRIMAST_TEST_TIER: tier, TRIMAST_SEED: String(RUN_SEED) };
   return {
     test: {
       pool: "forks",
@@ -25,8 +27,7 @@ export default defineConfig(({ mode }) => {
       sequence: { sequencer: LongestFirst },
       testTimeout: 300_000,
       hookTimeout: 300_000,
-
-      setupFiles: ["./test/kit/file-home.ts"],
+      setupFiles: ["./test/kit/file-home.ts", "./test/kit/file-seed.ts"],
       reporters: [countReporter, "default"],
       projects: [
         { extends: true, test: { name: "together", env, include: together, isolate: false } },

@@ -9,15 +9,10 @@ const VERSION_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   kubectl: ["version", "--client"],
   openssl: ["version"],
   busybox: ["true"],
-  bbolt: ["version"],
   coredns: ["-version"],
 };
-const NOT_INSTALLED = " is not installed";
 
-/** The one wording for a missing program: `.ci/run` accepts such a skip only if it could not install that program. */
-export const notInstalled = (program: string): string => `${program}${NOT_INSTALLED}`;
-export const programIn = (reason: string): string | undefined =>
-  reason.endsWith(NOT_INSTALLED) ? reason.slice(0, -NOT_INSTALLED.length) : undefined;
+export const notInstalled = (program: string): string => `${program} is not installed`;
 
 export function missingProgram(...programs: readonly string[]): Missing {
   const absent = programs.find((program) => !has(program, VERSION_ARGUMENTS[program]));
@@ -27,3 +22,7 @@ export function missingProgram(...programs: readonly string[]): Missing {
 export const missingUnless = (isThere: unknown, program: string): Missing => (isThere ? undefined : notInstalled(program));
 export const missingRoot = (): Missing => (process.platform === "linux" && process.getuid?.() === 0 ? undefined : "needs root on Linux");
 export const missingLinux = (): Missing => (process.platform === "linux" ? undefined : "needs Linux");
+
+/** A second etcdctl, of 3.6 or later. */
+export const NEW_ETCDCTL = process.env["ETCDCTL_NEW"];
+export const missingNewEtcdctl = (): Missing => (NEW_ETCDCTL === undefined ? "needs an etcdctl of 3.6 or later: ETCDCTL_NEW" : undefined);

@@ -6,5 +6,6 @@ const MARK = "safety violation";
  */
 export const violation = (what: string): string => `${MARK} (${what})`;
 
-/** Whether an error's message reports a broken invariant. fast-check has its own wording for a counterexample. */
-export const isViolation = (message: string): boolean => message.includes(MARK) || /Property failed after \d+ tests/.test(message);
+/** Whether an error's message and stack report a broken invariant: by the mark, as a counterexample of fast-check, or as an assertion
+ *  of the product that failed. */
+export const isViolation = (error: string): boolean => error.includes(MARK) || /Property failed after \d+ tests|^Bug: /m.test(error);

@@ -29,7 +29,7 @@ const same = (a: unknown, b: unknown): void => {
   if (!equalJson(a as Json, b as Json)) expect(a).toEqual(b);
 };
 
-fc.configureGlobal({ numRuns: 500 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 500 });
 describe("any object of any kind", () => {
   test("in its normal form is its own normal form", () => {
     fc.assert(fc.property(decoded, ([kind, object]) => same(toNormalForm(object as Json, kind, IGNORE).object, object)));

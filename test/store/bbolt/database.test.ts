@@ -1,11 +1,11 @@
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { fnv1a, PAGE_BYTES } from "../../../src/store/bbolt/format.js";
+import { fnv1a, type Meta, metaPage, PAGE_BYTES, readMeta } from "../../../src/store/bbolt/format.js";
 import {
   DatabaseDamaged,
   DatabaseReader,
@@ -142,13 +142,24 @@ describe("database of bbolt's", () => {
   });
 });
 
-needing(missingProgram("bbolt")).describe("bbolt's own program", () => {
+function withUnreachablePage(file: Buffer): Buffer {
+  const meta = readMeta(file) as Meta;
+  const metas = ([0, 1] as const).map((id) => metaPage(id, { ...meta, pages: meta.pages + 1 }));
+  return Buffer.concat([...metas, file.subarray(2 * PAGE_BYTES), Buffer.alloc(PAGE_BYTES)]);
+}
+
+// `snapshot status` runs bbolt's own check of the whole file, as `bbolt check` does.
+needing(missingProgram("etcdctl")).describe("bbolt itself", () => {
   test("finds nothing wrong with a tree of three levels, large keys and empty buckets", () => {
     const large = numbered(40, 9_000).map(([key, value]) => [Buffer.concat([key, Buffer.alloc(3_000)]), value] as const);
     const directory = mkdtempSync(join(tmpdir(), "trimast-test-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     const file = join(directory, "db");
     writeFileSync(file, write({ empty: [], many: numbered(60_000, 50), large }));
-    expect(execFileSync("bbolt", ["check", file], { encoding: "utf8" })).toContain("OK");
+    const status = () => spawnSync("etcdctl", ["snapshot", "status", "--write-out=json", file], { encoding: "utf8" });
+    expect(JSON.parse(status().stdout)).toMatchObject({ totalKey: 60_040 });
+    // The check is live: it notices a page that no bucket reaches.
+    writeFileSync(file, withUnreachablePage(readFileSync(file)));
+    expect(status().stderr).toContain("unreachable unfreed");
   });
 });

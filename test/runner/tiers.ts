@@ -1,14 +1,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { GROUPS } from "../rooms.js";
+import { filesOfShard, type Shard } from "./shards.js";
 
 /** `quick` is `npm test`, `all` is `npm run test:all`, and `rest` is what `.ci/run` adds to `quick`. */
 export type Tier = "quick" | "rest" | "all";
 
 /** The quick tier, by the start of a path below test/. */
-const QUICK = [...GROUPS.map((group) => `${group}/`), "tidy/", "oracle/player/", "sim/", "integration/leader-killed.test.ts"];
+const QUICK = [...GROUPS.map((group) => `${group}/`), "tidy/", "runner/", "oracle/player/", "sim/", "integration/leader-killed.test.ts"];
 /** Needs nothing but Node.js, but takes too long for the five minutes of the quick tier. */
-const LONG = ["sim/sim.test.ts", "sim/raft/raft-sim.test.ts", "sim/late-followers.test.ts"];
+const LONG = ["sim/sim.test.ts", "sim/canaries.test.ts", "sim/raft/raft-sim.test.ts", "sim/late-followers.test.ts", "runner/runs.test.ts"];
 /** Changes to a process that other files would see: replaced modules, the environment, measured memory. Spies are restored. */
 const NEEDS_OWN_PROCESS =
   /\bvi\.(mock|doMock|stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env/;
@@ -24,12 +25,13 @@ function isInTier(tier: Tier, name: string, source: string): boolean {
   return { quick: isQuick, rest: !isQuick || /\bneeding\(/.test(source), all: true }[tier];
 }
 
-export function testFiles(root: string, tier: Tier): TestFiles {
+export function testFiles(root: string, tier: Tier, shard: Shard): TestFiles {
+  const sourceOf = (file: string): string => readFileSync(join(root, file), "utf8");
+  const ofTier = readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
+    .map((name) => name.replaceAll("\\", "/"))
+    .filter((name) => name.endsWith(".test.ts") && isInTier(tier, name, sourceOf(`test/${name}`)))
+    .map((name) => `test/${name}`);
   const files: TestFiles = { together: [], alone: [] };
-  const names = readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" }).map((name) => name.replaceAll("\\", "/"));
-  for (const name of names.filter((each) => each.endsWith(".test.ts"))) {
-    const source = readFileSync(join(root, "test", name), "utf8");
-    if (isInTier(tier, name, source)) files[NEEDS_OWN_PROCESS.test(source) ? "alone" : "together"].push(`test/${name}`);
-  }
+  for (const file of filesOfShard(ofTier, shard)) files[NEEDS_OWN_PROCESS.test(sourceOf(file)) ? "alone" : "together"].push(file);
   return files;
 }

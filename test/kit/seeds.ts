@@ -1,0 +1,35 @@
+import { spawnSync } from "node:child_process";
+
+/** Everything that plays a seed of the run: the scenarios of the simulators, and the campaigns of chaos. */
+export type Campaign =
+  | ("safety" | "liveness" | "kubernetes" | "raft")
+  | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks");
+
+/** Seeds that once found a bug, which every run plays again. A property keeps its counterexample as a test of its own instead. */
+const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; readonly found: string }[] = [];
+
+/** Seeds are 32-bit numbers, and a sweep counts up from the run's. */
+const SEED_MAX = 2 ** 31 - 1;
+const HASH_DIGITS = 7;
+/** Without Git, as in a downloaded archive. It lies beyond the fixed seeds of the simulators. */
+const SEED_WITHOUT_HISTORY = 1_000_000;
+
+/** `TRIMAST_SEED`, or the first digits of the committed sources' hash: a commit plays the same seeds on every day and machine. */
+export function seedOfRun(env: NodeJS.ProcessEnv): number {
+  const given = env["TRIMAST_SEED"];
+  if (given === undefined) {
+    const { status, stdout } = spawnSync("git", ["rev-parse", "HEAD:src"], { encoding: "utf8" });
+    return status === 0 ? Number.parseInt(stdout.slice(0, HASH_DIGITS), 16) : SEED_WITHOUT_HISTORY;
+  }
+  if (!/^\d+$/.test(given) || Number(given) > SEED_MAX) throw new Error(`TRIMAST_SEED is "${given}": give a number from 0 to ${SEED_MAX}`);
+  return Number(given);
+}
+
+export const RUN_SEED = seedOfRun(process.env);
+
+/** The campaign's pinned seeds, then `count` seeds that begin at the run's. */
+export const seedsOf = (campaign: Campaign, count = 1): readonly number[] => [
+  ...PINNED.filter((each) => each.campaign === campaign).map(({ seed }) => seed),
+  ...seedsFrom(RUN_SEED, count),
+];
+export const seedsFrom = (first: number, count: number): readonly number[] => Array.from({ length: count }, (_, i) => first + i);

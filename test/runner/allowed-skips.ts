@@ -1,0 +1,32 @@
+import type { AllowedSkip } from "./skips.js";
+
+/** For a file whose skipped tests are the rows of a table that is itself missing, or grows. */
+const ANY = Number.POSITIVE_INFINITY;
+
+/** All that a complete run of `.ci/run` may skip. Any other skip fails it. */
+export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
+  {
+    reason: "needs an etcdctl of 3.6 or later",
+    why: "Debian, Ubuntu and conda-forge have only older ones, and nothing here builds etcd.",
+    files: { "test/oracle/etcd.test.ts": 2, "test/integration/etcdctl-matrix.test.ts": 1 },
+  },
+  {
+    reason: "holds since etcd",
+    why: "The same: the real etcd that checks our cases is older than some of them. Trimast itself runs every case.",
+    files: { "test/integration/conformance.test.ts": 14 },
+  },
+  {
+    reason: "needs files of Kubernetes' repository",
+    why: "They are not copied into this one. A machine that has them runs these tests.",
+    files: {
+      "test/kube/schema/tables.test.ts": 1,
+      "test/control-plane/apiserver/bootstrap/objects.test.ts": 1,
+      "test/control-plane/apiserver/discovery/documents.test.ts": ANY,
+      "test/control-plane/apiserver/openapi/matrix.test.ts": ANY,
+      "test/control-plane/apiserver/paths.test.ts": ANY,
+      "test/control-plane/apiserver/printers/tables.test.ts": ANY,
+    },
+  },
+  { reason: "needs cgroup v1", why: "A kernel runs one version.", files: { "test/integration/node-pods.test.ts": 1 } },
+  { reason: "needs a kernel with XFS", why: "The kernel is the machine's.", files: { "test/node/kubelet/disks.test.ts": 1 } },
+];

@@ -1,0 +1,46 @@
+// The end of `.ci/run`: `main.ts RECORDS [--complete]` judges the records of both tiers in that folder, with second tries. `--complete`
+// says that all programs were installed, so that only listed skips are allowed.
+import { spawnSync } from "node:child_process";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { RUN_SEED } from "../kit/seeds.js";
+import { ALLOWED_SKIPS } from "./allowed-skips.js";
+import { type FileResult, type RunRecord, readRecord } from "./record.js";
+import { SEED_LINE } from "./reporter.js";
+import { RECORDED_SECONDS_MIN } from "./seconds.js";
+import { parseShard } from "./shards.js";
+import { testFiles } from "./tiers.js";
+import { failuresOf, judge, type Run, verdictText } from "./verdict.js";
+
+/** Longer than any test's own time limit. */
+const SECOND_TRY_MS_MAX = 1_200_000;
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { complete: { type: "boolean", default: false } } });
+const [records = ""] = positionals;
+if (records === "") throw new Error("main.ts RECORDS [--complete]");
+
+function runOf(tier: "quick" | "rest"): Run {
+  const files = Object.values(testFiles(process.cwd(), tier, parseShard(process.env["TRIMAST_SHARD"]))).flat();
+  return { name: `the ${tier} tier`, files, ...readRecord(join(records, `${tier}.jsonl`)) };
+}
+
+function tryAgain(file: string): RunRecord {
+  console.log(`\nonce more by itself: ${file}`);
+  const record = join(records, "again.jsonl");
+  rmSync(record, { force: true });
+  const env = { ...process.env, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
+  spawnSync("npx", ["vitest", "run", file], { stdio: "inherit", env, timeout: SECOND_TRY_MS_MAX });
+  return readRecord(record);
+}
+
+function writeSeconds(results: readonly FileResult[]): void {
+  const long = results.filter(({ seconds }) => seconds >= RECORDED_SECONDS_MIN).sort((a, b) => b.seconds - a.seconds);
+  const rows = Object.fromEntries(long.map(({ file, seconds }) => [file, seconds]));
+  writeFileSync(join(records, "file-seconds.json"), `${JSON.stringify(rows, undefined, 2)}\n`);
+}
+
+const verdict = judge([runOf("quick"), runOf("rest")], { allowedSkips: values.complete ? ALLOWED_SKIPS : undefined, tryAgain });
+process.stdout.write(`\n${SEED_LINE}\n${verdictText(verdict)}`);
+process.exitCode = failuresOf(verdict) === 0 ? 0 : 1;
+if (process.exitCode === 0) writeSeconds(verdict.results);

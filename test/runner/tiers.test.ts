@@ -1,0 +1,30 @@
+import { readdirSync } from "node:fs";
+import { resolve } from "node:path";
+import { expect, test } from "vitest";
+import { SECONDS } from "./seconds.js";
+import { parseShard } from "./shards.js";
+import { type Tier, testFiles } from "./tiers.js";
+
+const ROOT = resolve(import.meta.dirname, "../..");
+const filesOf = (tier: Tier, shard?: string): string[] => Object.values(testFiles(ROOT, tier, parseShard(shard))).flat();
+const ALL = filesOf("all").sort();
+
+test("the two runs of CI cover every file that is named like a test", () => {
+  const named = ["src", "scripts", "test"]
+    .flatMap((folder) => readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`))
+    .map((file) => file.replaceAll("\\", "/"))
+    .filter((file) => /\.(test|spec)\.\w+$/.test(file));
+  expect([...new Set([...filesOf("quick"), ...filesOf("rest")])].sort()).toEqual(named.sort());
+  expect(filesOf("quick")).toEqual(expect.arrayContaining(["test/integration/leader-killed.test.ts", "test/sim/few-seeds.test.ts"]));
+});
+
+test.each([2, 5])("%i shards have each file once, and about the same time", (count) => {
+  const shards = Array.from({ length: count }, (_, i) => filesOf("all", `${i + 1}/${count}`));
+  expect(shards.flat().sort()).toEqual(ALL);
+  const seconds = shards.map((files) => files.reduce((sum, file) => sum + (SECONDS[file] ?? 1), 0));
+  expect(Math.max(...seconds) / Math.min(...seconds)).toBeLessThan(1.05);
+});
+
+test.each(["", "0/4", "5/4", "1/0", "2", "1/2/3", "a/b", "1/65"])("%j is refused as a shard", (text) => {
+  expect(() => parseShard(text)).toThrow("write I/N");
+});
