@@ -1,7 +1,11 @@
 import { type Change, type History, LEASED, type Operation, type Read, type WatchRecord, type Write } from "./history.js";
 
 /** One broken promise, in words. */
-export type Finding = { readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members"; readonly text: string };
+/** `late` is a missed time limit. All other rules are safety. */
+export type Finding = {
+  readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members" | "late";
+  readonly text: string;
+};
 
 /** The final log, as every master tells it, and the state at each revision. */
 export class Log {

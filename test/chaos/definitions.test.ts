@@ -1,10 +1,15 @@
 import { expect, test } from "vitest";
+import { seedsOf } from "../kit/seeds.js";
 import { soakDefinitions } from "./definitions.js";
 
-test("definitions come and go under writes, watches and kills, and nothing is left or stuck", async () => {
-  const report = await soakDefinitions({ durationMs: 12_000, workers: 3, seed: Date.now() % 1_000_000 });
-  console.log(JSON.stringify(report));
-  expect(report.wrong).toEqual([]);
-  expect(report.definitions).toBeGreaterThan(3);
-  expect(report.kills).toBeGreaterThan(1);
-}, 600_000);
+test.each(seedsOf("definitions"))(
+  "seed %i: definitions come and go under writes, watches and kills, and nothing is left or stuck",
+  async (seed) => {
+    const report = await soakDefinitions({ durationMs: 12_000, workers: 3, seed });
+    console.log(JSON.stringify(report));
+    expect(report.wrong, report.wrong.join("\n")).toEqual([]);
+    expect(report.definitions).toBeGreaterThan(3);
+    expect(report.kills).toBeGreaterThan(1);
+  },
+  600_000,
+);

@@ -15,6 +15,7 @@ import { seededRandom } from "../../src/lib/base/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 import { insistOn } from "./attack.js";
 
 /** What was done, and what was found wrong: nothing, if all is well. */
@@ -201,7 +202,7 @@ function note(seen: Map<string, number>, thing: Thing, counts: Counts): void {
   counts.watched++;
   const n = thing.spec?.n ?? 0;
   const before = seen.get(thing.metadata.name) ?? -1;
-  if (n < before) counts.wrong.push(`${thing.kind} ${thing.metadata.name} was seen at ${before} and then at ${n}`);
+  if (n < before) counts.wrong.push(violation(`${thing.kind} ${thing.metadata.name} was seen at ${before} and then at ${n}`));
   seen.set(thing.metadata.name, Math.max(n, before));
 }
 
@@ -241,5 +242,5 @@ async function nothingLeft(client: RestClient, wrong: string[]): Promise<void> {
       return !text.includes(DOMAIN);
     }).catch((error: Error) => wrong.push(error.message));
   const { items } = await again("definitions", () => client.resource(RESOURCES.customResourceDefinitions).list());
-  for (const left of items) wrong.push(`${left.metadata.name} is left`);
+  for (const left of items) wrong.push(violation(`${left.metadata.name} is left`));
 }

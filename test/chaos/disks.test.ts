@@ -1,21 +1,20 @@
 import { expect, test } from "vitest";
 import { missingLinux } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
+import { seedsOf } from "../kit/seeds.js";
 import { disksReportText, isGoodDisks, runDisksChaos, type ScenarioName } from "./disks/run.js";
 
-/** Printed with the report: `npm run chaos -- disks --seed S` makes choices of the same kind. */
-const SEED = Number(process.env["TRIMAST_CHAOS_SEED"] ?? Math.floor(performance.timeOrigin % 1_000_000));
 /** The first pass through a situation only finds its steps, so each with kills comes twice. */
 const SCRIPT: readonly ScenarioName[] = [
   ...(["killedStarts", "killedUnderLoad", "killedReceiving", "restore"] as const).flatMap((name) => [name, name]),
   ...(["damaged", "unreadable", "damaged", "damaged"] as const),
 ];
 
-test.skipIf(lacks(missingLinux()))(
-  "members are killed at steps of their work on the disk and their files are harmed: each comes back, and nothing acknowledged is lost",
-  async () => {
+test.skipIf(lacks(missingLinux())).each(seedsOf("disks"))(
+  "seed %i: members are killed at steps of their work on the disk and their files are harmed: each comes back, and nothing acknowledged is lost",
+  async (seed) => {
     const unlimited = { faults: Number.POSITIVE_INFINITY, durationMs: Number.POSITIVE_INFINITY };
-    const report = await runDisksChaos({ seed: SEED, ...unlimited, masters: 3, script: SCRIPT, progress: () => {} });
+    const report = await runDisksChaos({ seed, ...unlimited, masters: 3, script: SCRIPT, progress: () => {} });
     expect(isGoodDisks(report), disksReportText(report)).toBe(true);
     expect(report.acknowledged).toBeGreaterThan(100);
     // The preload script still recognises the product's phases.

@@ -1,12 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { ApiObject } from "../../src/kube/client/index.js";
+import { seedsOf } from "../kit/seeds.js";
+import { violation } from "../kit/violation.js";
 import { broken, type Event, type Snapshot, unsettled } from "./loops/checks.js";
 import { isGoodLoops, loopsReportText, runLoopsChaos } from "./loops/run.js";
 import type { Pod, Seen, Witness } from "./loops/witness.js";
 import type { Wanted } from "./loops/workload.js";
-
-/** Printed with the report, so that a failure can be played again: `npm run chaos -- loops --seed S`. */
-const SEED = Number(process.env["TRIMAST_CHAOS_SEED"] ?? Math.floor(performance.timeOrigin % 1_000_000));
 
 const wantedOf = (given: Partial<Wanted> = {}): Wanted => ({
   kind: "Deployment",
@@ -93,11 +92,16 @@ describe("what a chaos run of the loops finds", () => {
   });
 });
 
-test("three masters with all loops are killed and restarted while things are made, scaled, rolled and deleted, and everything is as asked", async () => {
-  const times = { durationMs: 9_000, faultsMin: 5, createdMin: 9, harmMs: 300, calmMs: 400, settleMs: 180_000 };
-  const report = await runLoopsChaos({ seed: SEED, live: 16, ...times, progress: () => {} });
-  console.log(loopsReportText(report));
-  expect(isGoodLoops(report), loopsReportText(report)).toBe(true);
-  expect(report.counts.created).toBeGreaterThan(8);
-  expect(report.faults.length).toBeGreaterThan(1);
-}, 600_000);
+test.each(seedsOf("loops"))(
+  "seed %i: three masters with all loops are killed and restarted while things are made, scaled, rolled and deleted, and everything is as asked",
+  async (seed) => {
+    const times = { durationMs: 9_000, faultsMin: 5, createdMin: 9, harmMs: 300, calmMs: 400, settleMs: 180_000 };
+    const report = await runLoopsChaos({ seed, live: 16, ...times, progress: () => {} });
+    console.log(loopsReportText(report));
+    expect(report.broken, violation(report.broken.join("\n"))).toEqual([]);
+    expect(isGoodLoops(report), loopsReportText(report)).toBe(true);
+    expect(report.counts.created).toBeGreaterThan(8);
+    expect(report.faults.length).toBeGreaterThan(1);
+  },
+  600_000,
+);

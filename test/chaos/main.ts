@@ -1,6 +1,7 @@
 import "../kit/home.js";
 
 import { parseArgs } from "node:util";
+import { RUN_SEED } from "../kit/seeds.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
 import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
@@ -34,7 +35,7 @@ const { values, positionals } = parseArgs({
 });
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => process.exit(130));
 const common = {
-  seed: Number(values.seed ?? Date.now() % 1_000_000),
+  seed: Number(values.seed ?? RUN_SEED),
   durationMs: Number(values.minutes ?? 1) * 60_000,
   harmMs: 1_500,
   progress: (line: string) => process.stderr.write(`  ${line}\n`),
@@ -157,6 +158,7 @@ try {
   const [name = "store"] = positionals;
   const campaign = CAMPAIGNS[name];
   if (campaign === undefined) throw new Error(`no campaign ${name}; there are: ${Object.keys(CAMPAIGNS).join(", ")}`);
+  process.stderr.write(`seed ${common.seed}\n`);
   await campaign();
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);

@@ -16,7 +16,7 @@ export function reportText(r: ChaosReport): string {
     ...gapTable(r),
     "",
     `longest gap without an acknowledged write: ${longest.toFixed(0)} ms (kill all and kill majority included)`,
-    `${r.events} watch events over ${r.watchReconnections} reconnections, in order and complete up to revision ${r.revision}${r.findings.some((f) => f.rule === "watch") ? ": NO, see below" : ""}`,
+    `${r.events} watch events over ${r.watchReconnections} reconnections, in order and complete up to revision ${r.revision}${r.findings.some((f) => f.rule === "watch" || f.rule === "late") ? ": NO, see below" : ""}`,
     `registers searched without trust in revisions: ${r.registers.checked}, undecided ${r.registers.undecided}, impossible ${r.registers.impossible.length}`,
     ...r.skipped.map((s) => `skipped: ${s}`),
     ...r.crashes.map((c) => `CRASH: ${c}`),

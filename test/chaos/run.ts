@@ -2,6 +2,7 @@ import { seededRandom } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { TestMaster } from "../kit/masters.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 import { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
 import { Leaseholder, Worker } from "./clients.js";
 import { Field, wait } from "./field.js";
@@ -78,12 +79,15 @@ export class Stuck extends Error {
   override readonly name = "Stuck";
   constructor(field: Field, options: ChaosOptions, { error, alarms }: { readonly error: unknown; readonly alarms: string }) {
     const what = error instanceof Error ? error.message.split("\n")[0] : String(error);
-    const told = [`${what} (${options.masters} masters, seed ${options.seed})`, ...field.crashes, alarms, field.lastWords()];
+    const told = [`${what} (${options.masters} masters, seed ${options.seed})`, ...field.crashes.map(violation), alarms, field.lastWords()];
     super([...told, `data and logs are kept in ${field.cluster.directory}`].join("\n"), { cause: error });
   }
 }
 
-export const isGood = (r: ChaosReport): boolean => r.findings.length === 0 && r.crashes.length === 0 && r.registers.impossible.length === 0;
+/** A master ends by itself when one of its assertions fails, so a crash counts as a broken invariant. */
+export const isSafe = (r: ChaosReport): boolean =>
+  r.findings.every(({ rule }) => rule === "late") && r.crashes.length === 0 && r.registers.impossible.length === 0;
+export const isGood = (r: ChaosReport): boolean => isSafe(r) && r.findings.length === 0;
 
 async function attackAndCheck(field: Field, options: ChaosOptions): Promise<ChaosReport> {
   const history = emptyHistory();
@@ -142,15 +146,12 @@ async function settle(field: Field, watchers: readonly Watcher[]): Promise<Settl
   const findings: Finding[] = [];
   const api = new RemoteEtcd({ endpoints: field.endpoints });
   const context = () => ({ deadlineMonotonicMs: performance.now() + 5_000 });
-  const late = (rule: Finding["rule"], what: string) => (): void =>
-    void findings.push({ rule, text: `${what} within ${SETTLE_MS_MAX} ms` });
+  const late = (what: string) => (): void => void findings.push({ rule: "late", text: `${what} within ${SETTLE_MS_MAX} ms` });
   const leased = rangeOf(LEASED, { rangeEnd: prefixEnd(LEASED), countOnly: true });
-  await until("leases end", async () => (await api.range(context(), leased)).count === 0, SETTLE_MS_MAX).catch(
-    late("lease", "leases did not end"),
-  );
+  await until("leases end", async () => (await api.range(context(), leased)).count === 0, SETTLE_MS_MAX).catch(late("leases did not end"));
   const { revision } = (await api.range(context(), rangeOf("r/"))).header;
   await until("watchers hear all", () => watchers.every((w) => w.record.upTo >= revision), SETTLE_MS_MAX).catch(
-    late("watch", "a watcher did not hear everything"),
+    late("a watcher did not hear everything"),
   );
   api.close();
   const logs = new Map<string, readonly Change[]>();

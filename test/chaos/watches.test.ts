@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { seedsOf } from "../kit/seeds.js";
+import { violation } from "../kit/violation.js";
 import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run.js";
 import { Listener, nameOf, type Scope, storyOf } from "./watches/story.js";
 
-/** Printed with the report, so that a failure can be played again: `npm run chaos -- watches --seed S`. */
-const SEED = Number(process.env["TRIMAST_CHAOS_SEED"] ?? Math.floor(performance.timeOrigin % 1_000_000));
 const DURATION_MS = Number(process.env["TRIMAST_WATCH_SOAK_SECONDS"] ?? 0) * 1_000;
 
 describe("what a watcher must be told", () => {
@@ -45,12 +45,12 @@ describe("a listener notices what", () => {
   });
 });
 
-test(
-  "no watcher misses, repeats or reorders a change, over HTTP/1.1, HTTP/2 and a published client, while masters die and come back",
-  async () => {
+test.each(seedsOf("watches"))(
+  "seed %i: no watcher misses, repeats or reorders a change, over HTTP/1.1, HTTP/2 and a published client, while masters die and come back",
+  async (seed) => {
     const faults = ["kill leader", "kill one", "kill leader", "restart"] as const;
     const report = await runWatchesChaos({
-      seed: SEED,
+      seed,
       durationMs: DURATION_MS,
       faultsMin: faults.length,
       writers: 2,
@@ -60,6 +60,7 @@ test(
       progress: () => {},
     });
     console.log(watchesReportText(report));
+    expect(report.wrong, `${violation("a watch differs from the history")}\n${watchesReportText(report)}`).toEqual([]);
     expect(isGoodWatches(report), watchesReportText(report)).toBe(true);
     expect(report.faults.length).toBeGreaterThanOrEqual(faults.length);
     expect(report.objects).toBeGreaterThan(30);

@@ -11,8 +11,8 @@ export interface BugHooks {
   readonly says: string;
   /** What the checker reports; anything else would be a fault of the world. */
   readonly caughtAs?: RegExp;
-  /** A seed that caught it. Tests try it first, and then all from 1. */
-  readonly seed?: number;
+  /** A seed that catches it. Tests try it first, and then all from 1. */
+  readonly seed: number;
   /** Whose seeds catch it. Default: safety. */
   readonly scenario?: "liveness" | "kubernetes";
   wal?(wal: Wal): Wal;

@@ -4,9 +4,10 @@ import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { RECOVERY_BUGS } from "./recovery-bugs.js";
 
 const TABLE = {
-  none: { says: "nothing is wrong" },
+  none: { says: "nothing is wrong", seed: 1 },
   ackBeforeSync: {
     says: "an entry is acknowledged before it is durable",
+    seed: 42,
     wal: (wal) => {
       let last: Promise<void> = Promise.resolve();
       return delegate(wal, {
@@ -19,10 +20,12 @@ const TABLE = {
   },
   tornTailBelieved: {
     says: "an acknowledged last batch is taken for a torn tail and dropped",
+    seed: 1,
     contents: (contents) => ({ ...contents, entries: contents.entries.slice(0, -2) }),
   },
   checkpointReordered: {
     says: "a checkpoint names a later index than its data has",
+    seed: 1,
     backend: (backend) =>
       delegate(backend, {
         checkpoint: (meta) => backend.checkpoint({ ...meta, appliedIndex: (meta.appliedIndex + 2) as typeof meta.appliedIndex }),
@@ -30,6 +33,7 @@ const TABLE = {
   },
   snapshotMixed: {
     says: "a snapshot carries the index of one state and the data of another",
+    seed: 2,
     backend: (backend) =>
       delegate(backend, {
         snapshot: async () => {
@@ -48,16 +52,19 @@ const TABLE = {
   },
   leaseClockFast: {
     says: "a lease ends early, because a clock runs fast",
+    seed: 1,
     clockRate: () => 3,
   },
   staleRead: {
     says: "a read is served without asking whether this member is up to date",
+    seed: 2,
     member: (member) => {
       Object.defineProperty(member, "readable", { value: () => Later.of(undefined) });
     },
   },
   watchSkips: {
     says: "a watcher misses an event now and then",
+    seed: 1,
     member: (member, random) => {
       const open = member.openWatch.bind(member);
       Object.defineProperty(member, "openWatch", {
@@ -74,6 +81,7 @@ const TABLE = {
   },
   proposedTwice: {
     says: "a proposal whose outcome is unknown is repeated",
+    seed: 1,
     member: (member) => {
       const lost = member.waiters.lostBefore.bind(member.waiters);
       Object.defineProperty(member.waiters, "lostBefore", { value: (term: Parameters<typeof lost>[0]) => lost((term + 1) as typeof term) });
@@ -81,6 +89,7 @@ const TABLE = {
   },
   ackAtProposal: {
     says: "a write is acknowledged when it is proposed, not when it is applied",
+    seed: 1,
     member: (member) => {
       const propose = member.propose.bind(member);
       Object.defineProperty(member, "propose", {

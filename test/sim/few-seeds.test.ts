@@ -1,14 +1,12 @@
-// The quick tier's share of sim.test.ts, with other seeds.
-import { expect, test } from "vitest";
-import { sweep } from "./sweep.js";
-
-const FIRST_SEED = 1_001;
+// The quick tier's share of the simulator: seeds that once found a bug, and new ones for each change of the sources.
+import { test } from "vitest";
+import { RUN_SEED, seedsOf } from "../kit/seeds.js";
+import { expectClean } from "./clean.js";
 
 test.each([
-  { scenario: "safety", seeds: 36 },
-  { scenario: "liveness", seeds: 12 },
-  { scenario: "kubernetes", seeds: 2 },
-] as const)("$seeds seeds of $scenario run clean", async ({ scenario, seeds }) => {
-  const found = await sweep({ from: FIRST_SEED, to: FIRST_SEED + seeds - 1, scenario });
-  expect(found?.report ?? "clean").toBe("clean");
+  { scenario: "safety", count: 36 },
+  { scenario: "liveness", count: 12 },
+  { scenario: "kubernetes", count: 2 },
+] as const)(`$count seeds of $scenario from ${RUN_SEED}, and the pinned ones, run clean`, async ({ scenario, count }) => {
+  await expectClean(scenario, seedsOf(scenario, count));
 });

@@ -10,6 +10,7 @@ const without = (raft: Raft, isIgnored: (event: RaftEvent) => boolean): Raft => 
 export const LIVENESS_BUGS = {
   lateAnswerDropped: {
     says: "a read takes only the answer to its last round",
+    seed: 10,
     caughtAs: /no service|did not settle/,
     scenario: "liveness",
     member: ({ reads }) => {
@@ -25,12 +26,14 @@ export const LIVENESS_BUGS = {
   },
   sickLeaderStays: {
     says: "a leader whose disk hangs goes on leading",
+    seed: 12,
     caughtAs: /no service|sick and silent/,
     scenario: "liveness",
     raft: (config, start) => without(createRaft(config, start), (event) => event.kind === "transferLeadership"),
   },
   sicknessUnseen: {
     says: "a member that is cut off leaves its watches open and silent",
+    seed: 2,
     caughtAs: /sick and silent/,
     scenario: "liveness",
     member: ({ health }) => {
@@ -39,6 +42,7 @@ export const LIVENESS_BUGS = {
   },
   apiStaysWhenSick: {
     says: "the API of a sick master keeps its clients",
+    seed: 2,
     caughtAs: /late|never/,
     scenario: "kubernetes",
     member: ({ health }) => {

@@ -1,9 +1,10 @@
 import { parseArgs } from "node:util";
+import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import type { Bug } from "./bugs.js";
 import { lastRelease } from "./last-release.js";
 import { SCENARIOS, type Scenario, sweep } from "./sweep.js";
 
-// `npm run sim -- [safety|liveness|kubernetes] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone). Prints how often each fault struck, or the trace
+// `npm run sim -- [safety|liveness|kubernetes] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
 // of the first seed that breaks a rule; with --verbose all of it, and the members' log lines.
 const options = {
   seeds: { type: "string" },
@@ -14,14 +15,13 @@ const options = {
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
 const [scenario = "safety"] = positionals;
 if (!Object.hasOwn(SCENARIOS, scenario)) throw new Error(`no scenario ${scenario}; there are: ${Object.keys(SCENARIOS).join(", ")}`);
-const from = Number(values.seed ?? 1);
+const from = Number(values.seed ?? RUN_SEED);
 const count = Number(values.seeds ?? (values.seed === undefined ? 300 : 1));
 const counts = new Map<string, number>();
 const started = performance.now();
 if (lastRelease() === undefined) process.stderr.write("this clone lacks the last release: no seed mixes releases\n");
 const found = await sweep({
-  from,
-  to: from + count - 1,
+  seeds: seedsFrom(from, count),
   counts,
   scenario: scenario as Scenario,
   bug: values.bug as Bug | undefined,

@@ -35,6 +35,7 @@ const hadFloor = new WeakSet<Node>();
 export const RECOVERY_BUGS = {
   poisonEntry: {
     says: "an entry passes the checks and cannot be stored",
+    seed: 157,
     caughtAs: /key of \d+ bytes/,
     backend: (backend) => {
       const put = backend.put.bind(backend);
@@ -47,6 +48,7 @@ export const RECOVERY_BUGS = {
   },
   birthOverState: {
     says: "a state without a log is taken for a new member's, and the history is applied again",
+    seed: 7,
     caughtAs: /states differ|CORRUPT|the log says|is lost|where the log has|later start|takes part|Contradiction|gave up a state/,
     parts: (parts, node) => {
       if (hasLog(node) || node.store.meta === undefined) return parts;
@@ -56,6 +58,7 @@ export const RECOVERY_BUGS = {
   },
   errorIsDamage: {
     says: "a file that cannot be read is taken for a damaged one",
+    seed: 67,
     caughtAs: /gave up a state that is sound/,
     parts: (parts) => ({
       ...parts,
@@ -64,6 +67,7 @@ export const RECOVERY_BUGS = {
   },
   unfinishedStartsAreDamage: {
     says: "starts that were interrupted are taken for damage",
+    seed: 3,
     caughtAs: /gave up a state that is sound/,
     parts: (parts, node) => {
       const before = unfinishedStarts.get(node) ?? 0;
@@ -82,21 +86,25 @@ export const RECOVERY_BUGS = {
   },
   votesAfterLoss: {
     says: "a member that lost the end of its log votes as if it had not",
+    seed: 16,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createRaft(config, { ...start, floor: undefined }),
   },
   damageIsTorn: {
     says: "a damaged last batch is taken for one that was never acknowledged",
+    seed: 68,
     caughtAs: LOST_WRITES,
     contents: (contents) => ({ ...contents, isTailInDoubt: false }),
   },
   campaignsAfterLoss: {
     says: "a member that lost the end of its log refuses others its vote, and votes for itself",
+    seed: 26,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { ownVoteIgnoresFloor: true }),
   },
   secondDamageEndsTheBan: {
     says: "a member that is started again during its repair forgets that it lost entries",
+    seed: 108,
     caughtAs: LOST_WRITES,
     parts: (parts, node) => ({
       ...parts,
@@ -110,6 +118,7 @@ export const RECOVERY_BUGS = {
   },
   neverVotesAgain: {
     says: "a member that was repaired never votes again",
+    seed: 2,
     caughtAs: NOT_WHOLE,
     raft: (config, start) => {
       const isBanned = start.floor !== undefined || start.isStateLost === true;
@@ -118,6 +127,7 @@ export const RECOVERY_BUGS = {
   },
   indexWithoutTerm: {
     says: "after a crash in an installation the old log is kept, because it has an entry at the snapshot's index",
+    seed: 51,
     caughtAs: /the log on disk falls from term/,
     contents: (contents, { store: { meta } }) => ({
       ...contents,
@@ -126,6 +136,7 @@ export const RECOVERY_BUGS = {
   },
   damagedLeaderStays: {
     says: "a leader that finds damage while it sends a snapshot only logs it",
+    seed: 44,
     caughtAs: /has read damaged data, and goes on/,
     backend: (backend) => {
       const snapshot = backend.snapshot.bind(backend);
@@ -145,6 +156,7 @@ export const RECOVERY_BUGS = {
   },
   replacementStuck: {
     says: "after one snapshot that could not be written, all later ones are refused",
+    seed: 2,
     caughtAs: NOT_WHOLE,
     backend: (backend) => {
       const begin = backend.beginReplace.bind(backend);
@@ -160,6 +172,7 @@ export const RECOVERY_BUGS = {
   },
   readsAcrossInstallation: {
     says: "the old index reads the new backend while a snapshot is installed",
+    seed: 14,
     caughtAs: /is in the index and not in the backend/,
     parts: (parts, node) => {
       const late: { backend?: Awaited<ReturnType<typeof parts.openBackend>> } = {};
@@ -176,6 +189,7 @@ export const RECOVERY_BUGS = {
   },
   renewalForgotten: {
     says: "a new leader goes by a lease's remaining time before it has applied its predecessor's entries",
+    seed: 12,
     caughtAs: /though it was promised until/,
     member: ({ lessor }) => {
       const follow = lessor.follow.bind(lessor);
@@ -184,6 +198,7 @@ export const RECOVERY_BUGS = {
   },
   renewalBesideCheckpoint: {
     says: "a renewal does not withdraw the remaining time that the log has",
+    seed: 12,
     caughtAs: /though it was promised until/,
     member: ({ lessor }) => {
       lessor.isCheckpointed = () => false;
@@ -191,6 +206,7 @@ export const RECOVERY_BUGS = {
   },
   foundersFromFlags: {
     says: "a replay from the cluster's birth begins with the members that today's flags name",
+    seed: 83,
     caughtAs: /states differ|CORRUPT|two leaders|two different entries|lacks committed entry|has another entry|no service/,
     parts: (parts, node, world) => {
       if (parts.config.initialMembers.length > 0 || node.joined) return parts;
@@ -200,11 +216,13 @@ export const RECOVERY_BUGS = {
   },
   stampedTooNew: {
     says: "entries are stamped with this release's version instead of the cluster's",
+    seed: 5,
     caughtAs: /run the newer version/,
     member: (member) => void Object.defineProperty(member.state.members, "version", { value: 2 }),
   },
   forceDropsEntries: {
     says: "a member that is forced to go on alone drops the entries beyond its commit index",
+    seed: 1,
     caughtAs: /went on alone without revision|lacks committed entry/,
     parts: (parts, node) => ({
       ...parts,
@@ -218,6 +236,7 @@ export const RECOVERY_BUGS = {
   },
   quotaByFlag: {
     says: "whether a write fits is decided by each member's own quota",
+    seed: 3,
     caughtAs: DIVERGED,
     parts: (parts) => ({
       ...parts,
@@ -234,6 +253,7 @@ export const RECOVERY_BUGS = {
   },
   wipedMemberAdmitted: {
     says: "a member whose directory was emptied or put back from a copy is admitted under its old id",
+    seed: 9,
     caughtAs: /takes part, though its directory was replaced/,
     parts: (parts) => {
       const { net } = parts.host;

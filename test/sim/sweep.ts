@@ -15,8 +15,7 @@ export interface Found {
 export interface SweepOptions extends SeedOptions {
   /** Default: safety. */
   readonly scenario?: Scenario | undefined;
-  readonly from: number;
-  readonly to: number;
+  readonly seeds: readonly number[];
   /** How often each fault struck is added to this. */
   readonly counts?: Map<string, number>;
   readonly progress?: (seed: number) => void;
@@ -24,16 +23,17 @@ export interface SweepOptions extends SeedOptions {
 
 const TRACE_LINES = 60;
 
-/** Plays seeds from..to until one breaks a rule. */
-export async function sweep({ from, to, counts, progress, scenario = "safety", ...options }: SweepOptions): Promise<Found | undefined> {
-  for (let seed = from; seed <= to; seed++) {
+/** Plays the seeds until one breaks a rule. */
+export async function sweep({ seeds, counts, progress, scenario = "safety", ...options }: SweepOptions): Promise<Found | undefined> {
+  for (const seed of seeds) {
     const { violation, trace, counts: struck } = await SCENARIOS[scenario](seed, options);
     for (const [name, count] of struck) counts?.set(name, (counts.get(name) ?? 0) + count);
     progress?.(seed);
     if (violation === undefined) continue;
     const { message, stack, name } = violation;
     const lines = options.isVerbose ? trace : trace.slice(-TRACE_LINES);
-    const report = `${lines.join("\n")}\nseed ${seed}: ${name === "Violation" ? message : stack}\nagain with: npm run sim -- ${scenario} --seed ${seed} --verbose`;
+    const again = `again with: npm run sim -- ${scenario} --seed ${seed}${options.bug === undefined ? "" : ` --bug ${options.bug}`} --verbose`;
+    const report = [...lines, `seed ${seed}: ${name === "Violation" ? message : stack}`, again].join("\n");
     return { seed, message, report };
   }
   return undefined;

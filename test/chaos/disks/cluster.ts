@@ -4,7 +4,7 @@ import { freePorts } from "../../kit/ports.js";
 import { filesIn } from "./files.js";
 import { ask, Ledger, soon } from "./ledger.js";
 import { phaseOf, type Situation, type Steps } from "./steps.js";
-import { Subject, waitFor } from "./subject.js";
+import { BrokenPromise, Subject, waitFor } from "./subject.js";
 
 /** Few entries stay after a checkpoint, so a member that was away needs a snapshot. */
 const FLAGS = ["--snapshot-catchup-entries", "10", "--election-timeout", "500", "--heartbeat-interval", "100"];
@@ -73,7 +73,7 @@ export class Cluster {
     const isWhole = async (): Promise<boolean> =>
       (await member.serves()) && !filesIn(member.directory).some((name) => /\.damaged-\d+/.test(name));
     await waitFor(`${member.name} is whole`, async () => !member.isRunning || (await isWhole())).catch((error: Error) => {
-      throw member.violation(`runs, but does not come back (${error.message})`);
+      throw new BrokenPromise(`${member.name} runs, but does not come back (${error.message})\n${member.lastLines()}`);
     });
   }
 

@@ -1,8 +1,9 @@
 import type { CallContext } from "../../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
+import { violation } from "../../kit/violation.js";
 import { wait } from "../clients.js";
 import { prefixEnd, putOf, rangeOf, text } from "../requests.js";
-import { type Subject, Violation, waitFor } from "./subject.js";
+import { BrokenPromise, type Subject, waitFor } from "./subject.js";
 
 const WRITERS = 2;
 const WRITER_PAUSE_MS = 60;
@@ -97,7 +98,8 @@ export class Ledger {
     const answers = await Promise.all(this.#members.map(({ endpoint }) => ask(endpoint, (api) => api.hashKv(soon(), revision))));
     if (answers.includes(undefined) || new Set(answers.map((answer) => answer?.compactRevision)).size > 1) return false;
     const hashes = answers.map((answer) => answer?.hash);
-    if (new Set(hashes).size > 1) throw new Violation(`the members' hashes at revision ${revision} differ: ${hashes.join(", ")}`);
+    if (new Set(hashes).size > 1)
+      throw new BrokenPromise(violation(`the members' hashes at revision ${revision} differ: ${hashes.join(", ")}`));
     return true;
   }
 

@@ -6,7 +6,7 @@ import { type Campaign, Cluster } from "./cluster.js";
 import { type Command, Restores } from "./restores.js";
 import { CLUSTER_SCENARIOS, founding } from "./scenarios.js";
 import { pick, Steps } from "./steps.js";
-import { Violation } from "./subject.js";
+import { BrokenPromise } from "./subject.js";
 
 /** How often each scenario is in one shuffled deck. */
 const DECK = {
@@ -126,7 +126,7 @@ class Run {
     try {
       await this.#attack(cluster, restores);
     } catch (error) {
-      const what = error instanceof Violation ? error.message : `the harness failed: ${(error as Error).stack}`;
+      const what = error instanceof BrokenPromise ? error.message : `the harness failed: ${(error as Error).stack}`;
       const finding = [what, ...this.#recent.map((fault) => `  after ${fault}`), `  data and logs are kept in ${folder}`].join("\n");
       this.#findings.push(finding);
       this.#options.progress(finding);

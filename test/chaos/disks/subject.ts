@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { awakeMs } from "../../kit/until.js";
+import { violation } from "../../kit/violation.js";
 import { wait } from "../clients.js";
 import { type Kill, phaseOf, type Situation, type Steps } from "./steps.js";
 
@@ -17,15 +18,15 @@ const POLL_MS = 25;
 const LAST_LINES = 8;
 const LINE_CHARS_MAX = 400;
 
-/** A broken promise of the product, as opposed to an error of the harness. */
-export class Violation extends Error {
-  override readonly name = "Violation";
+/** A broken promise of the product, as opposed to an error of the harness: a missed time limit, or a violation of safety. */
+export class BrokenPromise extends Error {
+  override readonly name = "BrokenPromise";
 }
 
 /** Like `until`, but it polls faster, and a probe that throws ends the wait. */
 export async function waitFor(what: string, probe: () => Promise<boolean> | boolean): Promise<void> {
   for (const deadline = awakeMs() + WAIT_MS_MAX; !(await probe()); await wait(POLL_MS)) {
-    if (awakeMs() > deadline) throw new Violation(`not within ${WAIT_MS_MAX} ms: ${what}`);
+    if (awakeMs() > deadline) throw new BrokenPromise(`not within ${WAIT_MS_MAX} ms: ${what}`);
   }
 }
 
@@ -148,8 +149,8 @@ export class Subject {
     return lines.map((line) => `    ${line.slice(0, LINE_CHARS_MAX)}`).join("\n");
   }
 
-  violation(text: string): Violation {
-    return new Violation(`${this.name} ${text}\n${this.lastLines()}`);
+  violation(text: string): BrokenPromise {
+    return new BrokenPromise(`${violation(`${this.name} ${text}`)}\n${this.lastLines()}`);
   }
 
   /** A linearizable read succeeds. It uses the JSON gateway, because a gRPC channel backs off while the port is closed. */

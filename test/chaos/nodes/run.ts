@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { NodeCluster } from "../../kit/node-cluster.js";
 import { until } from "../../kit/until.js";
+import { violation } from "../../kit/violation.js";
 import { wait } from "../clients.js";
 import { MARK, podProcesses } from "./processes.js";
 
@@ -47,7 +48,7 @@ export async function runNodesChaos(options: NodesChaosOptions): Promise<NodesCh
   } finally {
     await cluster.trimast("down");
     watch.stop();
-    broken.push(...watch.doubles, ...leftBehind(cluster));
+    broken.push(...[...watch.doubles].map(violation), ...leftBehind(cluster));
     await cluster.stop();
   }
   return { seed: options.seed, faults, podsSeen: watch.seen.size, settledMs, broken };

@@ -42,8 +42,10 @@ export interface WatchesChaosReport {
   /** How often a watcher went on elsewhere. */
   readonly resumed: number;
   readonly wrong: readonly string[];
+  /** Changes that a watcher had not received when the time was up. */
+  readonly late: readonly string[];
 }
-export const isGoodWatches = (r: WatchesChaosReport): boolean => r.wrong.length === 0;
+export const isGoodWatches = (r: WatchesChaosReport): boolean => r.wrong.length === 0 && r.late.length === 0;
 
 /** A kind of each sort: typed, typed of a group, custom. */
 const KINDS = [RESOURCES.configMaps, RESOURCES.leases, THINGS] as const;
@@ -87,10 +89,10 @@ async function watchAndAttack(api: TestApi, client: RestClient, options: Watches
       watchers: followers.length,
       told: sum((f) => f.listener.told),
       resumed: sum((f) => f.resumed),
-      wrong: followers.flatMap(({ follower, kind }) => [
-        ...follower.listener.wrong,
-        ...follower.listener.open(lives.names[kind] ?? []).map((name) => `${follower.listener.who}: was never told the end of ${name}`),
-      ]),
+      wrong: followers.flatMap(({ follower }) => follower.listener.wrong),
+      late: followers.flatMap(({ follower, kind }) =>
+        follower.listener.open(lives.names[kind] ?? []).map((name) => `${follower.listener.who}: was never told the end of ${name}`),
+      ),
     };
   } finally {
     lives.stop();
@@ -194,5 +196,6 @@ export function watchesReportText(r: WatchesChaosReport): string {
     `seed ${r.seed}: ${r.faults.length} faults (${r.faults.join(", ")})`,
     `${r.objects} objects lived; ${r.watchers} watchers were told ${r.told} changes and went on elsewhere ${r.resumed} times`,
     ...r.wrong.map((why) => `WRONG  ${why}`),
+    ...r.late.map((why) => `LATE   ${why}`),
   ].join("\n");
 }

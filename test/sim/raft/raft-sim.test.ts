@@ -1,17 +1,28 @@
 import { describe, expect, test } from "vitest";
+import { RUN_SEED, seedsFrom, seedsOf } from "../../kit/seeds.js";
+import { violation } from "../../kit/violation.js";
 import { BUGS, type Bug, type RunResult, runRaftSeed } from "./run.js";
 
 const SEEDS = Number(process.env["RAFT_SIM_SEEDS"] ?? 150);
 const FIRST_SEED = Number(process.env["RAFT_SIM_FIRST_SEED"] ?? 1);
+const RUN_SEEDS = 20;
 const CANARY_SEEDS_MAX = 500;
 /** Time in these worlds is virtual: how long they take is the machine's matter. */
 const REAL = { timeout: 900_000 };
+
+function play(seed: number): RunResult {
+  try {
+    return runRaftSeed(seed);
+  } catch (error) {
+    throw new Error(`${violation(`seed ${seed} of the raft simulator`)}: ${String(error)}`, { cause: error });
+  }
+}
 
 describe("raft in seeded worlds", () => {
   test(`seeds ${FIRST_SEED} to ${FIRST_SEED + SEEDS - 1} keep the paper's promises, and get work done`, REAL, () => {
     const total = { acknowledged: 0, reads: 0, leaders: 0, snapshots: 0, changes: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-      const result: RunResult = runRaftSeed(seed);
+      const result = play(seed);
       for (const key of Object.keys(total) as (keyof typeof total)[]) total[key] += result[key];
     }
     if (SEEDS < 50) return;
@@ -23,30 +34,34 @@ describe("raft in seeded worlds", () => {
     expect(total.changes).toBeGreaterThan(SEEDS);
   });
 
+  test(`so do ${RUN_SEEDS} seeds from ${RUN_SEED}, and the pinned ones`, REAL, () => {
+    expect(seedsOf("raft", RUN_SEEDS).reduce((sum, seed) => sum + play(seed).acknowledged, 0)).toBeGreaterThan(0);
+  });
+
   test("the same seed gives the same trace", () => {
     for (const seed of [7, 42, 99]) expect(runRaftSeed(seed)).toEqual(runRaftSeed(seed));
     expect(runRaftSeed(7).hash).not.toBe(runRaftSeed(8).hash);
   });
 });
 
-/** What each mistake breaks; caught by anything else, it would be the world that is wrong. */
-const BROKEN: Readonly<Record<Bug, RegExp>> = {
-  voteForgotten: /two leaders in term|lacks committed entry/,
-  acknowledgedBeforeSync: /two leaders in term|lacks committed entry|commits entry|applies another entry/,
-  readJoinsSentRound: /stale read/,
-  readBeforeOwnCommit: /stale read/,
-  commitByOldTerm: /lacks committed entry|commits entry/,
-  voteForAnyLog: /lacks committed entry/,
+/** A seed that catches each mistake, and what it breaks; caught by anything else, it would be the world that is wrong. */
+const BROKEN: Readonly<Record<Bug, { readonly seed: number; readonly breaks: RegExp }>> = {
+  voteForgotten: { seed: 3, breaks: /two leaders in term|lacks committed entry/ },
+  acknowledgedBeforeSync: { seed: 2, breaks: /two leaders in term|lacks committed entry|commits entry|applies another entry/ },
+  readJoinsSentRound: { seed: 6, breaks: /stale read/ },
+  readBeforeOwnCommit: { seed: 2, breaks: /stale read/ },
+  commitByOldTerm: { seed: 88, breaks: /lacks committed entry|commits entry/ },
+  voteForAnyLog: { seed: 9, breaks: /lacks committed entry/ },
 };
 
 describe("canaries", () => {
   test.each(Object.keys(BUGS) as Bug[])("%s is caught", REAL, (bug) => {
-    expect(caughtAt(bug)?.message ?? "not caught").toMatch(BROKEN[bug]);
+    expect(caughtAt(bug)?.message ?? "not caught").toMatch(BROKEN[bug].breaks);
   });
 });
 
 function caughtAt(bug: Bug): { readonly seed: number; readonly message: string } | undefined {
-  for (let seed = 1; seed <= CANARY_SEEDS_MAX; seed++) {
+  for (const seed of [BROKEN[bug].seed, ...seedsFrom(1, CANARY_SEEDS_MAX)]) {
     try {
       runRaftSeed(seed, { bug });
     } catch (error) {
