@@ -1,31 +1,29 @@
+import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { COST } from "../../src/app/master/auth/index.js";
 import { underOneLeader } from "../kit/leaders.js";
 import { TestCluster } from "../kit/masters.js";
+import { missingNewEtcdctl, NEW_ETCDCTL } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
-import { missing, plan, play } from "./etcd.js";
+import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
 
 /** What a real etcd answered, step by step, and what we answer: against one fresh member and against three. */
 const why = missing();
-const { played, skipped } = why === undefined ? plan() : { played: [], skipped: [] };
 
-describe("the oracle", () => {
-  test.skipIf(lacks(why))("can be played", () => {
-    expect(played.length).toBeGreaterThan(10);
-  });
-  for (const { file, why: reason } of skipped) test.skipIf(lacks(reason))(file);
+test("there are answers to play", () => {
+  expect(etcdFiles().length).toBeGreaterThan(10);
 });
 
 for (const members of [1, 3]) {
-  describe.skipIf(lacks(why))(`the oracle on ${members} member${members > 1 ? "s" : ""}`, () => {
+  describe.skipIf(lacks(why))(`the oracle on ${members} member${members > 1 ? "s" : ""}`, { concurrent: true }, () => {
     let cluster: TestCluster;
     beforeAll(async () => {
       cluster = await TestCluster.start(members, { bcryptCost: COST.min });
     });
     afterAll(() => cluster?.stop());
 
-    for (const file of played) {
-      test(file, () =>
+    for (const file of etcdFiles()) {
+      test(file, { concurrent: false }, () =>
         underOneLeader(
           () => cluster.term(),
           async () => {
@@ -38,3 +36,9 @@ for (const members of [1, 3]) {
     }
   });
 }
+
+// The files above compare these steps too if that client is there. If not, this names them among the run's skips.
+test.skipIf(lacks(missingNewEtcdctl())).each(NEED_NEW_CLIENT)("steps $steps of $file are played by an etcdctl of 3.6 or later", () => {
+  const [, minor] = /version: 3\.(\d+)/.exec(execFileSync(NEW_ETCDCTL ?? "", ["version"], { encoding: "utf8" })) ?? [];
+  expect(Number(minor)).toBeGreaterThanOrEqual(6);
+});

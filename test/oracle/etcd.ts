@@ -3,22 +3,26 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { missingProgram } from "../kit/missing.js";
+import { missingProgram, NEW_ETCDCTL } from "../kit/missing.js";
 import { DIFFERENCES, PLAYER, SCENARIOS } from "./paths.js";
 
 const FILES = join(SCENARIOS, "etcd");
 
-/** What waits for a later part of the program: whole files, or single steps of one. Emptied as the parts arrive. */
-export const LATER: readonly { readonly file: RegExp; readonly steps?: readonly number[]; readonly why: string }[] = [];
-/** Recorded on one member, and a matter of how many there are: members are counted or listed. */
-const ALONE: readonly { readonly file: RegExp; readonly steps: readonly number[]; readonly why: string }[] = [
-  { file: /^cluster\./, steps: [3, 14, 15, 17, 22], why: "lists or counts the members" },
-  { file: /^new-txn\./, steps: [16], why: "lists the members" },
+interface Excused {
+  readonly file: string;
+  readonly steps: readonly number[];
+  readonly why: string;
+}
+/** Recorded on one member, and a matter of how many there are. */
+const ALONE: readonly Excused[] = [
+  { file: "cluster.a.scn", steps: [3, 14, 15, 17, 22], why: "lists or counts the members" },
+  { file: "new-txn.a.scn", steps: [16], why: "lists the members" },
 ];
-/** Played with an etcdctl of 3.6 or later alone: ETCDCTL_NEW names one. */
-const NEEDS_NEW = /^new-/;
-
-const isLater = (file: string): boolean => LATER.some((l) => l.steps === undefined && l.file.test(file));
+/** Recorded with an etcdctl of 3.6 or later. An older one plays the other steps of these files. */
+export const NEED_NEW_CLIENT: readonly Excused[] = [
+  { file: "new-get.a.scn", steps: [3, 4, 8, 9, 10, 13, 20, 21], why: "flags that an older etcdctl lacks" },
+  { file: "new-txn.a.scn", steps: [3, 6, 7, 8, 9, 14, 15, 17, 18, 21, 23], why: "commands and fields that an older etcdctl lacks" },
+];
 
 /** Why the oracle cannot be played here; undefined when it can. */
 export function missing(): string | undefined {
@@ -28,37 +32,17 @@ export function missing(): string | undefined {
 /** These switch authentication on and off: after all others, as they were recorded. */
 const LAST = /^(http)?auth\./;
 
-const everyFile = (): string[] => {
+export function etcdFiles(): readonly string[] {
   const files = readdirSync(FILES)
     .filter((f) => f.endsWith(".scn"))
     .sort();
   return [...files.filter((f) => !LAST.test(f)), ...files.filter((f) => LAST.test(f))];
-};
-
-export interface Plan {
-  readonly played: readonly string[];
-  readonly skipped: readonly { readonly file: string; readonly why: string }[];
 }
-export function plan(): Plan {
-  const skipped: { file: string; why: string }[] = [];
-  const played = everyFile().filter((file) => {
-    const later = LATER.find((l) => l.steps === undefined && l.file.test(file));
-    if (later) skipped.push({ file, why: later.why });
-    else if (NEEDS_NEW.test(file) && newEtcdctl() === undefined)
-      skipped.push({ file, why: "needs an etcdctl of 3.6 or later: ETCDCTL_NEW" });
-    return !isLater(file) && !(NEEDS_NEW.test(file) && newEtcdctl() === undefined);
-  });
-  return { played, skipped };
-}
-const newEtcdctl = (): string | undefined => process.env["ETCDCTL_NEW"];
 
-/** differences.txt and the steps that wait, as the player wants them. */
+/** differences.txt and the steps that this run cannot compare, in the player's format. */
 function allowFile(directory: string, members: number): string {
-  const lines = [...LATER, ...(members > 1 ? ALONE : [])].flatMap(({ file, steps, why }) =>
-    everyFile()
-      .filter((f) => file.test(f))
-      .flatMap((f) => (steps ?? []).map((step) => `${f}#${step}  ${why}`)),
-  );
+  const excused = [...(NEW_ETCDCTL === undefined ? NEED_NEW_CLIENT : []), ...(members > 1 ? ALONE : [])];
+  const lines = excused.flatMap(({ file, steps, why }) => steps.map((step) => `${file}#${step}  ${why}`));
   const path = join(directory, "allow.txt");
   writeFileSync(path, `${readFileSync(DIFFERENCES, "utf8")}\n${lines.join("\n")}\n`);
   return path;
@@ -75,7 +59,7 @@ export interface Outcome {
 /** Plays one file against the member at `endpoint`, which leads: some steps look at the leader. */
 export async function play(file: string, at: { readonly endpoint: string; readonly members: number }): Promise<Outcome> {
   const directory = mkdtempSync(join(tmpdir(), "trimast-oracle-"));
-  const etcdctl = NEEDS_NEW.test(file) ? (newEtcdctl() ?? "etcdctl") : "etcdctl";
+  const etcdctl = (NEED_NEW_CLIENT.some((each) => each.file === file) ? NEW_ETCDCTL : undefined) ?? "etcdctl";
   const args = [...PLAYER, "check", "--etcd", at.endpoint, "--etcdctl", etcdctl];
   args.push("--allow", allowFile(directory, at.members));
   try {

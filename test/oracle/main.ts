@@ -1,11 +1,10 @@
 import "../kit/home.js";
 
-import { TestApi } from "../kit/api.js";
 import { TestCluster } from "../kit/masters.js";
-import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, missingForApi, NODE_FOLDER, playApi } from "./api.js";
-import { missing, plan, play } from "./etcd.js";
-import { LoopsSubject } from "./loops.js";
-import { missingForNode, NodeSubject } from "./node.js";
+import { missingNewEtcdctl } from "../kit/missing.js";
+import { API_FOLDERS, type ApiFolder, apiFiles, LOOPS_FOLDER, NODE_FOLDER, playApi } from "./api.js";
+import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
+import { missingForFolder, startSubject } from "./subjects.js";
 
 const FOLDERS: readonly string[] = ["etcd", ...API_FOLDERS, LOOPS_FOLDER, NODE_FOLDER];
 
@@ -32,10 +31,10 @@ const chosen = (files: readonly string[], wanted: readonly string[]): readonly s
 async function etcdFolder(wanted: readonly string[]): Promise<number> {
   const why = missing();
   if (why !== undefined) return cannot(why);
-  const { played, skipped } = plan();
-  for (const { file, why: reason } of skipped) console.log(`skip ${file}: ${reason}`);
+  const lack = missingNewEtcdctl();
+  if (lack !== undefined) for (const { file, steps } of NEED_NEW_CLIENT) console.log(`skip steps ${steps.join(", ")} of ${file}: ${lack}`);
   let failed = 0;
-  for (const masters of [1, 3]) failed += await playAll(chosen(played, wanted), masters);
+  for (const masters of [1, 3]) failed += await playAll(chosen(etcdFiles(), wanted), masters);
   return failed;
 }
 function cannot(why: string): number {
@@ -44,10 +43,10 @@ function cannot(why: string): number {
 }
 
 async function apiFolder(folder: ApiFolder, wanted: readonly string[]): Promise<number> {
-  const why = missingForApi(folder) ?? (folder === NODE_FOLDER ? missingForNode() : undefined);
+  const why = missingForFolder(folder);
   if (why !== undefined) return cannot(why);
   const total = { passed: 0, failed: 0, allowed: 0 };
-  const subject = await (STARTS[folder] ?? startAlone)();
+  const subject = await startSubject(folder);
   await stopping(subject, async () => {
     for (const file of chosen(apiFiles(folder), wanted)) {
       const o = await playApi(folder, file, subject.kubeconfig, subject.inside);
@@ -55,7 +54,7 @@ async function apiFolder(folder: ApiFolder, wanted: readonly string[]): Promise<
       total.failed += o.failed;
       total.allowed += o.allowed;
       console.log(`${o.failed === 0 ? "ok  " : "FAIL"} ${folder}/${file}: ${o.passed} same, ${o.failed} differ`);
-      if (o.failed > 0 && wanted.length > 0) console.log(o.report);
+      if (o.failed > 0) console.log(o.report);
     }
   });
   console.log(`${folder}: ${total.passed} passed, ${total.failed} failed, ${total.allowed} differ as allowed`);
@@ -80,23 +79,6 @@ async function stopping(running: { stop(): Promise<void> }, work: () => Promise<
   }
 }
 const INTERRUPTED = 130;
-
-interface Subject {
-  readonly kubeconfig: string;
-  readonly inside?: (...command: readonly string[]) => readonly string[];
-  stop(): Promise<void>;
-}
-const STARTS: Partial<Readonly<Record<ApiFolder, () => Promise<Subject>>>> = {
-  [LOOPS_FOLDER]: async () => {
-    const subject = await LoopsSubject.start();
-    return { kubeconfig: subject.api.kubeconfig, stop: () => subject.stop() };
-  },
-  [NODE_FOLDER]: () => NodeSubject.start(),
-};
-async function startAlone(): Promise<Subject> {
-  const api = await TestApi.start(1);
-  return { kubeconfig: api.kubeconfig, stop: () => api.stop() };
-}
 
 async function playAll(files: readonly string[], masters: number): Promise<number> {
   const total = { passed: 0, failed: 0, allowed: 0 };

@@ -1,0 +1,32 @@
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { lacks } from "../kit/needs.js";
+import { type ApiFolder, apiFiles, FILE_MS_MAX, openSteps, playApi } from "./api.js";
+import { missingForFolder, type Subject, startSubject } from "./subjects.js";
+
+const REPORT_CHARS_MAX = 20_000;
+
+interface Options {
+  /** Default: all of the folder. */
+  readonly files?: readonly string[];
+  /** Scenarios that mostly wait are spread over several clusters, which run side by side. */
+  readonly clusters?: number;
+}
+
+/** Declares a test for each file: no file may differ from what Kubernetes answered in more steps than are written down. */
+export function testFolder(folder: ApiFolder, { files = apiFiles(folder), clusters = 1 }: Options = {}): void {
+  const isLacking = lacks(missingForFolder(folder));
+  for (let cluster = 0; cluster < clusters; cluster++)
+    describe.skipIf(isLacking)(`the oracle's ${folder}, cluster ${cluster + 1}`, { concurrent: true }, () => {
+      let subject: Subject;
+      beforeAll(async () => {
+        subject = await startSubject(folder);
+      });
+      afterAll(() => subject?.stop());
+      for (const file of files.filter((_, i) => i % clusters === cluster))
+        test(file, { concurrent: false, timeout: FILE_MS_MAX }, async () => {
+          const outcome = await playApi(folder, file, subject.kubeconfig, subject.inside);
+          expect(outcome.passed + outcome.failed, outcome.report).toBeGreaterThan(0);
+          expect(outcome.failed, outcome.report.slice(0, REPORT_CHARS_MAX)).toBeLessThanOrEqual(openSteps(folder, file));
+        });
+    });
+}

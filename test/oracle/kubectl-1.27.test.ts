@@ -1,0 +1,22 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { apiFiles } from "./api.js";
+import { testFolder } from "./folder.js";
+import { SCENARIOS } from "./paths.js";
+import { parseScenario } from "./player/scenario.js";
+
+/** In these the old client has other features, or reads other things from the server. In the rest it only words its output otherwise. */
+const PLAYED = ["apply", "auth", "describe", "discover", "events", "scale"].map((topic) => `k27-${topic}.a.scn`);
+
+testFolder("kubectl-1.27", { files: PLAYED });
+
+function commandsOf(folder: string, file: string): readonly string[] {
+  const entries = parseScenario(readFileSync(join(SCENARIOS, folder, file), "utf8").replaceAll("k27", "kc"));
+  return entries.flatMap((entry) => (entry.kind === "comment" ? [] : [[entry.text, ...entry.input].join("\n")]));
+}
+
+test.each(apiFiles("kubectl-1.27").filter((file) => !PLAYED.includes(file)))("%s only repeats commands of the folder kubectl", (file) => {
+  const repeated = commandsOf("kubectl", file.replace("k27", "kc"));
+  expect(commandsOf("kubectl-1.27", file).filter((command) => !repeated.includes(command))).toEqual([]);
+});

@@ -1,0 +1,22 @@
+import { TestApi } from "../kit/api.js";
+import type { Missing } from "../kit/missing.js";
+import { type ApiFolder, LOOPS_FOLDER, missingForApi, NODE_FOLDER } from "./api.js";
+import { LoopsSubject } from "./loops.js";
+import { missingForNode, NodeSubject } from "./node.js";
+
+/** A fresh cluster that a folder's files are played against. */
+export interface Subject {
+  readonly kubeconfig: string;
+  readonly inside?: (...command: readonly string[]) => readonly string[];
+  stop(): Promise<void>;
+}
+
+export const missingForFolder = (folder: ApiFolder): Missing =>
+  missingForApi(folder) ?? (folder === NODE_FOLDER ? missingForNode() : undefined);
+
+export async function startSubject(folder: ApiFolder): Promise<Subject> {
+  if (folder === NODE_FOLDER) return NodeSubject.start();
+  if (folder !== LOOPS_FOLDER) return TestApi.start(1);
+  const subject = await LoopsSubject.start();
+  return { kubeconfig: subject.api.kubeconfig, stop: () => subject.stop() };
+}
