@@ -1,4 +1,4 @@
-# The same as any build machine: the linter, the type checker and both tiers of tests.
+# Each change: all of .ci/run in shards, and the quick tier on each supported Node.js.
 name: tests
 on:
   workflow_dispatch:
@@ -8,18 +8,34 @@ on:
 permissions:
   contents: read
 jobs:
-  all:
+  shard:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/4, 2/4, 3/4, 4/4]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
         with:
           # Earlier releases are built from the history.
           fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      # Root, for the tests of containers and networks. PATH is kept for Node.js and micromamba.
+      - run: sudo env "PATH=$PATH" TRIMAST_CI_MINUTES=40 .ci/run ${{ matrix.shard }}
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: ${{ matrix.node }}
           cache: npm
-      # Root, for the tests of containers and networks. PATH is kept for Node.js.
-      - run: sudo git config --system --add safe.directory "$PWD"
-      - run: sudo env "PATH=$PATH" .ci/run
+      - run: npm ci && npm test

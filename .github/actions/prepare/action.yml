@@ -1,0 +1,19 @@
+name: prepare
+description: Gives a runner what a complete run of the tests needs beyond the programs that .ci/install brings.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v4
+      with:
+        node-version: 22
+        cache: npm
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    - name: Let root use the checkout, and unprivileged users read it and make user namespaces
+      shell: bash
+      run: |
+        micromamba --version
+        sudo git config --system --add safe.directory "$PWD"
+        sudo chmod o+x "$HOME"
+        sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

@@ -1,0 +1,83 @@
+# The long runs of CONTRIBUTING.md, and the whole suite, with a seed that no run has played. Pin a seed that finds something: test/kit/seeds.ts.
+name: nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      seed:
+        description: The seed of a run to repeat. Without it, a new one.
+        required: false
+permissions:
+  contents: read
+jobs:
+  seed:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      seed: ${{ steps.draw.outputs.seed }}
+    steps:
+      - id: draw
+        env:
+          GIVEN: ${{ inputs.seed }}
+        run: echo "seed=${GIVEN:-$((SRANDOM % 2000000000))}" | tee -a "$GITHUB_OUTPUT" "$GITHUB_STEP_SUMMARY"
+  suite:
+    needs: seed
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    env:
+      TRIMAST_SEED: ${{ needs.seed.outputs.seed }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - run: sudo env "PATH=$PATH" "TRIMAST_SEED=$TRIMAST_SEED" .ci/run
+  long:
+    needs: seed
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - npm run sim -- --seeds 10000
+          - npm run sim -- liveness --seeds 1000
+          - npm run sim -- kubernetes --seeds 100
+          - npm run chaos -- --minutes 5 --masters 5
+          - npm run chaos -- disks --faults 1000
+          - npm run chaos -- sick
+          - npm run chaos -- loops
+          - npm run chaos -- definitions
+          - npm run chaos -- watches
+          - npm run chaos -- webhooks
+          - npm run chaos -- volumes
+          - npm run chaos -- nodes
+          - npm run chaos -- traffic
+          - npm run chaos -- lost-node
+          - npm run chaos -- clients
+          - npm run chaos -- upgrade
+          - npm run chaos -- year
+          - npm run soak
+          - npm run soak -- day --minutes 60
+          - npm run oracle
+          - npm run beside -- test/beside/scenarios/*.yaml
+          - npm run machine -- ../machine busybox.tar
+          - npm run bench -- put failover
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    env:
+      TRIMAST_SEED: ${{ needs.seed.outputs.seed }}
+      COMMAND: ${{ matrix.command }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - name: An emulator and an image
+        if: startsWith(matrix.command, 'npm run machine')
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y debootstrap debian-archive-keyring qemu-system-x86
+          docker pull busybox:latest
+          docker save busybox:latest --output busybox.tar
+      - name: ${{ matrix.command }}
+        run: sudo env "PATH=$PATH" "TRIMAST_SEED=$TRIMAST_SEED" bash -c "source .ci/install && npm ci && $COMMAND"
