@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { has } from "./etcd.js";
 
 /** Why a test cannot run on this machine; undefined if it can. */
@@ -23,6 +24,9 @@ export const missingUnless = (isThere: unknown, program: string): Missing => (is
 export const missingRoot = (): Missing => (process.platform === "linux" && process.getuid?.() === 0 ? undefined : "needs root on Linux");
 export const missingLinux = (): Missing => (process.platform === "linux" ? undefined : "needs Linux");
 
-/** A second etcdctl, of 3.6 or later. */
+/** A second etcdctl, newer than the distribution's. */
 export const NEW_ETCDCTL = process.env["ETCDCTL_NEW"];
-export const missingNewEtcdctl = (): Missing => (NEW_ETCDCTL === undefined ? "needs an etcdctl of 3.6 or later: ETCDCTL_NEW" : undefined);
+export function missingNewEtcdctl(minor: number): Missing {
+  const version = NEW_ETCDCTL === undefined ? "" : execFileSync(NEW_ETCDCTL, ["version"], { encoding: "utf8" });
+  return Number(/version: 3\.(\d+)/.exec(version)?.[1]) >= minor ? undefined : `needs an etcdctl of 3.${minor} or later: ETCDCTL_NEW`;
+}

@@ -1,9 +1,8 @@
-import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { COST } from "../../src/app/master/auth/index.js";
 import { underOneLeader } from "../kit/leaders.js";
 import { TestCluster } from "../kit/masters.js";
-import { missingNewEtcdctl, NEW_ETCDCTL } from "../kit/missing.js";
+import { missingNewEtcdctl } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { etcdFiles, missing, NEED_NEW_CLIENT, play } from "./etcd.js";
 
@@ -37,8 +36,6 @@ for (const members of [1, 3]) {
   });
 }
 
-// The files above compare these steps too if that client is there. If not, this names them among the run's skips.
-test.skipIf(lacks(missingNewEtcdctl())).each(NEED_NEW_CLIENT)("steps $steps of $file are played by an etcdctl of 3.6 or later", () => {
-  const [, minor] = /version: 3\.(\d+)/.exec(execFileSync(NEW_ETCDCTL ?? "", ["version"], { encoding: "utf8" })) ?? [];
-  expect(Number(minor)).toBeGreaterThanOrEqual(6);
-});
+// The tests above compare these steps too if that client is there. If not, they are named among the run's skips.
+for (const { file, steps, minor } of NEED_NEW_CLIENT)
+  if (lacks(missingNewEtcdctl(minor))) test.skip(`steps ${steps.join(", ")} of ${file}`);

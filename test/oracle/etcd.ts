@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
-import { missingProgram, NEW_ETCDCTL } from "../kit/missing.js";
+import { missingNewEtcdctl, missingProgram, NEW_ETCDCTL } from "../kit/missing.js";
 import { DIFFERENCES, PLAYER, SCENARIOS } from "./paths.js";
 
 const FILES = join(SCENARIOS, "etcd");
@@ -18,10 +18,11 @@ const ALONE: readonly Excused[] = [
   { file: "cluster.a.scn", steps: [3, 14, 15, 17, 22], why: "lists or counts the members" },
   { file: "new-txn.a.scn", steps: [16], why: "lists the members" },
 ];
-/** Recorded with an etcdctl of 3.6 or later. An older one plays the other steps of these files. */
-export const NEED_NEW_CLIENT: readonly Excused[] = [
-  { file: "new-get.a.scn", steps: [3, 4, 8, 9, 10, 13, 20, 21], why: "flags that an older etcdctl lacks" },
-  { file: "new-txn.a.scn", steps: [3, 6, 7, 8, 9, 14, 15, 17, 18, 21, 23], why: "commands and fields that an older etcdctl lacks" },
+/** Steps that need etcdctl 3.`minor` or later. An older one plays the other steps of these files. */
+export const NEED_NEW_CLIENT: readonly (Excused & { readonly minor: number })[] = [
+  { file: "new-get.a.scn", minor: 6, steps: [3, 4, 8, 9, 10, 13, 20, 21], why: "flags that an older etcdctl lacks" },
+  { file: "new-txn.a.scn", minor: 6, steps: [17, 18, 21], why: "commands and fields that an older etcdctl lacks" },
+  { file: "new-txn.a.scn", minor: 8, steps: [3, 6, 7, 8, 9, 14, 15, 23], why: "an older etcdctl panics when it compares a lease" },
 ];
 
 /** Why the oracle cannot be played here; undefined when it can. */
@@ -41,7 +42,7 @@ export function etcdFiles(): readonly string[] {
 
 /** differences.txt and the steps that this run cannot compare, in the player's format. */
 function allowFile(directory: string, members: number): string {
-  const excused = [...(NEW_ETCDCTL === undefined ? NEED_NEW_CLIENT : []), ...(members > 1 ? ALONE : [])];
+  const excused = [...NEED_NEW_CLIENT.filter(({ minor }) => missingNewEtcdctl(minor) !== undefined), ...(members > 1 ? ALONE : [])];
   const lines = excused.flatMap(({ file, steps, why }) => steps.map((step) => `${file}#${step}  ${why}`));
   const path = join(directory, "allow.txt");
   writeFileSync(path, `${readFileSync(DIFFERENCES, "utf8")}\n${lines.join("\n")}\n`);

@@ -31,8 +31,10 @@ const chosen = (files: readonly string[], wanted: readonly string[]): readonly s
 async function etcdFolder(wanted: readonly string[]): Promise<number> {
   const why = missing();
   if (why !== undefined) return cannot(why);
-  const lack = missingNewEtcdctl();
-  if (lack !== undefined) for (const { file, steps } of NEED_NEW_CLIENT) console.log(`skip steps ${steps.join(", ")} of ${file}: ${lack}`);
+  for (const { file, steps, minor } of NEED_NEW_CLIENT) {
+    const lack = missingNewEtcdctl(minor);
+    if (lack !== undefined) console.log(`skip steps ${steps.join(", ")} of ${file}: ${lack}`);
+  }
   let failed = 0;
   for (const masters of [1, 3]) failed += await playAll(chosen(etcdFiles(), wanted), masters);
   return failed;
