@@ -40,6 +40,9 @@ interface Running {
 
 /** Machines on a network of their own: a network namespace each, joined by a bridge in one more. Nothing of it is seen from outside. */
 export class Lan {
+  static #made = 0;
+  /** A process can have several networks at once. */
+  readonly #id = `${process.pid}.${Lan.#made++}`;
   readonly #directory: string;
   readonly #machines: Machine[] = [];
   readonly #running = new Map<string, Running>();
@@ -153,7 +156,7 @@ export class Lan {
   }
 
   #space(name: string): string {
-    return `trimast-${process.pid}-${name}`;
+    return `trimast-${this.#id}-${name}`;
   }
   #inside(name: string, ...args: readonly string[]): string {
     return ip("-n", this.#space(name), ...args);
