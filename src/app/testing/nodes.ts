@@ -12,6 +12,7 @@ import {
   startProvisioner,
 } from "../../node/kubelet/index.js";
 import { SILENT } from "../master/memory/index.js";
+import { nodeCountOf } from "./options.js";
 import type { World } from "./world.js";
 
 /** The port of all nodes, as their status names it: a kubelet's. Where they really listen is another one each time, which no history needs. */
@@ -32,10 +33,11 @@ export interface RunningNodes {
   stop(): Promise<void>;
 }
 export async function startNodes(
-  { nodes: count = 0, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
+  { nodes: wanted, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
   { clock, random, keys }: World,
   client: RestClient,
 ): Promise<RunningNodes | undefined> {
+  const count = nodeCountOf(wanted);
   if (count === 0) return undefined;
   let carried: HollowNodes | undefined;
   const runtime = hollowRuntime({ pod: (namespace, name) => carried?.pod(namespace, name), pods: () => carried?.pods() ?? [] }, clock);

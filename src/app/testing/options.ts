@@ -9,14 +9,22 @@ const OF_VIRTUAL_TIME = ["time", "seed", "startsAt"];
 export function checkOptions(options: ClusterOptions): void {
   const { masters, loops, nodes, apply } = options;
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters is 1, 3 or 5, not ${JSON.stringify(masters)}`);
-  if (nodes !== undefined && !(Number.isSafeInteger(nodes) && nodes >= 0))
-    throw new RangeError(`nodes is a count, not ${JSON.stringify(nodes)}`);
+  if (nodes !== undefined) checkNodes(nodes);
   if (loops && loops !== true && !(Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop))))
     throw new RangeError(`loops is true, or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply)) throw new TypeError('apply is a list of files and folders, such as ["config/crd"]');
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredText(name), "TrimastWarning");
 }
+
+/** Programs for release 0.3.0 pass `Number(process.env.N)` or `n / 2`. They get the nodes that they got then: none for NaN, else rounded down. */
+function checkNodes(nodes: number): void {
+  if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
+    throw new RangeError(`nodes is a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
+  const count = nodeCountOf(nodes);
+  if (count !== nodes) process.emitWarning(`nodes is a count: ${nodes} is taken as ${count}`, "TrimastWarning");
+}
+export const nodeCountOf = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
 
 function ignoredText(name: string): string {
   if (OF_VIRTUAL_TIME.includes(name))

@@ -24,8 +24,8 @@ export class InformerFactory {
   constructor(options: InformerFactoryOptions) {
     this.#options = options;
   }
-  /** Typed by the resource, unless a type argument says otherwise. */
-  of<R extends TypedResource<ApiObject>>(of: R, scope?: InformerScope): Informer<R["~type"]>;
+  /** Typed by the resource, unless a type argument or the declared type of the result says otherwise. */
+  of<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, scope?: InformerScope): Informer<T>;
   of<T extends ApiObject>(of: Resource, scope?: InformerScope): Informer<T>;
   of<T extends ApiObject>(of: Resource, scope: InformerScope = {}): Informer<T> {
     const { namespace = "", ...selection } = scope;

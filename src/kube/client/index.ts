@@ -1,4 +1,4 @@
-export { type ApiObject, type Meta, type Resource, resource, type TypedResource } from "../api/index.js";
+export { type ApiObject, type Meta, type Resource, resource, type Sendable, type TypedResource } from "../api/index.js";
 export { type Status, StatusError, type StatusReason } from "../meta/index.js";
 export type { ApplyOptions } from "./apply.js";
 export { Backoff } from "./backoff.js";

@@ -79,8 +79,8 @@ export class RestClient {
     return this.#options.defaultNamespace ?? "default";
   }
 
-  /** Typed by the resource, unless a type argument says otherwise. Without a namespace, lists and watches span all of them. */
-  resource<R extends TypedResource<ApiObject>>(of: R, namespace?: string): TypedResourceClient<R["~type"]>;
+  /** Typed by the resource, unless a type argument or the declared type of the result says otherwise. Without a namespace, lists and watches span all of them. */
+  resource<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, namespace?: string): TypedResourceClient<T>;
   resource<T extends ApiObject>(of: Resource, namespace?: string): ResourceClient<T>;
   resource(of: Resource, namespace = ""): ResourceClient<ApiObject> {
     return new ResourceClient(this, of, namespace);

@@ -1,11 +1,11 @@
-import type { ApiObject, CustomResourceDefinition, Meta, TypedResource } from "../api/index.js";
+import type { ApiObject, CustomResourceDefinition, Meta, Sendable, TypedResource } from "../api/index.js";
 import type { Json } from "../meta/index.js";
 import type { ObjectToSend } from "./objects.js";
 import type { ResourceClient, WriteOptions } from "./resource-client.js";
 
 /**
  * A type as programs write it. Any field may be absent, because the server has defaults. An enumeration is any string, because TypeScript
- * widens the literals of an object that is built in a variable.
+ * widens the literals of an object that is built in a variable. `Sendable` admits more; this one stays as it is, since programs read it too.
  */
 export type Input<T> = Json extends T
   ? unknown
@@ -16,16 +16,44 @@ export type Input<T> = Json extends T
       : T extends object
         ? { readonly [Field in keyof T]?: Input<T[Field]> | undefined }
         : T;
-type NewObject<T> = Input<T> & ObjectToSend;
-type NamedObject<T> = Input<T> & { readonly metadata: Pick<Meta, "name"> };
+type Named = { readonly metadata: Pick<Meta, "name"> };
+/** With `Input` too: for a T that is a type parameter, the compiler cannot tell that it is the narrower one. */
+type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
+type NamedObject<T> = (Input<T> | Sendable<T>) & Named;
+
+/** What `Given` must be to fit `Wanted`, if its parts of type `unknown` are left to the server. A field that `Wanted` lacks is `never`. */
+type Fitting<Given, Wanted> = unknown extends Given | Wanted
+  ? unknown
+  : Given extends readonly (infer Item)[]
+    ? FittingItems<Item, Wanted>
+    : Given extends Date
+      ? Wanted
+      : Given extends object
+        ? FittingFields<Given, Exclude<Extract<Wanted, object>, readonly unknown[] | Date>>
+        : Wanted;
+type FittingItems<Item, Wanted> = Wanted extends readonly (infer WantedItem)[] ? readonly Fitting<Item, WantedItem>[] : never;
+type FittingFields<Given, Wanted> = [Wanted] extends [never]
+  ? never
+  : {
+      readonly [Field in keyof Given]: Field extends keyof Wanted
+        ? Fitting<Given[Field], Wanted[Field]>
+        : string extends Field
+          ? Fitting<Given[Field], never>
+          : never;
+    };
+/** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
+type PartlyTyped<O, T> = O & NoInfer<Fitting<O, Sendable<T>>>;
 
 /** The verbs of a resource whose type is known: the compiler checks what is written, too. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {
   in(namespace: string): TypedResourceClient<T>;
   create(object: NewObject<T>, options?: WriteOptions): Promise<T>;
+  create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   /** A type argument admits another shape, such as fields of a later Kubernetes. */
   create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
+  update<O extends Named>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   update(object: T | NamedObject<T>, options?: WriteOptions): Promise<T>;
+  updateStatus<O extends Named>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   updateStatus(object: T | NamedObject<T>, options?: WriteOptions): Promise<T>;
 }
 
@@ -68,7 +96,10 @@ export function defineResource<Spec, Status = unknown>(definition: ResourceDefin
 }
 
 /** A CRD for a resource, with a status subresource. Without an OpenAPI `schema` it keeps any fields. */
-export function definitionOf(of: TypedResource<ApiObject>, schema: object = ANY_FIELDS): NamedObject<CustomResourceDefinition> & Manifest {
+export function definitionOf(
+  of: TypedResource<ApiObject>,
+  schema: object = ANY_FIELDS,
+): Input<CustomResourceDefinition> & Named & Manifest {
   const version = { name: of.version, served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema: schema } };
   return {
     apiVersion: "apiextensions.k8s.io/v1",

@@ -174,10 +174,23 @@ test("apply takes files and folders, serves their CRDs, and names the file that 
 test.each<[object, string]>([
   [{ masters: 2 }, "masters is 1, 3 or 5"],
   [{ nodes: "2" }, "nodes is a count"],
+  [{ nodes: Number.POSITIVE_INFINITY }, "nodes is a count, not Infinity"],
   [{ loops: ["controller"] }, "loops is true, or a list of"],
   [{ apply: "config" }, "apply is a list"],
   [{ time: "real" }, 'time is "virtual"'],
 ])("%j is refused", (options, text) => expect(startCluster(options)).rejects.toThrow(text));
+
+test.each([
+  [Number.NaN, 0],
+  [-1, 0],
+  [1.5, 1],
+])("nodes: %d gives %d, as in release 0.3.0, and a warning", async (nodes, count) => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await using cluster = await startCluster({ nodes });
+  expect((await cluster.client.resource(RESOURCES.nodes).list()).items).toHaveLength(count);
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([`nodes is a count: ${nodes} is taken as ${count}`]);
+});
 
 test("options without an effect get a warning, and wrong masters an error", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});

@@ -14,9 +14,11 @@ import {
   isNotFound,
   KubeconfigError,
   type kinds,
+  type PodSpec,
   RESOURCES,
   type ResourceClient,
   type RestClient,
+  type Sendable,
   StatusError,
 } from "../../../src/app/master/client.js";
 import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
@@ -59,6 +61,24 @@ describe("against a cluster", () => {
     // @ts-expect-error: a misspelt field of an update
     await expect(maps.update({ ...created, dat: {} }, strict)).rejects.toThrow('unknown field "dat"');
     await expect(maps.patch("typed", "merge", { dat: {} }, strict)).rejects.toThrow('unknown field "dat"');
+  });
+
+  test("the compiler and the server take numbers as quantities, null, a Date, a bigint and an untyped part", async () => {
+    const templates = client.resource(RESOURCES.podTemplates, "default");
+    const pod: Sendable<PodSpec> = {
+      containers: [{ name: "c", image: "nginx", resources: { requests: { cpu: 0.5 } } }],
+      securityContext: { runAsUser: 1000n },
+      volumes: null,
+    };
+    const typed = await templates.create({ metadata: { name: "a" }, template: { metadata: { creationTimestamp: null }, spec: pod } });
+    expect(typed.template.spec).toMatchObject({
+      containers: [{ resources: { requests: { cpu: "500m" } } }],
+      securityContext: { runAsUser: 1000 },
+    });
+    const spec: unknown = pod;
+    expect((await templates.create({ metadata: { name: "b" }, template: { spec } })).template.spec).toEqual(typed.template.spec);
+    const event = { metadata: { name: "a" }, involvedObject: { namespace: "default" }, lastTimestamp: new Date(86_400_000) };
+    expect((await client.resource(RESOURCES.events, "default").create(event)).lastTimestamp).toBe("1970-01-02T00:00:00Z");
   });
 
   test("a client without a namespace uses the object's, or says that it needs one", async () => {
