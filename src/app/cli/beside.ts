@@ -38,6 +38,9 @@ export class Beside {
     const plans = processPlans({ ...readClusterFile(dataDir), spec }).filter(({ isEarly }) => isEarly === (which === "early"));
     this.#started = [...this.#started, ...plans.map((plan) => this.#begin(plan))];
   }
+  get names(): readonly string[] {
+    return this.#started.map(({ plan }) => plan.name);
+  }
   /** A line a component. */
   get text(): readonly string[] {
     const plans = this.#started.map(({ plan }) => plan);

@@ -232,6 +232,12 @@ export const ERRORS = {
     "The masters that were asked are silent, slow or cut off from the others. Whether the cluster has a quorum is unknown from here. A write may still be carried out.",
     "trimast status",
   ),
+  TE0404: row(
+    EXIT.notReady,
+    "a process has ended after its start",
+    "A master or a node that this command started does not run any more. Its log has the reason. The other processes go on.",
+    "trimast status",
+  ),
   TE0501: row(EXIT.failed, "no endpoint answers", "None of the client addresses accepts a connection.", "trimast status"),
   TE0502: row(EXIT.failed, "the store refused the request", "The store's error is above, in etcd's wording.", "trimast kv --help"),
   TE0503: row(EXIT.usage, "the API refused the request", "The API server's error is above.", "trimast kubectl get pods --all-namespaces"),

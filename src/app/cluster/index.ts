@@ -109,6 +109,7 @@ export { keepOwnLogShort } from "./own-log.js";
 export {
   endForSuccessors,
   type ProcessArguments,
+  ProcessLate,
   type ProcessMessage,
   type ProcessPlan,
   processPlans,

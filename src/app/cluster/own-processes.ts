@@ -71,9 +71,14 @@ function onePlan(component: OwnProcess, { spec }: Cluster): readonly ProcessPlan
   return [{ component, name: processName(component), args, ready: `${component} started`, readyMs: READY_TIMEOUT_MS, isEarly }];
 }
 
+/** It is not ready in time, but runs and keeps trying. */
+export class ProcessLate extends Error {
+  override readonly name = "ProcessLate";
+}
+
 export interface StartedProcess {
   readonly pid: number;
-  /** Rejects with the reason why it cannot work. */
+  /** Rejects with the reason why it cannot work, or with ProcessLate. */
   readonly ready: Promise<void>;
   /** Resolves when the process has ended, for whatever reason. */
   readonly ended: Promise<void>;
@@ -203,7 +208,7 @@ function readyOf(
   { log, masters }: { readonly log: string; readonly masters: Promise<unknown> },
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = (): void => reject(new Error(`not ready within ${Math.round(readyMs / 1_000)} s: ${lastLine(log)}`));
+    const late = (): void => reject(new ProcessLate(`not ready within ${Math.round(readyMs / 1_000)} s: ${lastLine(log)}`));
     let timer: NodeJS.Timeout | undefined;
     const count = (): void => {
       timer = setTimeout(late, readyMs).unref();

@@ -49,7 +49,8 @@ export async function killOne(dataDir: string, node: ContainerNode, flags: KillF
   return EXIT.done;
 }
 
-export async function startThese(dataDir: string, nodes: readonly ContainerNode[], out: Out): Promise<void> {
+/** Resolves with the names of their processes. */
+export async function startThese(dataDir: string, nodes: readonly ContainerNode[], out: Out): Promise<readonly string[]> {
   const file = clusterIn(dataDir);
   if (nodes.length > 0 && livingMasters(file).length === 0)
     throw new CliError("TE0203", "a node needs the API, and no master runs", { fix: "trimast start --all" });
@@ -59,6 +60,7 @@ export async function startThese(dataDir: string, nodes: readonly ContainerNode[
     out.print(ok(out.style, `${node.name} started`));
   };
   await Promise.all(nodes.map(start));
+  return nodes.map(({ processName }) => processName);
 }
 
 /** `up` while the cluster runs: nodes that are down, because a program was missing for instance, start. False: one still cannot. */
@@ -89,7 +91,7 @@ export async function changeNumber(dataDir: string, file: ClusterFile, count: nu
   for (const node of left) await drain(dataDir, node, count);
   const changed = updateClusterFile(dataDir, (now) => now && { ...now, spec: { ...now.spec, containerNodes: count } });
   if (changed === undefined) return;
-  if (left.length === 0) return startThese(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), out);
+  if (left.length === 0) return void (await startThese(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), out));
   await Promise.all(left.map((node) => stopNode(file, node)));
   const { deleteFormerNodes } = await import("../../node-process/index.js");
   const machineNodes = nodes.slice(0, count).map(({ name }) => name);
@@ -106,11 +108,13 @@ async function drain(dataDir: string, { name }: ContainerNode, count: number): P
   });
 }
 
-export async function restartThese(dataDir: string, nodes: readonly ContainerNode[], out: Out): Promise<void> {
+/** Resolves with the names of the processes that it has started: none where `up --restart` does that, a moment later. */
+export async function restartThese(dataDir: string, nodes: readonly ContainerNode[], out: Out): Promise<readonly string[]> {
   for (const node of nodes) {
     await during(node, restartNode(dataDir, clusterIn(dataDir), node));
     out.print(ok(out.style, `${node.name} restarted; its pods went on`));
   }
+  return livingSupervisor(clusterIn(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
 }
 
 const during = (node: ContainerNode, work: Promise<void>): Promise<void> =>

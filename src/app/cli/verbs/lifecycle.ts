@@ -24,6 +24,7 @@ import {
   livingSupervisor,
   localVolumes,
   MasterFailed,
+  ProcessLate,
   processPlans,
   processState,
   readClusterFile,
@@ -58,6 +59,7 @@ import { quorumLines } from "../printers.js";
 import { dataDirOf, masterNames, ownDataDirOf } from "../resolve.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
 import { discardVolumes } from "../staged-volumes.js";
+import { Started } from "../started.js";
 import { ok, warn } from "../style.js";
 import { clusterIn, observe } from "../view.js";
 import { apart, restartThese, startThese } from "./container-nodes.js";
@@ -87,14 +89,19 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   const missing = membersAmong(dataDir, file, wanted, { named: !flags.all }).filter((n) => !alive.has(n));
   const began = performance.now();
   const whole = missing.filter((name) => !hasLostData(dataDir, name));
-  await explaining(dataDir, startMasters(dataDir, withConfig(dataDir, file), whole));
+  const from = withConfig(dataDir, file);
+  const started = new Started(dataDir);
+  await explaining(dataDir, startMasters(dataDir, from, whole));
+  started.add(...whole);
+  started.check();
   for (const name of whole) out.print(ok(out.style, `${name} started   ${Math.round(performance.now() - began)} ms`));
   refuseLostData(dataDir, file.spec, missing);
-  if (!flags.all) await startThese(dataDir, nodes, out);
-  if (flags.all && hasQuorum((await observe(dataDir)).quorum)) await startWhatIsDown(dataDir, out);
+  if (!flags.all) started.add(...(await startThese(dataDir, nodes, out)));
+  if (flags.all && hasQuorum((await observe(dataDir)).quorum)) await startWhatIsDown(dataDir, started, out);
   const view = await observe(dataDir);
   for (const line of quorumLines(out.style, view)) out.print(line);
   if (!hasQuorum(view.quorum)) out.print(inDirectory("    next: trimast start --all", dataDir));
+  started.check();
   return EXIT.done;
 }
 
@@ -115,17 +122,21 @@ function membersAmong(
 }
 
 /** Components with processes of their own, after `down` or when these were killed. `up` starts its own while it is attached. */
-async function startWhatIsDown(dataDir: string, out: Out): Promise<void> {
+async function startWhatIsDown(dataDir: string, started: Started, out: Out): Promise<void> {
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   const running = new Set(livingProcesses(file).map(({ name }) => name));
   for (const plan of processPlans(file).filter(({ name }) => !running.has(name))) {
-    const started = startProcess({ dataDir, plan, attached: false });
-    await started.ready.then(
+    const component = startProcess({ dataDir, plan, attached: false });
+    started.add(plan.name);
+    await component.ready.then(
       () => out.print(ok(out.style, plan.ready)),
-      (error: Error) => out.complain(warn(out.errorStyle, `${plan.component}: ${error.message}`)),
+      (error: Error) => {
+        out.complain(warn(out.errorStyle, `${plan.component}: ${error.message}`));
+        if (!(error instanceof ProcessLate)) started.addFailed(plan.name);
+      },
     );
-    started.release();
+    component.release();
   }
 }
 
@@ -295,10 +306,17 @@ export async function restart(names: readonly string[], flags: LifeFlags, out: O
   const chosen = names.length > 0 ? masterNames(file.spec, masters) : file.spec.masters.map((m) => m.name);
   const wanted = membersAmong(dataDir, file, chosen, { named: names.length > 0 });
   const groups = flags.rolling ? rollingOrder(wanted, (await observe(dataDir)).quorum.leader) : [wanted];
-  for (const group of groups) if (group.length > 0) await restartTogether(dataDir, group, out);
-  await restartThese(dataDir, nodes, out);
-  if (names.length === 0) await restartProcesses(dataDir, out);
+  const started = new Started(dataDir);
+  for (const group of groups.filter(({ length }) => length > 0)) {
+    await restartTogether(dataDir, group, out);
+    started.add(...group);
+    // Before the next one stops: with one that has ended, that could be the majority.
+    started.check();
+  }
+  started.add(...(await restartThese(dataDir, nodes, out)));
+  if (names.length === 0) await restartProcesses(dataDir, started, out);
   for (const line of quorumLines(out.style, await observe(dataDir))) out.print(line);
+  started.check();
   return EXIT.done;
 }
 
@@ -336,9 +354,9 @@ async function refuseOtherRelease(dataDir: string, names: readonly string[], up:
 }
 
 /** Containers go on. Processes of an attached `up` are its own. */
-async function restartProcesses(dataDir: string, out: Out): Promise<void> {
+async function restartProcesses(dataDir: string, started: Started, out: Out): Promise<void> {
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   await endForSuccessors(file);
-  await startWhatIsDown(dataDir, out);
+  await startWhatIsDown(dataDir, started, out);
 }

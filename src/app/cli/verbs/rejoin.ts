@@ -25,6 +25,7 @@ import type { Out } from "../out.js";
 import { isQuorumLost } from "../quorum-lost.js";
 import { masterName, ownDataDirOf, pick, wantedCluster } from "../resolve.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
+import { Started } from "../started.js";
 import { ok, warn } from "../style.js";
 import { clusterIn } from "../view.js";
 import { durationOf } from "./faults.js";
@@ -48,7 +49,8 @@ interface Target {
 export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promise<ExitCode> {
   const target = await targetOf(name, flags);
   const { dataDir, master, timeoutMs } = target;
-  if (target.isLocal) await startOthers(target, out);
+  const started = new Started(dataDir);
+  if (target.isLocal) await startOthers(target, started, out);
   const { rejoinMember } = await import("../../master/index.js");
   const clients = clientsOf(target, flags);
   try {
@@ -62,7 +64,11 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
   } finally {
     for (const { api } of clients) api.close();
   }
-  if (target.isLocal) return start([name], { dataDir }, out);
+  if (target.isLocal) {
+    const code = await start([name], { dataDir }, out);
+    started.check();
+    return code;
+  }
   const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
   out.print(`    next: start its service, or trimast master --name ${name} --data-dir ${quoted(dataDir)}${config}`);
   return EXIT.done;
@@ -106,17 +112,19 @@ async function refuseOtherMachine(master: MasterSpec): Promise<void> {
 }
 
 /** `up` does not start a cluster with a master that is refused. One at a time, because another one may fail too. */
-async function startOthers({ dataDir, spec, master }: Target, out: Out): Promise<void> {
+async function startOthers({ dataDir, spec, master }: Target, started: Started, out: Out): Promise<void> {
   for (const { name } of spec.masters) {
     const file = clusterIn(dataDir);
     const isDown = !livingMasters(file).some((m) => m.name === name);
     if (name === master.name || !isDown || isRemovedMaster(dataDir, name) || !holdsOurLog(masterDirectory(dataDir, name))) continue;
+    started.add(name);
     try {
       await startMasters(dataDir, { file, spec: keepSchedulerConfig(dataDir, file.spec) }, [name]);
       out.print(ok(out.style, `${name} started`));
     } catch (error) {
       if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;
       out.complain(warn(out.errorStyle, error.message));
+      if (error instanceof MasterFailed) started.addFailed(name);
     }
   }
 }

@@ -34,6 +34,7 @@ import { ownDataDirOf } from "../resolve.js";
 import { schedulerNotes } from "../roles.js";
 import { waitingFlags } from "../running-flags.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
+import { Started } from "../started.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, keepsPorts, namesCluster, nodesOf, type Plan, planUp, refuseTakenPorts, type UpFlags } from "../up-plan.js";
 import { createReport, type Report } from "../up-report.js";
@@ -131,6 +132,8 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   const names = plan.spec.masters.map((m) => m.name);
   await supervisor.prepareApi(names);
   supervisor.start(names);
+  const started = new Started(plan.dataDir);
+  started.add(...supervisor.running);
   const isOver = (): boolean => ended?.stopping() === true;
   const masters = supervisor.ready(CLUSTER_LIMITS.READY_TIMEOUT_MS);
   const beside = new Beside(plan, { attached, restarts: flags.restart === true, isOver, out, masters });
@@ -158,6 +161,8 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
     supervisor.serveAll();
     beside.release();
     supervisor.release();
+    started.add(...beside.names);
+    started.check();
     return isReady ? EXIT.done : EXIT.notReady;
   }
   beside.ready().then(
