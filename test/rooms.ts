@@ -804,6 +804,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "app/cluster",
       "app/master/addons",
       "kube/meta",
+      "kube/schema",
     ],
     node: true,
   },

@@ -1,15 +1,12 @@
 import { existsSync, mkdirSync } from "node:fs";
-import { join, resolve } from "node:path";
 import { readText } from "../../lib/host/text/index.js";
-import { CLUSTER_LIMITS, type ClusterSpec, replaceFile } from "../cluster/index.js";
+import { CLUSTER_LIMITS, type ClusterSpec, replaceFile, schedulerCopyPath } from "../cluster/index.js";
 import { CliError } from "./errors.js";
-
-const copyIn = (dataDir: string): string => resolve(join(dataDir, "scheduler-config.yaml"));
 
 /** Keeps a copy of the scheduler's configuration in the data directory. It is used when the original file is missing, as after a move. */
 export function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): ClusterSpec {
   const { schedulerConfig: file } = spec;
-  const copy = copyIn(dataDir);
+  const copy = schedulerCopyPath(dataDir);
   if (file === undefined || file === copy) return spec;
   if (existsSync(file)) {
     placeSchedulerConfig(dataDir, readText(file));
@@ -21,6 +18,6 @@ export function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): Cluster
 
 export function placeSchedulerConfig(dataDir: string, text: string): string {
   mkdirSync(dataDir, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  replaceFile(copyIn(dataDir), text);
-  return copyIn(dataDir);
+  replaceFile(schedulerCopyPath(dataDir), text);
+  return schedulerCopyPath(dataDir);
 }

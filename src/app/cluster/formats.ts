@@ -1,4 +1,5 @@
 import { CLUSTER_WIDE, STORE } from "./config/keys.js";
+import { REQUEST_BYTES_SETTING_MAX } from "./limits.js";
 import type { ClusterSpec } from "./spec.js";
 
 /** The formats of cluster.json that this release reads. */
@@ -32,4 +33,10 @@ export function refuseLaterFormat({
     ...Object.keys((spec as Partial<ClusterSpec>).store ?? {}).filter((key) => !STORE_KEYS.has(key)),
   ];
   return unknown.length === 0 ? undefined : `has settings that this release does not know: ${unknown.join(", ")}`;
+}
+
+/** Releases before 0.4.0 stored any maxRequest, though a request larger than an entry of the log ended the member. */
+export function requestLimitWarning({ requestBytesMax }: ClusterSpec["store"]): string | undefined {
+  if (requestBytesMax <= REQUEST_BYTES_SETTING_MAX) return undefined;
+  return `maxRequest is ${requestBytesMax}, but the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes: that limit applies`;
 }

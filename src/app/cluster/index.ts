@@ -69,6 +69,7 @@ export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
 export { whenDirectoryIsGone } from "./directory-gone.js";
 export { replaceFile, syncDirectory } from "./durable-file.js";
 export { parseDuration, parseGoDuration } from "./duration.js";
+export { requestLimitWarning } from "./formats.js";
 export { FRONT_PROXY_NAME, type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
 export { KeyRing, type RingKey, type RingName } from "./key-ring.js";
 export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.js";
@@ -134,6 +135,7 @@ export {
   clusterFilePath,
   controlSocketPath,
   IDENTITY_FILE,
+  isSchedulerCopy,
   logDirectory,
   logPath,
   masterDirectory,
@@ -141,6 +143,7 @@ export {
   pkiDirectory,
   REMOVED_FILE,
   STAGING_FOLDER,
+  schedulerCopyPath,
   supervisorSocketPath,
 } from "./paths.js";
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";

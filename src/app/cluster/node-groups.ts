@@ -10,13 +10,15 @@ export interface NodeRange {
 export interface StagesFile {
   readonly name: string;
   readonly text: string;
+  /** Missing if a release before 0.5.0 stored it, which may have read it by other rules. */
+  readonly isStrict?: true;
 }
 /** Nodes that were added to a running cluster. */
 export interface NodeGroup extends NodeRange {
   readonly stages: readonly StagesFile[];
 }
 
-export const readStages = (file: string): StagesFile => ({ name: basename(file), text: readText(file) });
+export const readStages = (file: string): StagesFile => ({ name: basename(file), text: readText(file), isStrict: true });
 
 /** The first number behind all that are taken. */
 export const nextFirst = (taken: readonly NodeRange[]): number => Math.max(1, ...taken.map((r) => r.first + r.count));

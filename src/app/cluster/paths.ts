@@ -1,11 +1,16 @@
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { TlsFiles } from "../../lib/host/index.js";
 import { SOCKET_PATH_BYTES_MAX } from "./limits.js";
 
 /** Where things lie in a data directory. */
 export const clusterFilePath = (dataDir: string): string => join(dataDir, "cluster.json");
+export const schedulerCopyPath = (dataDir: string): string => resolve(dataDir, "scheduler-config.yaml");
+/** Whether this is the copy that a cluster keeps of its scheduler's configuration, and not a user's file of that name. */
+export const isSchedulerCopy = (file: string): boolean =>
+  resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
 /** In a master's directory: it was removed from its cluster. */
 export const REMOVED_FILE = "removed";

@@ -49,7 +49,7 @@ import { keepKeys } from "./keys.js";
 import { LinkWatch } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
 import { keepBackups } from "./own-backups.js";
-import { publishWhenPossible, refuseBeyondLimits } from "./publish.js";
+import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./publish.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
 import { rejoinFix } from "./start-context.js";
@@ -119,7 +119,7 @@ export interface RunningMaster {
 type StartOptions = MasterOptions & { readonly faults: MasterFaults };
 
 export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
-  const options: StartOptions = { ...given, faults: given.faults ?? new MasterFaults() };
+  const options: StartOptions = { ...given, cluster: withinLogLimit(given.cluster, given.log), faults: given.faults ?? new MasterFaults() };
   const spec = options.cluster.masters.find((m) => m.name === options.name);
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);

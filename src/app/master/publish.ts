@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Log } from "../../lib/host/index.js";
 import { EtcdError, isUnavailable } from "../../store/etcd/api/index.js";
 import { PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
-import { CLUSTER_LIMITS, type MasterSpec, type StoreSettings } from "../cluster/index.js";
+import { CLUSTER_LIMITS, type ClusterSpec, type MasterSpec, requestLimitWarning, type StoreSettings } from "../cluster/index.js";
 
 /** Name and addresses are in every checkpoint and every list of members. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;
@@ -12,7 +13,7 @@ const URL_OVERHEAD_BYTES = 3;
 /** A proposal may be rejected at once, and again: without a pause the loop would starve the process. */
 const RETRY_MS = 100;
 
-/** Throws for settings with which a member could not publish itself, or would accept a request that its log cannot hold. */
+/** Throws for settings with which a member could not publish itself. */
 export function refuseBeyondLimits({ name, advertiseClientUrls }: MasterSpec, { requestBytesMax }: StoreSettings): void {
   const nameBytes = Buffer.byteLength(name);
   const urlBytes = Buffer.byteLength(advertiseClientUrls.join(""));
@@ -23,8 +24,14 @@ export function refuseBeyondLimits({ name, advertiseClientUrls }: MasterSpec, { 
     throw new RangeError(`the advertised client URLs have ${urlBytes} bytes together: advertise at most ${CLIENT_URLS_BYTES_MAX}`);
   if (requestBytesMax < entryBytes)
     throw new RangeError(`${setting}: the member needs at least ${entryBytes} to publish its name and client URLs`);
-  if (requestBytesMax > CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX)
-    throw new RangeError(`${setting}: set at most ${CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX}, the largest entry of the log`);
+}
+
+/** Files and flags cannot set a limit beyond the log's. What earlier releases stored can, and so can programs written for them. */
+export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
+  const why = requestLimitWarning(cluster.store);
+  if (why === undefined) return cluster;
+  log.warn("maxRequest is lowered", { why });
+  return { ...cluster, store: { ...cluster.store, requestBytesMax: CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX } };
 }
 
 /** Tells the cluster the member's name and client addresses: once per start, as soon as there is a leader. */

@@ -11,9 +11,12 @@ import {
   type MetricsServer,
   type NodeServer,
   parseStages,
+  parseStoredStages,
+  type Stage,
+  type StoredStages,
   serveNode,
 } from "../../node/kubelet/index.js";
-import type { NodesArguments } from "../cluster/index.js";
+import type { NodeGroup, NodesArguments } from "../cluster/index.js";
 import { followKubeconfig } from "./credentials.js";
 import { Masters } from "./masters.js";
 import { type Surroundings, surroundHollow } from "./surroundings.js";
@@ -32,11 +35,21 @@ const endpointOf = ({ address }: NodesArguments): Endpoint =>
 /** Kubelets of their own would each have one; with one for thousands, one master would do the work of all. */
 const NODE_CONNECTIONS = 6;
 
+/** Throws StageError. */
+export function stagesOf(group: Pick<NodeGroup, "stages">): { readonly stages: readonly Stage[]; readonly warnings: readonly string[] } {
+  const files = group.stages.map(
+    ({ name, text, isStrict }): StoredStages => (isStrict ? { stages: parseStages(text, name) } : parseStoredStages(text, name)),
+  );
+  return { stages: files.flatMap(({ stages }) => stages), warnings: files.flatMap(({ warning }) => warning ?? []) };
+}
+
 /** The body of a process that carries hollow nodes: it registers them, calls `ready`, and keeps them until it is told to stop. */
 export async function runNodes(args: NodesArguments, ready: () => void = () => {}): Promise<void> {
   const at = endpointOf(args);
   const clock = createNodeClock();
   const log = createNodeLog({});
+  const { stages, warnings } = stagesOf(args);
+  for (const why of warnings) log.warn("stages of an earlier release", { why });
   const given = readKubeconfig(args.kubeconfig);
   const masters = new Masters(given.server);
   const access = { ...given, servers: masters.servers, connections: NODE_CONNECTIONS };
@@ -50,7 +63,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     random: createNodeRandom(),
     log,
     nodes: Array.from({ length: args.count }, (_, i) => hollowNode(`node-${args.first + i}`, args.first + i - 1)),
-    stages: args.stages.flatMap(({ name, text }) => parseStages(text, name)),
+    stages,
     version: KUBERNETES_VERSION,
     port: endpoint?.port ?? 0,
     host: at.name,

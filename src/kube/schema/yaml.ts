@@ -153,7 +153,9 @@ const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
 ]);
 /** Parses any YAML value. Throws DecodeError of kind "kind". */
 export const parseYaml = (body: Bytes | string): ParsedYaml => runAll(parseYamlSteps(body));
-export function* parseYamlSteps(body: Bytes | string): Steps<ParsedYaml> {
+/** For a text that a release up to 0.3.0 stored: a CR alone ends no line, and the last of repeated keys counts. Throws DecodeError. */
+export const parseEarlierYaml = (text: string): Json => runAll(parseYamlSteps(text, { keepsLoneCr: true })).value;
+export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = {}): Steps<ParsedYaml> {
   const text = typeof body === "string" ? body : utf8Text(body);
   const read = yield* readYamlSteps(text, {
     schema: "failsafe",
@@ -161,6 +163,7 @@ export function* parseYamlSteps(body: Bytes | string): Steps<ParsedYaml> {
     logLevel: "silent",
     version: "1.1",
     further: "ignored",
+    keepsLoneCr,
   });
   if (read.kind === "fault")
     throw broken(`line ${read.line}: ${FAULT_MESSAGES.get(read.code) ?? read.code.toLowerCase().replaceAll("_", " ")}`);

@@ -195,7 +195,7 @@ export class ImageStore {
     }
   }
   async #add(named: NamedManifest): Promise<StoredImage> {
-    const image = await this.#read(named);
+    const image = await this.#read(named, { isNew: true });
     const existing = this.#images.get(image.id);
     // A tag names one image: the last that came with it.
     const own = new Set(image.tags);
@@ -215,12 +215,12 @@ export class ImageStore {
     return merged;
   }
 
-  /** All that is not in the list of images comes from the blobs. */
-  async #read(named: NamedManifest): Promise<StoredImage> {
+  /** All that is not in the list of images comes from the blobs. Release 0.2.0 checked no types: what it has unpacked stays in use. */
+  async #read(named: NamedManifest, { isNew }: { readonly isNew: boolean }): Promise<StoredImage> {
     const { digest, config, layers } = await resolveManifest(this.blobs, named.manifest, this.#platform);
     const other = layers.find((layer) => !isLayer(layer));
-    if (other !== undefined) throw new ImageFormatError(`layers of type ${other.mediaType} are not supported`);
-    const decoded = decodeConfig(await this.blobs.readSmall(config.digest));
+    if (isNew && other !== undefined) throw new ImageFormatError(`layers of type ${other.mediaType} are not supported`);
+    const decoded = decodeConfig(await this.blobs.readSmall(config.digest), { anyRootfs: !isNew });
     if (decoded.diffIds.length !== layers.length)
       throw new ImageFormatError("the manifest and the configuration disagree about the layers");
     const sources = layers.map((layer, i) => ({ blob: layer.digest, diffId: present(decoded.diffIds[i], "as many diff ids as layers") }));
@@ -238,7 +238,7 @@ export class ImageStore {
     const { images } = JSON.parse(text) as { readonly images: readonly NamedManifest[] };
     for (const named of images) {
       // An image whose blobs were damaged or removed by hand is pulled again when a pod needs it.
-      const image = await this.#read(named).catch(() => undefined);
+      const image = await this.#read(named, { isNew: false }).catch(() => undefined);
       if (image !== undefined) this.#images.set(image.id, image);
     }
   }

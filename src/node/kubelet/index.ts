@@ -18,6 +18,7 @@ export { HollowNodes, type HollowOptions } from "./hollow/nodes.js";
 export { hollowRuntime } from "./hollow/runtime.js";
 export { DEFAULT_STAGES, type Stage } from "./hollow/stages.js";
 export { parseStages, StageError } from "./hollow/stages-file.js";
+export { parseStoredStages, type StoredStages } from "./hollow/stored-stages.js";
 export { METRICS_API } from "./metrics/documents.js";
 export { usageReader } from "./metrics/in-master.js";
 export { METRICS_SERVER_NAME } from "./metrics/registration.js";

@@ -60,6 +60,7 @@ import { dataDirOf, masterNames, ownDataDirOf } from "../resolve.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
 import { discardVolumes } from "../staged-volumes.js";
 import { Started } from "../started.js";
+import { warnOfStored } from "../stored-warnings.js";
 import { ok, warn } from "../style.js";
 import { clusterIn, observe } from "../view.js";
 import { apart, restartThese, startThese } from "./container-nodes.js";
@@ -90,6 +91,7 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   const began = performance.now();
   const whole = missing.filter((name) => !hasLostData(dataDir, name));
   const from = withConfig(dataDir, file);
+  await warnOfStored({ ...file, spec: from.spec }, out);
   const started = new Started(dataDir);
   await explaining(dataDir, startMasters(dataDir, from, whole));
   started.add(...whole);
@@ -306,6 +308,7 @@ export async function restart(names: readonly string[], flags: LifeFlags, out: O
   const chosen = names.length > 0 ? masterNames(file.spec, masters) : file.spec.masters.map((m) => m.name);
   const wanted = membersAmong(dataDir, file, chosen, { named: names.length > 0 });
   const groups = flags.rolling ? rollingOrder(wanted, (await observe(dataDir)).quorum.leader) : [wanted];
+  await warnOfStored({ ...file, spec: withConfig(dataDir, file).spec }, out);
   const started = new Started(dataDir);
   for (const group of groups.filter(({ length }) => length > 0)) {
     await restartTogether(dataDir, group, out);

@@ -14,6 +14,7 @@ import {
   MasterFailed,
   masterDirectory,
   rangeText,
+  readClusterFile,
   refuseLostData,
   refuseUnfinishedRestore,
   Supervisor,
@@ -35,6 +36,7 @@ import { schedulerNotes } from "../roles.js";
 import { waitingFlags } from "../running-flags.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
 import { Started } from "../started.js";
+import { warnOfStored } from "../stored-warnings.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, keepsPorts, namesCluster, nodesOf, type Plan, planUp, refuseTakenPorts, type UpFlags } from "../up-plan.js";
 import { createReport, type Report } from "../up-report.js";
@@ -70,13 +72,19 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   if (nodesOf(flags) !== undefined) onlyThese(plan, out);
   if (before !== undefined && keepsPorts(before, plan, flags))
     out.complain(warn(out.errorStyle, "--ports auto: the directory remembers its ports, and they are free; they stay"));
-  for (const note of await schedulerNotes(plan.spec.schedulerConfig)) out.complain(warn(out.errorStyle, note));
+  await warnOfSettings(plan, out);
   const undo = before === undefined ? prepareUndo(dataDir, plan.spec) : undefined;
   return run(plan, flags, out, owner).catch((error: unknown) => {
     // What such a start wrote would keep the right configuration out.
     if (error instanceof CliError && error.code === "TE0105") undo?.();
     throw error;
   });
+}
+
+async function warnOfSettings({ dataDir, spec }: Plan, out: Out): Promise<void> {
+  const { schedulerConfig, ...others } = spec;
+  for (const note of await schedulerNotes(schedulerConfig)) out.complain(warn(out.errorStyle, note));
+  await warnOfStored({ spec: others, addedNodes: readClusterFile(dataDir)?.addedNodes ?? [] }, out);
 }
 
 /** --nodes says how many there are: scripts that add others after each start must not find those of the last time too. */

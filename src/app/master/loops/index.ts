@@ -1,6 +1,6 @@
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import { type CertificateSigner, startControllers } from "../../../control-plane/controllers/index.js";
-import { type Profiles, parseSchedulerConfig, startScheduler } from "../../../control-plane/scheduler/index.js";
+import { type Profiles, startScheduler } from "../../../control-plane/scheduler/index.js";
 import {
   type ElectionOptions,
   type LoopbackHandle,
@@ -12,11 +12,11 @@ import {
   serviceAccountUser,
 } from "../../../kube/client/index.js";
 import type { Host } from "../../../lib/host/index.js";
-import { readText } from "../../../lib/host/text/index.js";
 import type { Links, Loop } from "../../cluster/index.js";
 import { type AddonsOptions, startAddons } from "./addons.js";
 import { onReleased } from "./handover.js";
 import { type RegistryPlace, startRegistry } from "./registry.js";
+import { readSchedulerConfig } from "./scheduler-config.js";
 
 export interface LoopsOptions {
   readonly loops: readonly Loop[];
@@ -148,10 +148,9 @@ export function startLoops(options: LoopsOptions): RunningLoops {
 
 const profilesOf = ({ schedulerConfig }: LoopsOptions): { readonly profiles?: Profiles } =>
   schedulerConfig === undefined ? {} : { profiles: readSchedulerConfig(schedulerConfig) };
-/** Throws SchedulerConfigError, or what the file system says. */
-export const readSchedulerConfig = (file: string): Profiles => parseSchedulerConfig(readText(file), file);
 
 export type { PodExplanation } from "../../../control-plane/scheduler/index.js";
 export { releaseLeases } from "./handover.js";
 export { privilegedClient, standaloneControllers } from "./standalone.js";
 export { whyPod } from "./why.js";
+export { readSchedulerConfig };

@@ -37,14 +37,16 @@ interface YamlOptions
     Pick<SchemaOptions, "schema"> {
   /** What becomes of documents after the first. Default: "refused". */
   readonly further?: "ignored" | "refused";
+  /** A CR without LF is part of its line, as it was up to release 0.3.0. */
+  readonly keepsLoneCr?: boolean;
 }
 
 /** Parses one document in time that is linear in its errors, and with a bounded stack. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
 
 /** The same in steps. */
-export function* readYamlSteps(text: string, options: YamlOptions = {}): Steps<YamlRead> {
-  const parsed = yield* parseTokens(text, 1);
+export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlRead> {
+  const parsed = yield* parseTokens(keepsLoneCr ? text : endLinesAtCr(text), 1);
   return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
 }
 
@@ -52,7 +54,7 @@ export function* readYamlSteps(text: string, options: YamlOptions = {}): Steps<Y
 export function readYamlDocuments(
   text: string,
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlFault {
-  const parsed = runAll(parseTokens(text, Number.POSITIVE_INFINITY));
+  const parsed = runAll(parseTokens(endLinesAtCr(text), Number.POSITIVE_INFINITY));
   if (parsed.kind === "fault") return parsed;
   const { tokens, lines, length } = parsed;
   const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, length)]);
@@ -69,10 +71,11 @@ interface Tokens {
   readonly length: number;
 }
 
+/** A CR alone ends a line too (YAML 1.2, section 5.4), which the library does not know. */
+const endLinesAtCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
+
 /** As the library's `Parser.parse`, which keeps open collections in a list and does not recurse. Stops one document after `documentsMax`. */
-function* parseTokens(source: string, documentsMax: number): Steps<Tokens | YamlFault> {
-  // A CR alone ends a line too (YAML 1.2, section 5.4), which the library does not know.
-  const text = source.replace(/\r(?!\n)/g, "\n");
+function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFault> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);

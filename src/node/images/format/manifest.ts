@@ -79,12 +79,12 @@ export function manifestType(bytes: Bytes): string {
   return Array.isArray(manifests) ? MANIFEST_TYPES[0] : MANIFEST_TYPES[2];
 }
 
-export function decodeConfig(bytes: Bytes): ImageConfig {
+export function decodeConfig(bytes: Bytes, { anyRootfs = false } = {}): ImageConfig {
   const json = parseObject(bytes, "configuration");
   const run = isRecord(json["config"]) ? json["config"] : {};
   const rootfs = isRecord(json["rootfs"]) ? json["rootfs"] : {};
   const kind = text(rootfs["type"], "rootfs.type");
-  if (kind !== "" && kind !== "layers") throw new ImageFormatError(`rootfs.type: ${JSON.stringify(kind)} is not supported`);
+  if (!anyRootfs && kind !== "" && kind !== "layers") throw new ImageFormatError(`rootfs.type: ${JSON.stringify(kind)} is not supported`);
   const diffIds = boundedList(rootfs["diff_ids"] ?? [], LAYERS_MAX, "rootfs.diff_ids").map((id) => toDigest(id, "rootfs.diff_ids"));
   return {
     platform: toPlatform(json),

@@ -9,11 +9,11 @@ export class StageError extends Error {
   override readonly name = "StageError";
 }
 
-const API_VERSION = "trimast.dev/v1alpha1";
-const EXIT_CODE_MAX = 255;
+export const API_VERSION = "trimast.dev/v1alpha1";
+export const EXIT_CODE_MAX = 255;
 /** The keys of `spec.next`, and the keys of each. */
 const NEXT_KEYS = { running: ["notReady"], waiting: ["reason", "message"], exited: ["code", "reason"], stays: [] } as const;
-const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
+export const NEXT_KINDS = ["running", "waiting", "exited", "stays"] as const;
 /** `stays: true`, also as YAML 1.1 spells it. */
 const TRUE = /^(?:true|yes|y|on)$/i;
 

@@ -1,0 +1,29 @@
+import { type ClusterFile, isSchedulerCopy, rangeText, requestLimitWarning } from "../cluster/index.js";
+import type { Out } from "./out.js";
+import { schedulerNotes } from "./roles.js";
+import { warn } from "./style.js";
+
+type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
+
+/** Names what an earlier release stored and this one would refuse as new input. The processes log it too, where few people look. */
+export async function warnOfStored(cluster: Cluster, out: Out): Promise<void> {
+  const { store, schedulerConfig } = cluster.spec;
+  const ofScheduler = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig) ? await schedulerNotes(schedulerConfig) : [];
+  for (const warning of [requestLimitWarning(store), ...ofScheduler, ...(await stagesWarnings(cluster))])
+    if (warning !== undefined) out.complain(warn(out.errorStyle, warning));
+}
+
+async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {
+  const groups = addedNodes.filter(({ stages }) => stages.some((file) => !file.isStrict));
+  // Most starts need not load a node's code.
+  if (groups.length === 0) return [];
+  const { stagesOf } = await import("../node-process/index.js");
+  return groups.flatMap((group) => {
+    try {
+      return stagesOf(group).warnings.map((warning) => `${rangeText(group)}: ${warning}`);
+    } catch {
+      // The nodes' process ends with this error, and the command reports that.
+      return [];
+    }
+  });
+}
