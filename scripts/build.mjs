@@ -48,7 +48,7 @@ const buildLibrary = (out) =>
   build({
     ...COMMON,
     entryPoints: {
-      master: join(ROOT, "src/app/master/index.ts"),
+      master: join(ROOT, "src/app/master/library.ts"),
       kv: join(ROOT, "src/app/master/kv.ts"),
       client: join(ROOT, "src/app/master/client.ts"),
       scheduler: join(ROOT, "src/control-plane/scheduler/index.ts"),

@@ -37,6 +37,8 @@ async function sayHelp(path) {
 await sayHelp([]);
 // It takes the flags of another program, and has a help of its own.
 await say("etcd", "--help");
+for (const name of ["gateway", "grpc-proxy"]) await say("etcd", name, "start", "--help");
+await say("fault");
 for (const [, code] of (await say("explain")).matchAll(/^ {2}(TE\d{4}) /gm)) await say("explain", code);
 process.exitCode = 0;
 print(JSON.stringify(pages), () => exit(0));

@@ -50,6 +50,15 @@ export function unpackDirectory(archive: Buffer, directory: string): void {
   for (const [path, entry] of owned.reverse()) restoreOwner(path, entry);
 }
 
+/** The text of each file of an archive whose path fits. */
+export function textsIn(archive: Buffer, path: RegExp): readonly string[] {
+  const packed = JSON.parse(gunzipSync(archive).toString("utf8")) as Packed;
+  const base64Of = (entry: PlainFile | Entry): string => ("type" in entry ? (entry.type === "file" ? entry.base64 : "") : entry[1]);
+  return Object.entries(packed).flatMap(([name, entry]) =>
+    path.test(name) ? Buffer.from(base64Of(entry), "base64").toString("utf8") : [],
+  );
+}
+
 function writePlainFile(path: string, [mode, base64]: PlainFile): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   writeFileSync(path, Buffer.from(base64, "base64"), { mode });

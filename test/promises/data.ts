@@ -7,7 +7,9 @@ import { until } from "../kit/until.js";
 import { askApi } from "./api.js";
 import { packDirectory } from "./archive.js";
 import { configuration } from "./configuration.js";
+import { recordMachine } from "./machine-data.js";
 import { writeNode } from "./node-data.js";
+import { recordPlans } from "./plans.js";
 import { writeServed } from "./served-data.js";
 import { runTrimast } from "./surface.js";
 
@@ -81,6 +83,8 @@ export async function recordData(root: string, directory: string): Promise<Reado
     "embedded.gz": archive("embedded"),
     "served.gz": archive("served"),
     "node.gz": archive("node"),
+    "machine.gz": await recordMachine(root),
+    "plans.json": Buffer.from(`${JSON.stringify(await recordPlans(root, join(directory, "plans")), null, 2)}\n`),
     "recording.gz": readFileSync(join(directory, "recording.gz")),
     "backup.db": readFileSync(join(directory, "backup.db")),
     "backup.db.cluster": readFileSync(join(directory, "backup.db.cluster")),
@@ -118,7 +122,11 @@ async function makeObjects(dataDir: string): Promise<KeptObjects> {
 export async function readObjects(dataDir: string, paths: readonly string[]): Promise<KeptObjects> {
   const kept: Record<string, KeptObjects[string]> = {};
   for (const path of paths) {
-    const { metadata, spec, data } = JSON.parse((await askApi(dataDir, path)).text) as KeptObjects[string];
+    const { status, text } = await askApi(dataDir, path);
+    // An API that cannot answer yet has lost nothing.
+    if (status !== 200 && status !== 404) throw new Error(`${path}: ${status} ${text}`);
+    if (status === 404) continue;
+    const { metadata, spec, data } = JSON.parse(text) as KeptObjects[string];
     kept[path] = { metadata: { uid: metadata.uid }, ...(spec === undefined ? {} : { spec }), ...(data === undefined ? {} : { data }) };
   }
   return kept;

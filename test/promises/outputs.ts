@@ -50,6 +50,7 @@ export async function observeOutputs(root: string, directory: string): Promise<O
   };
   try {
     await run("status", "status where nothing runs");
+    await run("version");
     await run("nonsense");
     await run("status --nonsense");
     await shape("up --detach --ports auto --nodes 1 --json", events);
@@ -84,6 +85,8 @@ const STORE_LINES = [
   "kv lease list -o json",
   "snapshot save DIR/backup.db -o json",
   "snapshot status DIR/backup.db -o json",
+  "finish-upgrade -o json",
+  "config print -o json",
 ];
 
 async function makePod(dataDir: string): Promise<void> {

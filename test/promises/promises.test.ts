@@ -3,25 +3,37 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { readClusterFile, readMachineFile } from "../../src/app/cluster/index.js";
+import { statusOf } from "../../src/app/cluster/members/index.js";
+import { parsePlanFile } from "../../src/app/try/index.js";
 import { volumesIn } from "../../src/node/kubelet/claims/folder/index.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";
+import { missingForMachines } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { inTurn } from "../kit/turns.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 import { sha256 } from "../node/images/tar.js";
 import { askApi } from "./api.js";
-import { unpackDirectory } from "./archive.js";
+import { textsIn, unpackDirectory } from "./archive.js";
 import { TURN_PORT } from "./configuration.js";
 import { embeddedKv, KEPT_KEYS, type KeptObjects, readObjects } from "./data.js";
+import { KEPT_ON_MACHINE, MACHINE, machineFleet } from "./machine-data.js";
 import { KEPT_FILE, missingForNode, NodeMachine, readKept } from "./node-data.js";
 import { type Outputs, observeOutputs } from "./outputs.js";
+import type { PlanFiles } from "./plans.js";
 import { ENCRYPTION, ENCRYPTION_FILE, KEPT_IMAGE, KEPT_SECRET, SECRETS, servedConfiguration } from "./served-data.js";
 import { readSurface, runTrimast, type Surface } from "./surface.js";
-import { compileAgainst, type ReleaseTypes, readTypes, unpackTypes } from "./types.js";
+import { compileReleases, exportedNames, programsOf, type ReleaseTypes, readTypes, unpackTypes } from "./types.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
+const VERSIONS = readdirSync(RELEASES);
+/** Exports since the last recorded release. Each is promised for good with the next one, so it is added here on purpose, never by accident. */
+const ADDED: Readonly<Record<string, readonly string[]>> = { "./client": ["Sendable"], "./testing": ["Sendable"] };
+const LOST = violation("a write that the release acknowledged is lost");
+
 const work = mkdtempSync(join(tmpdir(), "trimast-promises-"));
 let today: Surface & Outputs;
 let types: ReleaseTypes;
@@ -40,17 +52,57 @@ afterAll(() => rmSync(work, { recursive: true, force: true }));
 const missing = (promised: readonly string[], found: readonly string[] | undefined): readonly string[] =>
   promised.filter((p) => !(found ?? []).includes(p));
 
-describe.each(readdirSync(RELEASES))("release %s", (release) => {
-  const recorded = (name: string): Buffer => readFileSync(join(RELEASES, release, name));
-  const promised = JSON.parse(recorded("surface.json").toString("utf8")) as Surface & Outputs;
+const recordedBy = (release: string, name: string): Buffer => readFileSync(join(RELEASES, release, name));
+const promisedBy = (release: string) => JSON.parse(recordedBy(release, "surface.json").toString("utf8")) as Surface & Outputs;
+const TYPED = VERSIONS.map((version) => ({
+  version,
+  types: unpackTypes(recordedBy(version, "types.gz")),
+  values: Object.fromEntries(Object.entries(promisedBy(version).exports).map(([entry, names]) => [entry, Object.keys(names)])),
+}));
+
+test("programs that were compiled against a release's types compile", async () => {
+  expect(
+    VERSIONS.filter((version) => Object.keys(programsOf(version)).length === 0),
+    "releases without programs",
+  ).toEqual([]);
+  expect((await compileReleases(TYPED, types, join(work, "compiled"))).join("\n")).toBe("");
+});
+
+test("an entry point exports what a release has promised, and the listed additions", () => {
+  const promised = TYPED.map((release) => exportedNames(release.types));
+  const added = Object.entries(exportedNames(types)).flatMap(([entry, names]) => {
+    expect(missing(Object.keys(today.exports[entry] ?? {}), names), `values of ${entry} without a declaration`).toEqual([]);
+    const news = missing(
+      names,
+      promised.flatMap((earlier) => earlier[entry] ?? []),
+    );
+    return news.length === 0 ? [] : [[entry, news]];
+  });
+  expect(Object.fromEntries(added)).toEqual(ADDED);
+});
+
+test("the formats that came with release 0.4.0 are in its data", () => {
+  const inData = (archive: string, path: RegExp): readonly string[] => textsIn(recordedBy("0.4.0", archive), path);
+  expect(inData("stopped.gz", /backend\/CURRENT$/)).toEqual([expect.stringMatching(/^trimast-backend 3 /)]);
+  expect(inData("machine.gz", /^machine\.json$/).map((text) => JSON.parse(text).formatVersion)).toEqual([1]);
+  const plans = Object.values(JSON.parse(recordedBy("0.4.0", "plans.json").toString("utf8")) as PlanFiles);
+  const actions = plans.flatMap((text) => parsePlanFile(text).plan.actions.map((action) => action.do));
+  expect(new Set(actions)).toEqual(new Set(["set", "hold", "release", "time travel", "second copy", "end lease"]));
+});
+/** Of the clusters that a release founds. */
+const clusterVersionOf = (release: string): number => (release.localeCompare("0.4.0", "en", { numeric: true }) < 0 ? 1 : 2);
+
+describe.each(TYPED)("release $version", ({ version: release, types: declared }) => {
+  const recorded = (name: string): Buffer => recordedBy(release, name);
+  const promised = promisedBy(release);
 
   test("every export is there and is of its kind", () => {
     for (const [entry, values] of Object.entries(promised.exports)) expect(today.exports[entry], entry).toMatchObject(values);
   });
 
-  test("programs that were compiled against its types compile", () => {
-    const values = Object.fromEntries(Object.entries(promised.exports).map(([entry, names]) => [entry, Object.keys(names)]));
-    expect(compileAgainst(unpackTypes(recorded("types.gz")), types, values, join(work, `compile-${release}`))).toBe("");
+  test("every name is exported, of types too", () => {
+    const now = exportedNames(types);
+    for (const [entry, names] of Object.entries(exportedNames(declared))) expect(missing(names, now[entry]), entry).toEqual([]);
   });
 
   test("every command takes its arguments and flags", () => {
@@ -90,13 +142,13 @@ describe.each(readdirSync(RELEASES))("release %s", (release) => {
       const answer = JSON.parse(await run("kv", "get", "a", "z", "-o", "json", "--data-dir", directory));
       const { count, kvs } = answer as { readonly count: number; readonly kvs: readonly { readonly key: string }[] };
       const kept = Object.entries(KEPT_KEYS);
-      expect(count).toBe(kept.length);
-      for (const [key, value] of kept) expect(kvs).toContainEqual(expect.objectContaining({ key, value, version: 2 }));
+      expect(count, LOST).toBe(kept.length);
+      for (const [key, value] of kept) expect(kvs, LOST).toContainEqual(expect.objectContaining({ key, value, version: 2 }));
     };
     const objects = JSON.parse(recorded("objects.json").toString("utf8")) as KeptObjects;
     const expectObjects = (directory: string, expected = objects): Promise<boolean> =>
       until("every object is as it was", async () => {
-        expect(await readObjects(directory, Object.keys(objects))).toMatchObject(expected);
+        expect(await readObjects(directory, Object.keys(objects)), LOST).toMatchObject(expected);
         return true;
       });
     /** A backup holds no keys: the restored cluster has an authority of its own, and its controllers write that into secrets of tokens. */
@@ -126,7 +178,12 @@ describe.each(readdirSync(RELEASES))("release %s", (release) => {
         await expectObjects(directory);
       }));
 
-    test("three masters that were killed come back whole", () => withRecorded("killed", [], expectKeys));
+    test("three masters that were killed come back whole, with their cluster's version", () =>
+      withRecorded("killed", [], async (directory) => {
+        await expectKeys(directory);
+        const statuses = await Promise.all((readClusterFile(directory)?.masters ?? []).map((master) => statusOf(master)));
+        expect(statuses.flatMap((status) => status?.versions?.cluster ?? [])).toContain(clusterVersionOf(release));
+      }));
 
     test("a backup can be restored", async () => {
       const directory = join(work, `${release}-restored`);
@@ -212,13 +269,41 @@ describe.each(readdirSync(RELEASES))("release %s", (release) => {
         },
       );
 
+    if (has("machine.gz")) {
+      test("a machine's file is read", async () => {
+        expect(readMachineFile(await open("machine"))).toMatchObject({ phase: { kind: "ready" }, role: "master", name: MACHINE });
+      });
+
+      test.skipIf(lacks(missingForMachines()))("a machine of init serves again, with its settings", async () => {
+        const fleet = machineFleet();
+        try {
+          unpackDirectory(recorded("machine.gz"), fleet.dataDir(MACHINE));
+          fleet.powerOn(MACHINE);
+          const get = ["kubectl", "get", "configmap", KEPT_ON_MACHINE.name, "--ignore-not-found", "-o", "jsonpath={.data.text}"];
+          const { text } = await until("its API answers", async () => ({ text: await fleet.run(MACHINE, get) }));
+          expect(text, LOST).toBe(KEPT_ON_MACHINE.text);
+          expect(readClusterFile(fleet.dataDir(MACHINE))?.spec.eventTtlMs).toBe(KEPT_ON_MACHINE.eventTtlMs);
+        } finally {
+          await fleet.close();
+        }
+      });
+    }
+
+    if (has("plans.json"))
+      test("plan files of try are read as they were written", () => {
+        for (const text of Object.values(JSON.parse(recorded("plans.json").toString("utf8")) as PlanFiles)) {
+          const { scenario, plan } = JSON.parse(text);
+          expect(parsePlanFile(text)).toMatchObject({ scenario, plan });
+        }
+      });
+
     test("an embedded store opens", async () => {
       const { open: openStore } = await embeddedKv(ROOT);
       const store = await openStore({ dataDir: await open("embedded") });
       const { kvs } = await store.api.range({}, rangeRequest({ key: Buffer.from([0]), rangeEnd: Buffer.from([0]) }));
       const read = kvs.map((kv) => [Buffer.from(kv.key).toString("utf8"), Buffer.from(kv.value).toString("utf8")]);
       await store.close();
-      expect(Object.fromEntries(read)).toEqual(KEPT_KEYS);
+      expect(Object.fromEntries(read), LOST).toEqual(KEPT_KEYS);
     });
   });
 });

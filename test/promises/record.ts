@@ -1,5 +1,6 @@
 // Writes down what a release promises: `node scripts/run-ts.mjs test/promises/record.ts CHECKOUT`, where CHECKOUT is built. Run it once
 // for each release, on its own sources; a recorded release is never written again.
+import "../kit/home.js";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -75,13 +75,14 @@ const FLAG = /^ {2}((?:-\w, )?--[\w-]+(?: (?:<[^>]+>|\[[^\]]+\]))?)/gm;
 /** The list of commands, or one group of them. */
 const COMMANDS = /^(?:[\w -]+ c|C)ommands:\n(?: .*\n)*/gm;
 const SUBCOMMAND = /^ {2}([a-z][\w-]*)(?: |$)/gm;
+const FAULT = /^ {2}([a-z][\w-]*)(?: [A-Z]+)? {2,}(?:API|store)/gm;
 
 function readCommands(pages: Pages): Surface["commands"] {
   const commands: Record<string, string[]> = {};
   const visit = (path: readonly string[]): void => {
     const stdout = pageOf(pages, ...path, "--help");
     const [, usage = ""] = /^Usage: (.*)$/m.exec(stdout) ?? [];
-    const [options = ""] = stdout.split(COMMANDS);
+    const [options = ""] = acceptedPart(stdout).split(COMMANDS);
     const inner = (stdout.match(COMMANDS) ?? []).join("");
     const positional = usage.match(/(?:<[^>]+>|\[(?!options|command)[^\]]+\])/g) ?? [];
     commands[["trimast", ...path].join(" ")] = [...positional, ...[...options.matchAll(FLAG)].map(([, flag]) => flag as string)];
@@ -89,11 +90,16 @@ function readCommands(pages: Pages): Surface["commands"] {
     for (const name of names.filter((n) => n !== "help" && n !== "etcd")) visit([...path, name]);
   };
   visit([]);
+  for (const name of ["gateway", "grpc-proxy"]) visit(["etcd", name, "start"]);
+  commands["trimast fault"]?.push(...[...pageOf(pages, "fault").matchAll(FAULT)].map(([, name]) => name as string));
   return commands;
 }
 
+/** Commands with another program's flags also list those that they refuse. */
+const acceptedPart = (help: string): string => help.split(/^Refused:$/m)[0] ?? "";
+
 function readEtcdFlags(pages: Pages): readonly string[] {
-  const accepted = pageOf(pages, "etcd", "--help").split(/^Refused:$/m)[0] ?? "";
+  const accepted = acceptedPart(pageOf(pages, "etcd", "--help"));
   return [...accepted.matchAll(/^ {2}(--[\w-]+)/gm)].map(([, flag]) => flag as string).sort();
 }
 

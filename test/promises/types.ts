@@ -1,6 +1,7 @@
-// Do programs that were compiled against a release compile today? Each value's type must fit where the release's type was.
-import { execFile, spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+// Do programs that were compiled against a release compile today? Each value's type must fit where the release's type was, and the
+// programs in `programs` compile against both.
+import { execFile } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, normalize, resolve } from "node:path";
 import { promisify } from "node:util";
@@ -40,6 +41,7 @@ export async function readTypes(root: string, out: string): Promise<ReleaseTypes
 }
 
 const IMPORTED = /(?:from |import\()"(\.[^"]+)"/g;
+const importedFile = (from: string, path: string): string => normalize(join(dirname(from), path.replace(/\.js$/, "")));
 function reachable(root: string, entries: readonly string[]): Declarations {
   const files: Record<string, string> = {};
   const waiting = [...entries];
@@ -47,7 +49,7 @@ function reachable(root: string, entries: readonly string[]): Declarations {
     if (files[file] !== undefined) continue;
     const text = readFileSync(join(root, `${file}.d.ts`), "utf8");
     files[file] = text;
-    for (const [, path] of text.matchAll(IMPORTED)) waiting.push(normalize(join(dirname(file), (path as string).replace(/\.js$/, ""))));
+    for (const [, path] of text.matchAll(IMPORTED)) waiting.push(importedFile(file, path as string));
   }
   return files;
 }
@@ -80,21 +82,45 @@ function exportedTypes(text: string): readonly string[] {
   return [...[...text.matchAll(DECLARED_TYPE)].map(([, name]) => name as string), ...listed];
 }
 
-/** What the compiler says of programs of `then` that are compiled against `now`; empty when all is well. */
-export function compileAgainst(
-  then: ReleaseTypes,
-  now: ReleaseTypes,
-  values: Readonly<Record<string, readonly string[]>>,
-  into: string,
-): string {
-  for (const [side, { files }] of Object.entries({ then, now }))
-    for (const [file, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(into, side, file)), { recursive: true });
-      writeFileSync(join(into, side, `${file}.d.ts`), comparable(withoutNewMembers(text, then.files)));
-    }
+const DECLARED_VALUE = /^export declare (?:const|let|function|namespace) (\w+)/gm;
+const EXPORTED_ALL = /^export (?:type )?\* (?:as (\w+) )?from "([^"]+)"/gm;
+/** Entry point -> every name that it exports, of values and of types. */
+export function exportedNames({ entries, files }: ReleaseTypes): Readonly<Record<string, readonly string[]>> {
+  const namesIn = (file: string): readonly string[] => {
+    const text = files[file] as string;
+    const declared = [...text.matchAll(DECLARED_TYPE), ...text.matchAll(DECLARED_VALUE)].map(([, name]) => name as string);
+    const listed = [...text.matchAll(LISTED)].flatMap(([, , names]) => [...(names as string).matchAll(LISTED_NAME)]);
+    const passedOn = [...text.matchAll(EXPORTED_ALL)].flatMap(([, name, path]) => name ?? namesIn(importedFile(file, path as string)));
+    return [...declared, ...listed.map(([, , name]) => name as string), ...passedOn];
+  };
+  return Object.fromEntries(Object.entries(entries).map(([entry, file]) => [entry, [...new Set(namesIn(file))].sort()]));
+}
+
+export interface TypedRelease {
+  readonly version: string;
+  readonly types: ReleaseTypes;
+  /** Entry point -> the values that it exports. */
+  readonly values: Readonly<Record<string, readonly string[]>>;
+}
+const PROGRAMS = resolve("test/promises/programs");
+/** Stands above a line of a program that cannot compile together with the programs of a later release. */
+const LATER_WINS = /\/\/ \d+\.\d+\.\d+ wins:/g;
+const PACKAGE_IMPORT = /from "trimast(\/\w+)?"/g;
+
+/** File name -> text, of the programs that were written for a release. */
+export function programsOf(version: string): Readonly<Record<string, string>> {
+  const names = existsSync(join(PROGRAMS, version)) ? readdirSync(join(PROGRAMS, version)) : [];
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(PROGRAMS, version, name), "utf8")]));
+}
+
+/** The errors of one run of the compiler over all releases. Those of a release begin with its version. */
+export async function compileReleases(releases: readonly TypedRelease[], now: ReleaseTypes, into: string): Promise<readonly string[]> {
+  writeDeclarations(join(into, "today"), now);
+  for (const release of releases) {
+    writeComparison(join(into, release.version), release, now);
+    writePrograms(join(into, release.version), release, now);
+  }
   writeFileSync(join(into, "brand.d.ts"), 'declare module "brand" { export const brand: unique symbol; }\n');
-  for (const [entry, file] of Object.entries(then.entries))
-    writeFileSync(join(into, `${file.replaceAll("/", "-")}.ts`), program(file, now.entries[entry] ?? "missing", values[entry] ?? [], then));
   const compilerOptions = {
     noUnusedLocals: false,
     noEmit: true,
@@ -104,12 +130,34 @@ export function compileAgainst(
   };
   writeFileSync(join(into, "package.json"), '{"type":"module"}');
   symlinkSync(resolve("node_modules"), join(into, "node_modules"));
-  writeFileSync(join(into, "tsconfig.json"), JSON.stringify({ extends: resolve("tsconfig.json"), compilerOptions, include: ["*.ts"] }));
-  const { stdout, stderr } = spawnSync(process.execPath, [TSC, "-p", into, ONE_CHECKER, "--pretty", "false"], { encoding: "utf8" });
-  return `${stdout}${stderr}`.replaceAll(`${into}/`, "");
+  const project = { extends: resolve("tsconfig.json"), compilerOptions, include: ["*.ts", "*/*.ts"], exclude: ["node_modules", "today"] };
+  writeFileSync(join(into, "tsconfig.json"), JSON.stringify(project));
+  const output = await promisify(execFile)(process.execPath, [TSC, "-p", ".", ONE_CHECKER, "--pretty", "false"], { cwd: into }).then(
+    () => "",
+    ({ stdout, stderr, message }: Error & { readonly stdout: string; readonly stderr: string }) => `${stdout}${stderr}` || message,
+  );
+  // Further lines of an error are indented.
+  return output.split(/\n(?! )/).filter((error) => error !== "");
 }
 
-function program(then: string, now: string, values: readonly string[], release: ReleaseTypes): string {
+function writeDeclarations(folder: string, { files }: ReleaseTypes, change = (text: string): string => text): void {
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, `${file}.d.ts`), change(text));
+  }
+}
+
+function writeComparison(folder: string, { types: then, values }: TypedRelease, now: ReleaseTypes): void {
+  for (const [side, types] of Object.entries({ then, now }))
+    writeDeclarations(join(folder, side), types, (text) => comparable(withoutNewMembers(text, then.files)));
+  for (const [entry, file] of Object.entries(then.entries))
+    writeFileSync(
+      join(folder, `${file.replaceAll("/", "-")}.ts`),
+      comparison(file, now.entries[entry] ?? "missing", values[entry] ?? [], then),
+    );
+}
+
+function comparison(then: string, now: string, values: readonly string[], release: ReleaseTypes): string {
   const types = exportedTypes(release.files[then] as string);
   return [
     `import * as now from "./now/${now}.js";`,
@@ -117,4 +165,15 @@ function program(then: string, now: string, values: readonly string[], release: 
     `import type { ${types.join(", ")} } from "./now/${now}.js";`,
     ...values.map((name) => `export const ${name}_: typeof then.${name} = now.${name};`),
   ].join("\n");
+}
+
+/** Each program twice: with its release's declarations, and with today's. There a line that has lost must fail, so that the list stays true. */
+function writePrograms(folder: string, { version, types }: TypedRelease, now: ReleaseTypes): void {
+  writeDeclarations(join(folder, "own"), types);
+  const importing = (text: string, place: string, { entries }: ReleaseTypes): string =>
+    text.replace(PACKAGE_IMPORT, (_, entry = "") => `from "${place}/${entries[`.${entry}`]}.js"`);
+  for (const [name, text] of Object.entries(programsOf(version))) {
+    writeFileSync(join(folder, `own-${name}`), importing(text, "./own", types));
+    writeFileSync(join(folder, `today-${name}`), importing(text.replace(LATER_WINS, "// @ts-expect-error"), "../today", now));
+  }
 }

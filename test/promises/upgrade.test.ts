@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { violation } from "../kit/violation.js";
 import { recordedReleases } from "./upgrade/releases.js";
 import { isGoodUpgrade, runUpgrade, upgradeText } from "./upgrade/run.js";
 
-/** Of one cluster: each release has a master. */
+/** Of one cluster: each release has a master. Release 0.4.0 has to begin a group, because earlier ones refuse the clusters that it founds. */
 const RELEASES_AT_ONCE = 3;
 
 test("a cluster in use goes from all earlier releases to this one, and back: clients see failovers, containers nothing", async ({
@@ -12,6 +13,7 @@ test("a cluster in use goes from all earlier releases to this one, and back: cli
   if (typeof releases === "string") return skip(releases);
   for (let i = 0; i < releases.length; i += RELEASES_AT_ONCE) {
     const report = await runUpgrade({ from: releases.slice(i, i + RELEASES_AT_ONCE), everyMs: 50, durationMs: 0, allGoBack: false });
+    expect(report.wrong, violation("an acknowledged write is lost, or a watch has a gap")).toEqual([]);
     expect(isGoodUpgrade(report), upgradeText(report)).toBe(true);
   }
 });

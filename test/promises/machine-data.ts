@@ -1,0 +1,31 @@
+// A machine of `init` as a release writes it: machine.json, settings.yaml and its member. It needs root, and has a network of its own.
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Fleet } from "../kit/fleet.js";
+import { until } from "../kit/until.js";
+import { packDirectory } from "./archive.js";
+
+export const MACHINE = "kept";
+/** The address is in the recorded files. */
+export const machineFleet = (): Fleet => new Fleet({ [MACHINE]: "10.79.3.1" });
+export const KEPT_ON_MACHINE = { name: "kept", text: "before", eventTtlMs: 7_200_000 };
+
+const SETTINGS = "apiVersion: trimast.dev/v1alpha1\nkind: Cluster\nspec:\n  eventTtl: 2h\n";
+
+/** The archive of a master that has served and was stopped. */
+export async function recordMachine(root: string): Promise<Buffer> {
+  const fleet = machineFleet();
+  const trimast = [process.execPath, join(root, "dist/trimast.js")];
+  try {
+    writeFileSync(join(fleet.directory, "settings.yaml"), SETTINGS);
+    await fleet.run(MACHINE, [...trimast, "init", ...fleet.setupFlags(MACHINE), "--config", "settings.yaml"]);
+    const service = fleet.spawn(MACHINE, [...trimast, "serve"]);
+    for (const stream of [service.stdout, service.stderr]) stream?.resume();
+    const create = ["kubectl", "create", "configmap", KEPT_ON_MACHINE.name, `--from-literal=text=${KEPT_ON_MACHINE.text}`];
+    await until("the machine takes a write", () => fleet.run(MACHINE, create)).finally(() => service.kill() && once(service, "exit"));
+    return packDirectory(fleet.dataDir(MACHINE));
+  } finally {
+    await fleet.close();
+  }
+}
