@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { RESOURCES, startCluster } from "../../src/app/testing/index.js";
+import { virtualCluster } from "./kit.js";
 
 const object = (data: string, metadata = {}) => ({ metadata: { name: "a", ...metadata }, data: { value: data } });
 
@@ -38,4 +39,20 @@ test("a deletion by name hits an object that was made anew", async () => {
   } finally {
     await cluster.stop();
   }
+});
+
+test("a former leader is blamed for a write that is refused, and not for dry runs", async () => {
+  const cluster = await virtualCluster();
+  cluster.clients();
+  const [former, next] = [cluster.as("former", ["system:masters"]), cluster.as("next", ["system:masters"])];
+  const conduct = () => cluster.clients().clients.flatMap((client) => client.conduct.map(({ text }) => text));
+  await former.resource(RESOURCES.leases, "default").create({ metadata: { name: "lock" }, spec: { holderIdentity: "one" } });
+  await next.resource(RESOURCES.leases, "default").patch("lock", "merge", { spec: { holderIdentity: "two" } });
+  await next.resource(RESOURCES.configMaps, "default").create(object("first"));
+  const own = former.resource(RESOURCES.configMaps, "default");
+  await own.patch("a", "merge", { data: { value: "second" } }, { dryRun: true });
+  await former.json({ method: "DELETE", path: "/api/v1/namespaces/default/configmaps/a", body: { dryRun: ["All"] } });
+  expect(conduct()).toEqual([]);
+  await expect(own.create(object("second"))).rejects.toThrow("already exists");
+  expect(conduct()).toEqual(["tried to write configmaps while two held its Lease default/lock"]);
 });

@@ -13,6 +13,8 @@ const opened = (after?: number, more = {}) => event({ kind: "watch opened", sele
 const holds = (user: string, holder: string, name = "lock") => wrote("update", { user, resource: LEASES, name, holder });
 const failures = (count: number, everyMs: number, more = {}) =>
   Array.from({ length: count }, (_, i) => wrote("update", { outcome: "failed", atMs: i * everyMs, ...more }));
+const DEPOSED = [holds("a", "one"), { ...holds("b", "two"), atMs: 10 }];
+const tried = (outcome: string, more = {}) => wrote("patch", { outcome, atMs: 20, tookMs: 5, ...more });
 const STORE = { side: "store", resource: "jobs/*" };
 
 function rulesBroken(history: readonly ClientEvent[]): readonly string[] {
@@ -30,6 +32,15 @@ describe("a client is blamed if it", () => {
     ],
     ["replaces a version that it was not sent", "overwrote unseen", [sent(5), wrote("update", replaced(9, 2))]],
     ["writes while another holds its Lease", "wrote without its Lease", [holds("a", "one"), holds("b", "two"), wrote("patch")]],
+    ["loses the race for such a write", "wrote without its Lease", [...DEPOSED, tried("refused")]],
+    ["finds such a write done by the new holder", "wrote without its Lease", [...DEPOSED, tried("unchanged")]],
+    ["meets an error with such a write", "wrote without its Lease", [...DEPOSED, tried("failed")]],
+    [
+      "is refused after a renewal by the new holder",
+      "wrote without its Lease",
+      [...DEPOSED, { ...holds("b", "two"), atMs: 19 }, tried("refused")],
+    ],
+    ["stores what it also tried as a candidate", "wrote without its Lease", [tried("refused"), ...DEPOSED, tried("stored")]],
     ["resumes before an event that has surely arrived", "resumed too early", [ended("cleanly", { sent: 9 }), opened(8)]],
     ["resumes behind an event that it was not sent", "resumed too late", [ended("reset", { unsent: 9 }), opened(9)]],
     [
@@ -50,7 +61,10 @@ describe("and not if it", () => {
     ["has listed since the object was made anew", [sent(5), listed(9), wrote("delete", replaced(9, 9))]],
     ["replaces its own last write", [sent(5), wrote("patch", { changed: [{ name: "x", revision: 9 }] }), wrote("update", replaced(9, 2))]],
     ["patches a version that it was not sent", [sent(5), wrote("patch", replaced(9, 2))]],
-    ["is refused while another holds its Lease", [holds("a", "one"), holds("b", "two"), wrote("patch", { outcome: "refused" })]],
+    ["tries a dry run without its Lease", [...DEPOSED, tried("unchanged", { isDryRun: true })]],
+    ["fails late with a write that it sent as the holder", [...DEPOSED, tried("failed", { tookMs: 20 })]],
+    ["is refused what it also tried as a candidate", [tried("refused"), ...DEPOSED, tried("refused")]],
+    ["fails to take its Lease back", [...DEPOSED, tried("refused", { resource: LEASES })]],
     ["reports the loss of its Lease in an Event", [holds("a", "one"), holds("b", "two"), wrote("create", { resource: "events" })]],
     ["still holds another Lease", [holds("a", "one"), holds("a", "one", "shard"), holds("b", "two"), wrote("patch")]],
     ["shares its user with the new holder", [holds("a", "one"), holds("a", "two"), wrote("patch")]],

@@ -4,14 +4,20 @@ import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { isAlive, refOf } from "../../src/app/cluster/index.js";
+import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 
-const make = (size: number): string =>
-  `echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"db","labels":{"app":"x"}},"data":{"size":"${size}"}}' | kubectl create --validate=false -f -`;
-const resize = (size: number): string => `kubectl patch configmap db -p '{"data":{"size":"${size}"}}'`;
+// The steps run some 150 times. With --raw, kubectl skips discovery, which is most of its work.
+const KUBECTL = `'${clientProgram("kubectl", "1.35") ?? "kubectl"}'`;
+const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+const sized = (size: number): string =>
+  `echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"db","labels":{"app":"x"}},"data":{"size":"${size}"}}'`;
+const make = (size: number): string => `${sized(size)} | ${KUBECTL} create --raw ${CONFIG_MAPS} -f -`;
+const resize = (size: number): string => `${sized(size)} | ${KUBECTL} replace --validate=false --raw ${CONFIG_MAPS}/db -f -`;
+const REMOVE = `${KUBECTL} delete --raw ${CONFIG_MAPS}/db`;
 const QUICK = ["--no-controllers", "--nodes", "0", "--quiet", "400ms", "--patience", "1500ms"];
 const planted = (name: string, ...args: readonly string[]) => [
   "--",
@@ -36,19 +42,19 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
     ["resizer", "kill", [make(10), resize(15)], "state", /db-volume.*data\.text/],
     ["issuer", "write-timeout", [make(1)], "state", /db-token-\*.*"exists".*"2 exist"/],
     ["copier", "write-error", [make(1)], "state", /secrets\/default\/db.*\(absent\)/],
-    ["janitor", "watch-expire", [make(1), resize(2), "kubectl delete configmap db"], "deaf", /step 3 gets no reaction/],
+    ["janitor", "watch-expire", [make(1), resize(2), REMOVE], "deaf", /step 3 gets no reaction/],
     ["logger", "watch-end", [make(1), resize(2)], "conduct", /it gets old events again/],
     ["retirer", "stale-list", [make(1), resize(0), resize(1)], "deleted", /deleted once.*deleted 2 times/],
     ["leader", "renewals-withheld", [make(1)], "conduct", /while copy-\d+ held its Lease/],
     ["mirror", "watch-silent", ["etcdctl put in/a 1"], "conduct", /at the present without reading again/],
   ] as const)("finds the bug of %s with %s", async ([name, fault, steps, kind, words], { expect }) => {
     const found = await tryWith(name, steps, ["--only", fault, "--fail-fast", "-o", "json", ...planted(name)]);
-    expect(found.code, found.stdout + found.stderr).toBe(1);
+    expect([found.code, found.stdout], found.stderr).toEqual([1, expect.stringContaining('"results"')]);
     const { verdict, finding, files } = JSON.parse(found.stdout).results.at(-1);
     expect([verdict, finding.kind]).toEqual(["failed", kind]);
     expect(JSON.stringify(finding)).toMatch(words);
     const fixed = await at.run(["try", "--plan", files.plan, ...planted(name, "--fixed")], { cwd: name });
-    expect(fixed).toMatchObject({ code: 0, stdout: expect.stringContaining("1 of 1 plan passed") });
+    expect(fixed, fixed.stdout + fixed.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining("1 of 1 plan passed") });
   });
 
   test.concurrent("reports a broken invariant in words and for JUnit, with a recording that has it", async ({ expect }) => {

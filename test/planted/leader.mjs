@@ -2,7 +2,8 @@
 import { call, isFixed, putSecret, reconcileEach, sleep, untilDone } from "./kit.mjs";
 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
-const [LEASE_MS, RENEW_MS] = [3_000, 200];
+// The fixed program exits when a renewal is late, so its Lease must outlast the stalls of a busy machine.
+const [LEASE_MS, RENEW_MS] = [isFixed ? 12_000 : 3_000, 500];
 const self = `copy-${process.pid}`;
 const spec = () => ({ holderIdentity: self, renewTime: new Date().toISOString().replace("Z", "000Z") });
 
@@ -16,6 +17,6 @@ async function take() {
 while (!(await untilDone(take))) await sleep(RENEW_MS);
 reconcileEach(({ metadata, data }) => putSecret(metadata.name, `${data.size}, by ${self}`));
 for (; ; await sleep(RENEW_MS)) {
-  const deadline = isFixed ? [sleep(LEASE_MS / 2, false)] : [];
+  const deadline = isFixed ? [sleep(0.75 * LEASE_MS, false)] : [];
   if (!(await Promise.race([untilDone(take), ...deadline]))) process.exit(1);
 }

@@ -47,6 +47,7 @@ function addTry(program: Command, out: Out, done: Done): void {
     .option("--restart", "start the program again when it dies, instead of failing the plan")
     .option("--quiet <duration>", "so long without a change counts as rest (default: 1s)")
     .option("--patience <duration>", "how long a wrong state may last before it is an alarm (default: 20s)")
+    .option("--step-limit <duration>", "how long a step may run while nothing changes (default: 1m, or --patience if longer)")
     .option("--nodes <n>", "hollow nodes (default: 3)")
     .option("--no-controllers", "run no scheduler and no controllers beside the program")
     .option("--out <dir>", "where the files of failed plans go (default: try)")

@@ -1,6 +1,7 @@
 import { basename, dirname } from "node:path";
 import type { Plan } from "../../faults/search/index.js";
 import { FAULT_KINDS, isFaultKind } from "../../faults/table/index.js";
+import { filled } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { type PlanFile, parsePlanFile, parseSteps, type Scenario } from "../try/index.js";
 import { CliError } from "./errors.js";
@@ -17,6 +18,7 @@ export interface TryFlags {
   readonly restart?: boolean;
   readonly quiet?: string;
   readonly patience?: string;
+  readonly stepLimit?: string;
   readonly only?: string;
   readonly except?: string;
   readonly timeLimit?: string;
@@ -64,7 +66,9 @@ function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Scenario {
     restarts: flags.restart ?? saved?.restarts ?? false,
     quietMs: durationOf(flags.quiet, "--quiet") ?? saved?.quietMs ?? TRY_DEFAULTS.quietMs,
     patienceMs: durationOf(flags.patience, "--patience") ?? saved?.patienceMs ?? TRY_DEFAULTS.patienceMs,
+    ...filled({ stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs }),
   };
+  if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });
   if (scenario.quietMs === 0 || scenario.patienceMs < 2 * scenario.quietMs)
     throw new CliError("TE0002", "--quiet is more than 0, and --patience at least twice as long", { fix: "--quiet 1s --patience 20s" });
   if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);

@@ -20,6 +20,8 @@ export class Director {
   readonly #armed: Armed[] = [];
   readonly #work = new Set<Promise<unknown>>();
   #held: Armed | undefined;
+  /** A delay whose time begins when the step does. */
+  #delay: { readonly armed: Armed; readonly forMs: number } | undefined;
   #hasActed = false;
   #takeoverMs: number | undefined;
 
@@ -38,9 +40,12 @@ export class Director {
   }
   /** A fault is under way that will end by itself. */
   get isBusy(): boolean {
-    return this.#work.size > 0 || this.#waitsForTakeover || this.hasTimedFault;
+    return this.#work.size > 0 || this.#waitsForTakeover || this.#hasRunningTimer;
   }
   get hasTimedFault(): boolean {
+    return this.#delay !== undefined || this.#hasRunningTimer;
+  }
+  get #hasRunningTimer(): boolean {
     return this.#stage.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
   /** A step may have lost its own connection. */
@@ -56,6 +61,13 @@ export class Director {
     for (const action of actions) await this.#carryOut(action);
     return actions.length > 0;
   }
+  /** The step has reached the cluster, or will not. */
+  stepHasBegun(): void {
+    if (this.#delay === undefined) return;
+    const { armed, forMs } = this.#delay;
+    this.#delay = undefined;
+    void this.#during(new Promise((resolve) => setTimeout(resolve, forMs)).then(() => this.#stage.injector.end(armed.id)));
+  }
   /** A step waits for the program, which cannot see it. */
   async releaseEarly(): Promise<void> {
     const release = this.#plan?.actions.find((action) => action.do === "release");
@@ -66,9 +78,10 @@ export class Director {
     await Promise.allSettled(this.#work);
   }
 
-  async #carryOut(action: Action): Promise<void> {
+  async #carryOut(action: Cue & Action): Promise<void> {
     switch (action.do) {
       case "set":
+        if (this.#delaysStep(action)) return this.#armDelay(action.fault);
         return this.#arm(action.fault, action.lastsMs);
       case "hold":
         this.#held = this.#set({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
@@ -92,6 +105,15 @@ export class Director {
     const armed = this.#stage.injector.set({ ...fault, user: PROGRAM, ...(rowOf(fault.kind).needs === "revision" && { revision }) });
     this.#armed.push(armed);
     return armed;
+  }
+  #delaysStep(action: Cue & Extract<Action, { readonly do: "set" }>): boolean {
+    const isBeforeStep = "before" in action && this.#stage.base.scenario.steps[action.before - 1] !== undefined;
+    const { kind, forMs } = action.fault;
+    return isBeforeStep && kind === "watch-late" && forMs !== undefined && action.lastsMs === undefined && this.#delay === undefined;
+  }
+  /** If its time ran from now, it could be over before a slow step has changed anything, and the plan would pass untried. */
+  #armDelay({ forMs = 0, ...fault }: PlannedFault): void {
+    this.#delay = { armed: this.#set(fault), forMs };
   }
   #arm(fault: PlannedFault, lastsMs: number | undefined): void {
     const { injector, cluster } = this.#stage;

@@ -4,18 +4,22 @@ export const REFERENCE_RUNS = 3;
 export const CONFIRMATIONS_MAX = 2;
 /** From the program's start to its first request: a JVM, or a compiler in front of it. */
 export const START_MS_MAX = 60_000;
+/** The default time for which a step may run without any change in the cluster. Above the 30 s after which `kubectl wait` reports by itself. */
+export const STEP_LIMIT_MS = 60_000;
+/** Held events are released after so many times the usual rest, if a step that has reached the cluster does not end. */
+export const STEP_WAITS_FACTOR = 2;
 export const LOOK_MS = 20;
 /** Of the time between two looks, no more counts: if this process was busy for longer, requests may wait in its sockets. */
 export const LOOK_COUNTS_MS_MAX = 30;
-/** While the program runs or waits for a CPU, time counts so much. Not 0: a program that spins must come to its verdict too. */
+/** While the program or the cluster runs or waits for a CPU, time counts so much. Not 0: a program that spins must come to its verdict too. */
 export const BUSY_TIME_FACTOR = 0.2;
 /** That check reads two files for each thread. */
 export const LOOKS_PER_BUSY_CHECK = 3;
 /** Where the runs without faults show no pause at all, the program still gets this long to do more. */
 export const SETTLE_MS_MIN = 100;
-/** After a fault, rest takes this much longer than usual: many clients retry after exactly one second. */
+/** After a fault or a failed write, rest takes this much longer than usual: many clients retry after exactly one second. */
 export const DISTURBED_FACTOR = 1.25;
-/** So many times the usual rest for a watch to come back, or for a program that has only asked what the API serves to do more. */
+/** So many times the usual rest for a watch to come back, for retries of failed writes, or for a program that has only asked what the API serves to do more. */
 export const RETURN_FACTOR = 3;
 /** The first run waits so many times the usual rest, to learn whether the program pauses in its work. */
 export const FIRST_REST_FACTOR = 6;

@@ -33,6 +33,7 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   restarts: isFlag,
   quietMs: isCount,
   patienceMs: isCount,
+  stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
 };
 const ACTIONS: Readonly<Record<Action["do"], Readonly<Record<string, Check>>>> = {
   set: { fault: isFault, lastsMs: (value) => value === undefined || isCount(value) },

@@ -13,7 +13,7 @@ import { temporaryPki } from "../cluster/index.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
 import { Run } from "./run.js";
 import { type Base, Stage } from "./stage.js";
-import { titleOf } from "./steps.js";
+import { stepLimitOf, titleOf } from "./steps.js";
 import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
 
 /** What the plans are played on, and compared with. */
@@ -95,13 +95,13 @@ async function setUp(base: Base): Promise<Base["image"]> {
     for (const [i, step] of setup.entries()) {
       stage.touch();
       const command = await stage.startStep(step, `setup ${i + 1}`);
-      await waitUntil(() => command.hasEnded || stage.isQuietFor(patienceMs));
+      await waitUntil(() => command.hasEnded || stage.isQuietFor(stepLimitOf(base.scenario)));
       if (command.hasSucceeded) continue;
       const what = `line ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
       throw new NoVerdict(
         "input",
         what,
-        "try it by hand: trimast run -- sh",
+        `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". One that is silent for long needs a higher --step-limit"}`,
         command.lastLines.map((line) => `| ${line}`),
       );
     }
@@ -114,7 +114,7 @@ async function setUp(base: Base): Promise<Base["image"]> {
 }
 
 const FIXES: Partial<Record<Finding["kind"], string>> = {
-  step: "try the steps by hand: trimast run -- sh. One that is silent for long needs more --patience. What must be there before the program starts, such as CRDs, belongs in --setup",
+  step: "try the steps by hand: trimast run -- sh. One that is silent for long needs a higher --step-limit. What must be there before the program starts, such as CRDs, belongs in --setup",
   restless: "rest is --quiet without a change. Lower it below the period of the program's own writes, or raise --patience for long work",
   conduct: "fix that first: it needs no fault",
   invariant: "correct the invariant, or the program: it needs no fault to break it",

@@ -1,4 +1,5 @@
 import {
+  acceptedFailures,
   type Checkpoint,
   type Difference,
   differences,
@@ -15,10 +16,10 @@ import {
 import { durationText } from "../../faults/table/index.js";
 import { Copy } from "./copies.js";
 import { Director } from "./director.js";
-import { DIFFERENCES_MAX, DISTURBED_FACTOR, RETURN_FACTOR, SETTLE_MS_MIN, START_MS_MAX } from "./limits.js";
+import { DIFFERENCES_MAX, DISTURBED_FACTOR, RETURN_FACTOR, SETTLE_MS_MIN, START_MS_MAX, STEP_WAITS_FACTOR } from "./limits.js";
 import type { GroupProcess } from "./process.js";
 import type { Stage } from "./stage.js";
-import { titleOf } from "./steps.js";
+import { stepLimitOf, titleOf } from "./steps.js";
 import type { Outcome } from "./types.js";
 
 /** Ends a run from wherever it waits. */
@@ -123,20 +124,31 @@ export class Run {
 
   async #runStep(step: string): Promise<void> {
     const stage = this.#stage;
-    const { quietMs, patienceMs } = stage.base.scenario;
+    const limitMs = stepLimitOf(stage.base.scenario);
+    stage.stepAskedMs = undefined;
     const command = await stage.startStep(step, `step ${this.#step}`);
     const wasHolding = this.#director.isHolding;
     await this.#waitUntil(async () => {
-      if (this.#director.isHolding && this.#isQuietFor(2 * quietMs)) await this.#director.releaseEarly();
-      if (this.#isQuietFor(patienceMs) && !this.#director.isBusy)
+      // A step may also wait for the program without any request, such as by polling its port.
+      const isOverdue = this.#isQuietFor(limitMs / 2);
+      if (command.hasEnded || isOverdue || stage.stepAskedMs !== undefined) this.#director.stepHasBegun();
+      if (command.hasEnded) return true;
+      if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();
+      if (this.#isQuietFor(limitMs) && !this.#director.isBusy)
         this.#fail("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
-      return command.hasEnded;
+      return false;
     });
     stage.beginPauses();
     if (command.hasSucceeded) return;
     const text = `step ${this.#step} ${command.endText}: ${titleOf(step)}`;
     if (wasHolding || this.#director.hasKilledLeader) throw new Ended({ kind: "inconclusive", why: text });
     this.#fail("step", text, command);
+  }
+  /** A step that is only slow to start does not wait: a release before its change would let the plan pass untried. */
+  get #isStepWaiting(): boolean {
+    const { nowMs, stepAskedMs = nowMs, base } = this.#stage;
+    const waitMs = STEP_WAITS_FACTOR * base.scenario.quietMs;
+    return nowMs - stepAskedMs >= waitMs && this.#isQuietFor(waitMs);
   }
 
   // ---------------------------------------------------------------- rest
@@ -147,6 +159,8 @@ export class Run {
   /** If the state is right, it is enough to wait a little longer than the program ever paused without faults. */
   get #settleMs(): number {
     const { quietMs } = this.#stage.base.scenario;
+    // Those pauses are of a single copy. If two run, the faster one reaches the state before the other has acted.
+    if (this.#director.second !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
     return pauseMs === undefined ? this.#restMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
   }
@@ -160,6 +174,8 @@ export class Run {
     const { quietMs, patienceMs } = stage.base.scenario;
     let sinceMs = stage.nowMs;
     let restedMs = 0;
+    let reachedMs: number | undefined;
+    const accepted = this.#reference === undefined ? [] : acceptedFailures(this.#reference, this.#step);
     let compared: { readonly revision: number; readonly isSame: boolean } | undefined;
     await this.#waitUntil(() => {
       const { nowMs } = stage;
@@ -169,16 +185,30 @@ export class Run {
       const isAtRest = sinceMs !== nowMs && !isRecovering && this.#isQuietFor(this.#settleMs);
       if (isAtRest && compared?.revision !== stage.history.revision)
         compared = { revision: stage.history.revision, isSame: this.#differences().length === 0 };
-      if (isAtRest && compared?.isSame && (isOver || this.#isBack)) return true;
+      if (isAtRest && compared?.isSame) {
+        reachedMs ??= nowMs;
+        if (isOver || (this.#isBack && !this.#mayRetry(reachedMs, accepted))) return true;
+      }
       if (isAtRest) restedMs = nowMs;
+      const hasRested = restedMs > sinceMs + patienceMs / 2;
       if (isOver && this.#restMs > quietMs) {
         // It writes now and then for ever, such as a heartbeat. Those pauses are none in its work.
         [this.#restMs, sinceMs, this.isPeriodic] = [quietMs, nowMs, true];
-      } else if (isOver) this.#failAtRest(restedMs > sinceMs + patienceMs / 2);
-      return false;
+        return false;
+      }
+      // A heartbeat may come at this very moment: that is no alarm if the program has rested lately and the state is right.
+      if (isOver && !(hasRested && this.#differences().length === 0)) this.#failAtRest(hasRested);
+      return isOver;
     });
     const surplus = this.#reference && surplusDeletions(this.#reference, stage.events);
     if (surplus !== undefined) this.#end(surplus);
+  }
+  /** A program whose write has just failed is not at rest. The wait is bounded, because it may repeat such a write for ever. */
+  #mayRetry(reachedMs: number, accepted: readonly string[]): boolean {
+    const { nowMs, failures, base } = this.#stage;
+    const { quietMs } = base.scenario;
+    if (nowMs - reachedMs >= RETURN_FACTOR * quietMs) return false;
+    return failures.since(nowMs - DISTURBED_FACTOR * quietMs).some((request) => !accepted.includes(request));
   }
   /** It watches what it did without faults, or has ended as it did. A watch that stays away shows at the next step. */
   get #isBack(): boolean {
@@ -195,7 +225,7 @@ export class Run {
       : differences(expected, this.#stage.history.present, this.#reference.lens).filter((one) => !this.#isOmission(one));
   }
 
-  /** `hasRested`: lately. A heartbeat may come at this very moment. */
+  /** `hasRested`: in the second half of the patience. */
   #failAtRest(hasRested: boolean): never {
     const { history, events, base } = this.#stage;
     const found = this.#differences().slice(0, DIFFERENCES_MAX);

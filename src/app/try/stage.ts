@@ -7,10 +7,11 @@ import {
   type Invariants,
   isBookkeeping,
   isSameWatch,
+  OpenFailures,
   type Snapshot,
   type WatchTarget,
 } from "../../faults/search/index.js";
-import { type ClientEvent, faultText, isHousekeeping, type Shown, type Subject } from "../../faults/table/index.js";
+import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown, type Subject } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
 import { History } from "./history.js";
@@ -23,6 +24,11 @@ export const PROGRAM = "program";
 export const SECOND_COPY = "program-2";
 const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_COPY;
 export const subjectOf = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
+
+/** How much of a look is the run's time. `busyMs`: the program needed a CPU, or this process did, which may have been serving it. */
+function countedMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
+  return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, LOOK_COUNTS_MS_MAX / (idleMs + busyMs));
+}
 
 /** What all runs have in common. */
 export interface Base extends Surroundings {
@@ -42,6 +48,9 @@ export class Stage {
   readonly log = new RunLog();
   /** Of the program's copies. */
   readonly events: ClientEvent[] = [];
+  readonly failures = new OpenFailures();
+  /** When the present step first read, wrote or watched. Until then it is only starting, or busy outside the cluster. */
+  stepAskedMs: number | undefined;
   /** The run's own time, in which rest and patience are measured. On a busy machine it is slower than the real one. */
   nowMs = 0;
   /** When something last happened that is no bookkeeping. */
@@ -91,11 +100,14 @@ export class Stage {
   }
   /** Waits a moment. Rejects if the command was interrupted. */
   async look(): Promise<void> {
-    const beforeMs = performance.now();
+    const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
     await sleep(LOOK_MS);
     this.base.signal.throwIfAborted();
-    if (this.#looks++ % LOOKS_PER_BUSY_CHECK === 0) this.#isBusy = this.#processes.some((one) => one.isRunnable);
-    this.nowMs += Math.min(performance.now() - beforeMs, LOOK_COUNTS_MS_MAX) * (this.#isBusy ? BUSY_TIME_FACTOR : 1);
+    const { idle, active } = performance.eventLoopUtilization(before.load);
+    // An answer or an event wakes the program, so an older check no longer holds.
+    const isDue = this.#looks++ % LOOKS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
+    if (isDue) this.#isBusy = this.#processes.some((one) => one.isRunnable);
+    this.nowMs += countedMs(this.#isBusy ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
   isQuietFor(ms: number): boolean {
     return this.nowMs - this.activeMs >= ms;
@@ -172,9 +184,13 @@ export class Stage {
     return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
+  #seeOther({ user, kind }: ClientEvent): void {
+    if (!isOwnComponent(user) && kind !== "sent" && kind !== "watch ended") this.stepAskedMs ??= this.nowMs;
+  }
   #see(event: ClientEvent): void {
-    if (!isProgram(event.user)) return;
+    if (!isProgram(event.user)) return this.#seeOther(event);
     this.events.push(event);
+    this.failures.add(event, this.nowMs);
     const misconduct = this.#judge.judge(event);
     if (misconduct !== undefined) this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
     // Reads and writes that change nothing are no activity: a program may poll.

@@ -1,3 +1,9 @@
+import { STEP_LIMIT_MS } from "./limits.js";
+import type { Scenario } from "./types.js";
+
+/** The default is never below the patience: a step may wait for the program, which has that long. */
+export const stepLimitOf = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
+
 /** Lines that only change the shell. Each step has a shell of its own, so they are repeated before all later ones. */
 const isPreamble = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);

@@ -18,6 +18,8 @@ export interface Scenario {
   readonly quietMs: number;
   /** How long a wrong state may last before it is an alarm. */
   readonly patienceMs: number;
+  /** How long a step may run without any change in the cluster. Absent: see `stepLimitOf`. */
+  readonly stepLimitMs?: number;
 }
 
 export interface Surroundings {

@@ -1,4 +1,4 @@
-import { type ClientEvent, isHousekeeping, isSameResource, LEASES } from "../table/index.js";
+import { type ClientEvent, isHousekeeping, isSameResource, LEASES, requestOf } from "../table/index.js";
 
 export type Rule =
   | "deleted unseen"
@@ -36,13 +36,15 @@ class Client {
   readonly failures = new Map<string, number[]>();
   /** The holder that it last wrote into each Lease. */
   readonly leases = new Map<string, string>();
+  /** The writes that it tried before it held a Lease: every candidate makes them, such as the creation of its namespace. */
+  readonly candidateWrites = new Set<string>();
 }
 
 /** Judges clients by their history alone, one event after the other. Each rule needs proof in the events: what they do not show is not held against anybody. */
 export class ConductJudge {
   readonly #clients = new Map<string, Client>();
-  /** The holder of each Lease, and the user who wrote that. */
-  readonly #holders = new Map<string, { readonly holder: string; readonly user: string }>();
+  /** The holder of each Lease, the user who wrote that, and since when. */
+  readonly #holders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
 
   judge(event: ClientEvent): Misconduct | undefined {
     const { user, resource, atMs } = event;
@@ -56,20 +58,31 @@ export class ConductJudge {
   }
 
   #judgeWrite(client: Client, event: Of<"write">): Found {
-    if (event.outcome === "failed") return judgeRetry(client, event);
-    return event.outcome === "stored" ? (judgeUnseen(client, event) ?? this.#judgeLease(client, event)) : undefined;
+    const { outcome } = event;
+    const found = outcome === "failed" ? judgeRetry(client, event) : outcome === "stored" ? judgeUnseen(client, event) : undefined;
+    return found ?? this.#judgeLease(client, event);
   }
 
-  /** A client with several Leases, one for each shard, may go on while it has any. */
-  #judgeLease({ leases }: Client, event: Of<"write">): Found {
-    if (leases.size === 0 || isHousekeeping(event)) return undefined;
+  /**
+   * The attempt counts, because only a race with the new holder decides whether it is stored.
+   * A client with several Leases, one for each shard, may go on while it has any.
+   */
+  #judgeLease({ leases, candidateWrites }: Client, event: Of<"write">): Found {
+    if (leases.size === 0 || isHousekeeping(event) || event.isDryRun) return undefined;
+    const isStored = event.outcome === "stored";
+    if (!isStored && candidateWrites.has(requestOf(event))) return undefined;
     const rivals = [...leases].map(([name, own]) => {
-      const { holder = "", user = event.user } = this.#holders.get(name) ?? {};
-      return holder === "" || holder === own || user === event.user ? undefined : { name, holder };
+      const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
+      // A write that was sent in time and stored nothing did no harm, however late its answer is.
+      const wasInTime = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
+      return holder === "" || holder === own || user === event.user || wasInTime ? undefined : { name, holder };
     });
     const [first] = rivals;
     if (first === undefined || rivals.includes(undefined)) return undefined;
-    return ["wrote without its Lease", `wrote ${placeOf(event)} while ${first.holder} held its Lease ${first.name}`];
+    return [
+      "wrote without its Lease",
+      `${isStored ? "wrote" : "tried to write"} ${placeOf(event)} while ${first.holder} held its Lease ${first.name}`,
+    ];
   }
 
   #learn(client: Client, event: ClientEvent): void {
@@ -83,12 +96,18 @@ export class ConductJudge {
     }
     if (event.kind === "read") client.ended = client.ended.filter((end) => !isSameResource(event.side, end.resource, event.resource));
     if (event.kind === "watch ended" && event.how !== "by the client") client.ended.push(event);
-    if (event.kind === "write" && event.resource === LEASES && event.holder !== undefined) {
-      const name = event.changed[0]?.name ?? event.name;
-      this.#holders.set(name, { holder: event.holder, user: event.user });
-      if (event.holder === "") client.leases.delete(name);
-      else client.leases.set(name, event.holder);
-    }
+    if (event.kind === "write") this.#learnLeases(client, event);
+  }
+
+  #learnLeases({ leases, candidateWrites }: Client, event: Of<"write">): void {
+    const { resource, holder, user, atMs } = event;
+    if (leases.size === 0) candidateWrites.add(requestOf(event));
+    if (resource !== LEASES || holder === undefined) return;
+    const name = event.changed[0]?.name ?? event.name;
+    const existing = this.#holders.get(name);
+    this.#holders.set(name, { holder, user, sinceMs: existing?.holder === holder ? existing.sinceMs : atMs });
+    if (holder === "") leases.delete(name);
+    else leases.set(name, holder);
   }
 }
 

@@ -1,4 +1,5 @@
 export { ABSENT, differences, type Lens } from "./compare.js";
+export { acceptedFailures, OpenFailures } from "./failures.js";
 export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
 export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
 export { plansFor } from "./plans.js";

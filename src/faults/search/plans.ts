@@ -66,11 +66,10 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const busy = [...run.keys()].filter((step) => run[step]?.events.some(({ side }) => side === "store"));
   const elections = busy.map((step): Plan => {
     const text = `its member has no leader for ${durationText(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
-    return {
-      kind: "no-leader",
-      text,
-      actions: [{ before: step, do: "set", fault: { kind: "no-leader", side: "store", forMs: NO_LEADER_MS } }],
-    };
+    const fault = { kind: "no-leader", side: "store" } as const;
+    // At the start the time counts from the first call: a program that starts slowly would miss the fault.
+    const timed = step === 0 ? { fault, lastsMs: NO_LEADER_MS } : { fault: { ...fault, forMs: NO_LEADER_MS } };
+    return { kind: fault.kind, text, actions: [{ before: step, do: "set", ...timed }] };
   });
   const fault = { kind: "watch-fragments", side: "store" } as const;
   const fragments: Plan = { kind: fault.kind, text: "its watches get fragments", actions: [{ before: 0, do: "set", fault }] };

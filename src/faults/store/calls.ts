@@ -70,14 +70,16 @@ export class FaultyCalls {
     request: Write,
     carryOut: () => Promise<WithHeader<T>>,
   ): Promise<WithHeader<T>> {
-    const { injector } = this.#parts;
+    const { injector, clock } = this.#parts;
+    const beganMs = clock.monotonicMs();
+    const attempt = () => ({ tookMs: clock.monotonicMs() - beganMs });
     const written = firstWritten(request);
     const subject = storeSubject(user, request.kind === "deleteRange" ? "delete" : request.kind, written && rangeText(written));
     const result = await this.#before(subject, context, written && request)
       .then(carryOut)
       .catch((error: unknown) => {
         const isPassing = isUnavailable(error) || (error instanceof EtcdError && error.code === "tooManyRequests");
-        injector.record(subject, { kind: "write", outcome: isPassing ? "failed" : "refused", changed: [] });
+        injector.record(subject, { kind: "write", outcome: isPassing ? "failed" : "refused", changed: [], ...attempt() });
         throw error;
       });
     const { revision } = result.header;
@@ -89,6 +91,7 @@ export class FaultyCalls {
       kind: "write",
       outcome: changed.length > 0 ? "stored" : "unchanged",
       changed,
+      ...(changed.length === 0 && attempt()),
       ...(comparedIn(request) && { comparesVersion: true }),
     });
     const armed = changed.length > 0 ? injector.takeStored(subject) : undefined;

@@ -35,6 +35,9 @@ export type Happening =
       readonly comparesVersion?: true;
       /** Of a Lease that was stored: its holder from now on. */
       readonly holder?: string;
+      /** For a write that stored nothing: the time from its arrival to this event. */
+      readonly tookMs?: number;
+      readonly isDryRun?: true;
     }
   | { readonly kind: "lease granted"; readonly lease: string }
   | ({ readonly kind: "watch opened"; readonly acceptsFragments?: true } & Pick<WatchSubject, "selection" | "after">)
@@ -85,6 +88,9 @@ export function isOwnComponent(user: string): boolean {
   if (user.startsWith("system:serviceaccount:")) return user.startsWith("system:serviceaccount:kube-system:");
   return user.startsWith("system:") && user !== "system:anonymous";
 }
+
+/** Equal for a request and its repetitions, whatever their outcomes are. */
+export const requestOf = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
 
 export const LEASES = "leases.coordination.k8s.io";
 /** Writes that keep a client alive or tell about it, and are no part of its work. */

@@ -32,7 +32,12 @@ describe("a plan's file", () => {
   test("is read", () => {
     expect(parsePlanFile(fileWith({ before: 0, do: "set", fault })).plan.actions).toEqual([{ before: 0, do: "set", fault }]);
   });
+  test("keeps a limit for its steps", () => {
+    const text = fileWith({ before: 0, do: "second copy" }, { scenario: { ...scenario, stepLimitMs: 5 } });
+    expect(parsePlanFile(text).scenario.stepLimitMs).toBe(5);
+  });
   test.each([
+    [fileWith({}, { scenario: { ...scenario, stepLimitMs: 0 } }), "scenario.stepLimitMs is missing or not valid"],
     [fileWith({ before: 3, do: "set", fault }), "plan.actions[0].before is missing or not valid"],
     [fileWith({ after: 0, do: "second copy" }), "plan.actions[0].after is missing or not valid"],
     [fileWith({ before: 0, do: "toString" }), "plan.actions[0].do is missing or not valid"],

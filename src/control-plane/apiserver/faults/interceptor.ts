@@ -96,6 +96,9 @@ export class FaultInterceptor implements Interceptor {
       isBlind = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       x.request.noteObject?.(object);
     };
+    let isDryRun = x.info.query.has("dryRun");
+    const beganMs = x.api.clock.monotonicMs();
+    const attempt = () => ({ tookMs: x.api.clock.monotonicMs() - beganMs, ...(isDryRun && { isDryRun }) });
     let response: ApiResponse;
     try {
       before = await this.#beforeWrite(x, subject);
@@ -103,11 +106,14 @@ export class FaultInterceptor implements Interceptor {
         ...x,
         request: requestWith(x.request, { noteObject }),
         wrote: (write) => void (write.key.startsWith(own) && writes.push(write)),
+        deletes: (options) => {
+          isDryRun = options.isDryRun;
+        },
       });
     } catch (error) {
       const code = error instanceof StatusError ? (error.status.code ?? HTTP_SERVER_ERROR) : HTTP_SERVER_ERROR;
       const outcome = code === HTTP_TOO_MANY || code >= HTTP_SERVER_ERROR ? "failed" : "refused";
-      this.#injector.record(subject, { kind: "write", outcome, changed: [] });
+      this.#injector.record(subject, { kind: "write", outcome, changed: [], ...attempt() });
       throw error;
     }
     const changed = writes
@@ -116,7 +122,8 @@ export class FaultInterceptor implements Interceptor {
     const last = writes.at(-1)?.value;
     const holder = subject.resource === LEASES && last !== undefined ? holderIn(x, last) : undefined;
     const known = filled({ holder, replaced: isBlind && writes[0] !== undefined ? await replacedBy(x, writes[0]) : undefined });
-    this.#injector.record(subject, { kind: "write", outcome: writes.length > 0 ? "stored" : "unchanged", changed, ...known });
+    const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...attempt() } as const);
+    this.#injector.record(subject, { kind: "write", ...result, changed, ...known });
     if (before?.fault.kind === "echo-late" && last !== undefined) await touchOwner(x, last);
     if (writes.length > 0) await this.#afterStored(x, subject);
     return response;

@@ -45,9 +45,10 @@ export interface Exchange {
   readonly warnings: Set<string>;
   /** For the audit log; undefined where nothing is recorded of the request. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
-  /** Set by an interceptor: they hear of what a list shows, and of each write that is stored. */
+  /** Set by an interceptor: they hear of what a list shows, of each write that is stored, and of the options of a deletion. */
   readonly listed?: (items: readonly CachedObject[], revision: number) => void;
   readonly wrote?: (write: StoredWrite) => void;
+  readonly deletes?: (options: { readonly isDryRun: boolean }) => void;
 }
 
 export const targetOf = (x: Exchange, name = x.info.name): Target => ({

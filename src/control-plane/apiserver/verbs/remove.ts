@@ -13,7 +13,7 @@ import { checkDeleteOptions, deleteOptionsOfQuery, listOptions } from "./options
 import { objectResponse, outputOf, valueResponse } from "./respond.js";
 
 /** A body with options, of meta.k8s.io or of the kind's own group; or the query's. */
-async function deleteOptions(x: Exchange): Promise<DeleteOptions> {
+async function readDeleteOptions(x: Exchange): Promise<DeleteOptions> {
   const bytes = await x.request.body();
   if (bytes.length === 0) return checkDeleteOptions(deleteOptionsOfQuery(x.info.query));
   const format = bodyFormat(x.request.header("content-type"));
@@ -28,6 +28,12 @@ async function deleteOptions(x: Exchange): Promise<DeleteOptions> {
   } catch (error) {
     throw error instanceof DecodeError ? badRequest(error.message) : error;
   }
+}
+
+async function deleteOptions(x: Exchange): Promise<DeleteOptions> {
+  const options = await readDeleteOptions(x);
+  x.deletes?.({ isDryRun: isDryRun(options) });
+  return options;
 }
 
 const OPTIONS = "DeleteOptions";

@@ -1,0 +1,34 @@
+import { type ClientEvent, isHousekeeping, requestOf } from "../table/index.js";
+import type { Reference, Write } from "./reference.js";
+
+/** A failed creation has no name, so any later write of its resource may be the one that replaces it. */
+function replaces(later: Write, failed: Write): boolean {
+  if (later.user !== failed.user || later.resource !== failed.resource) return false;
+  return failed.name === "" || failed.name === later.name || later.changed.some(({ name }) => name === failed.name);
+}
+
+/** The writes that were refused or failed, and that their user has not replaced by a successful one: it may be about to retry them. */
+export class OpenFailures {
+  readonly #open = new Map<string, { readonly write: Write; readonly atMs: number }>();
+
+  add(event: ClientEvent, atMs: number): void {
+    if (event.kind !== "write" || isHousekeeping(event)) return;
+    if (event.outcome === "refused" || event.outcome === "failed")
+      this.#open.set(`${event.user} ${requestOf(event)}`, { write: event, atMs });
+    else for (const [key, { write }] of this.#open) if (replaces(event, write)) this.#open.delete(key);
+  }
+  /** The requests that last failed after that time. */
+  since(sinceMs: number): readonly string[] {
+    return [...this.#open.values()].filter(({ atMs }) => atMs > sinceMs).map(({ write }) => requestOf(write));
+  }
+}
+
+/** Requests whose failure ended the same phase in every run without faults, such as a creation of what exists: no retry follows them. */
+export function acceptedFailures({ runs }: Pick<Reference, "runs">, phase: number): readonly string[] {
+  const [first = [], ...others] = runs.map((run) => {
+    const failures = new OpenFailures();
+    for (const event of run[phase]?.events ?? []) failures.add(event, 0);
+    return failures.since(Number.NEGATIVE_INFINITY);
+  });
+  return first.filter((request) => others.every((requests) => requests.includes(request)));
+}

@@ -1,0 +1,259 @@
+// Verdicts that the order of events could decide. Scripts stand in for the processes, and the run's time passes only when it looks.
+import { setImmediate as turn } from "node:timers/promises";
+import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { temporaryPki } from "../../../src/app/cluster/index.js";
+import { LOOK_MS, STEP_LIMIT_MS } from "../../../src/app/try/limits.js";
+import { prepare } from "../../../src/app/try/prepare.js";
+import type { GroupProcess } from "../../../src/app/try/process.js";
+import { Run } from "../../../src/app/try/run.js";
+import { type Base, PROGRAM, SECOND_COPY, Stage, subjectOf } from "../../../src/app/try/stage.js";
+import type { Scenario } from "../../../src/app/try/types.js";
+import { learnReference, type Plan, plansFor, type Reference } from "../../../src/faults/search/index.js";
+import { type Happening, LEASES, type Outcome, type Subject } from "../../../src/faults/table/index.js";
+
+const QUIET_MS = 1_000;
+const PATIENCE_MS = 4_000;
+const SCENARIO: Scenario = {
+  setup: [],
+  steps: ["step"],
+  invariants: [],
+  nodes: 0,
+  controllers: false,
+  restarts: false,
+  quietMs: QUIET_MS,
+  patienceMs: PATIENCE_MS,
+};
+const surroundings = { command: [], temporary: "", guard: () => {}, signal: new AbortController().signal };
+const keys = temporaryPki();
+let image: Base["image"];
+
+/** What a script can do. Times count from the start of the step. */
+interface Scene {
+  readonly stage: Stage;
+  at(ms: number, act: () => void): void;
+  every(ms: number, act: () => void): void;
+  endStep(): void;
+}
+interface Script {
+  readonly scenario?: Partial<Scenario>;
+  /** Default: the program reads once. */
+  readonly start?: (stage: Stage, user: string) => void;
+  /** Default: it ends at once. */
+  readonly step?: (scene: Scene) => void;
+}
+
+const record = (stage: Stage, subject: Partial<Subject>, happening: Happening): void =>
+  stage.injector.record({ ...subjectOf(PROGRAM), resource: "secrets", ...subject }, happening);
+const read = (stage: Stage, user: string): void => record(stage, { user, verb: "list" }, { kind: "read", shown: [] });
+const write = (stage: Stage, outcome: Outcome, subject: Partial<Subject> = {}): void =>
+  record(stage, { verb: "create", ...subject }, { kind: "write", outcome, changed: [] });
+const lead = (stage: Stage, user: string): void =>
+  record(stage, { user, verb: "update", resource: LEASES, name: "lock" }, { kind: "write", outcome: "stored", changed: [], holder: user });
+
+const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines: [], endText: "", kill: async () => {} });
+
+/** For all stages that open from now on. */
+function follow({ start = read, step = ({ endStep }) => endStep() }: Script): void {
+  const due = new Set<{ readonly stage: Stage; readonly atMs: number; readonly act: () => void }>();
+  vi.spyOn(Stage.prototype, "look").mockImplementation(async function (this: Stage) {
+    await turn();
+    this.nowMs += LOOK_MS;
+    for (const one of due) if (one.stage === this && one.atMs <= this.nowMs && due.delete(one)) one.act();
+  });
+  vi.spyOn(Stage.prototype, "startCopy").mockImplementation(async function (this: Stage, user) {
+    start(this, user);
+    return scriptedProcess() as unknown as GroupProcess;
+  });
+  vi.spyOn(Stage.prototype, "startStep").mockImplementation(async function (this: Stage) {
+    const process = scriptedProcess();
+    const at: Scene["at"] = (ms, act) => due.add({ stage: this, atMs: this.nowMs + ms, act });
+    const every: Scene["every"] = (ms, act) =>
+      at(ms, () => {
+        act();
+        every(ms, act);
+      });
+    step({ stage: this, at, every, endStep: () => Object.assign(process, { hasEnded: true, hasSucceeded: true }) });
+    return process as unknown as GroupProcess;
+  });
+}
+afterEach(() => void vi.restoreAllMocks());
+
+async function onStage<T>(script: Script, use: (stage: Stage) => Promise<T>): Promise<T> {
+  follow(script);
+  const stage = await Stage.open({ ...surroundings, scenario: { ...SCENARIO, ...script.scenario }, keys, image });
+  try {
+    return await use(stage);
+  } finally {
+    await stage.close();
+  }
+}
+const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { restMs: QUIET_MS }).play());
+
+/** Of one run without faults. The scripts store nothing, so states are not compared. */
+const referenceOf = (script: Script): Promise<Reference> =>
+  onStage(script, async (stage) => {
+    const run = new Run(stage, { restMs: QUIET_MS });
+    expect(await run.play()).toEqual({ kind: "passed" });
+    const learned = learnReference([run.phases]);
+    if (learned.kind !== "agreed") throw new Error("one run differs from itself");
+    return { ...learned.reference, lens: { isFixed: () => true, isMasked: () => true } };
+  });
+
+/** Of a program that does nothing. */
+let idle: Reference;
+beforeAll(async () => {
+  image = await onStage({}, (stage) => stage.image());
+  idle = await referenceOf({});
+});
+
+async function play(actions: Plan["actions"], script: Script, withoutFaults: Script | Reference = idle) {
+  const reference = "runs" in withoutFaults ? withoutFaults : await referenceOf(withoutFaults);
+  return onStage(script, async (stage) => {
+    const outcome = await new Run(stage, { plan: { kind: "kill", text: "", actions }, reference }).play();
+    return { outcome, endMs: stage.nowMs };
+  });
+}
+
+describe("a former leader", () => {
+  const misconduct = { kind: "failed", finding: { kind: "conduct", text: expect.stringContaining("held its Lease") } };
+  test.each([
+    ["loses the race for its write", 20, "refused"],
+    ["acts well after its successor", QUIET_MS / 2, "stored"],
+  ] as const)("is found if it %s", async (_, ms, outcome) => {
+    const step = ({ stage, at, endStep }: Scene): void => {
+      write(stage, "stored", { user: SECOND_COPY });
+      at(ms, () => write(stage, outcome));
+      endStep();
+    };
+    expect((await play([{ before: 1, do: "second copy" }], { start: lead, step })).outcome).toMatchObject(misconduct);
+  });
+});
+
+describe("after a failed write", () => {
+  const failing = (then: (scene: Scene) => void = () => {}): Script => ({
+    step: (scene) => {
+      write(scene.stage, "refused");
+      then(scene);
+      scene.endStep();
+    },
+  });
+
+  test("the run waits for a retry, although the state is right", async () => {
+    const retry = vi.fn();
+    await play(
+      [],
+      failing(({ at }) => at(QUIET_MS, retry)),
+    );
+    expect(retry).toHaveBeenCalledOnce();
+  });
+
+  test("so does a run without faults", async () => {
+    const retry = vi.fn();
+    await playAlone(failing(({ at }) => at(1.2 * QUIET_MS, retry)));
+    expect(retry).toHaveBeenCalledOnce();
+  });
+
+  test.each([
+    ["a later write has replaced it", failing(({ stage }) => write(stage, "stored", { verb: "patch", name: "a" })), undefined],
+    ["it also ends the step without faults", failing(), failing()],
+  ])("it does not wait if %s", async (_, script, withoutFaults) => {
+    expect((await play([], script, withoutFaults)).endMs).toBeLessThan(QUIET_MS);
+  });
+
+  test("a program that repeats it for ever comes to rest long before the patience is over", async () => {
+    const script = { ...failing(({ stage, every }) => every(200, () => write(stage, "refused"))), scenario: { patienceMs: 60_000 } };
+    const { outcome, endMs } = await play([], script);
+    expect([outcome.kind, endMs < 4 * QUIET_MS]).toEqual(["not reached", true]);
+  });
+});
+
+test("a heartbeat at the end of the patience is no alarm while the state is right", async () => {
+  // A watch that does not come back keeps the run waiting until then.
+  const checkpoints = idle.checkpoints.map((one, step) =>
+    step === 0 ? one : { ...one, watches: [{ side: "api", resource: "pods" } as const] },
+  );
+  const step = ({ stage, every, endStep }: Scene): void => {
+    every(PATIENCE_MS / 4, () => stage.touch());
+    endStep();
+  };
+  expect((await play([], { step }, { ...idle, checkpoints })).outcome).toEqual({ kind: "not reached" });
+});
+
+describe("a step", () => {
+  const taking = (ms: number, scenario: Partial<Scenario> = {}): Script => ({ scenario, step: ({ at, endStep }) => at(ms, endStep) });
+  const endless = { kind: "failed", finding: { kind: "step", text: "step 1 does not end: step" } };
+
+  test.each([
+    ["may take longer than the program's patience", taking(2 * PATIENCE_MS), { kind: "passed" }],
+    ["fails after its own limit", taking(STEP_LIMIT_MS + QUIET_MS), endless],
+    ["fails after a limit that is given", taking(3_000, { stepLimitMs: 2_000 }), endless],
+    [
+      "has a patience that is longer than the default",
+      taking(STEP_LIMIT_MS + QUIET_MS, { patienceMs: 2 * STEP_LIMIT_MS }),
+      { kind: "passed" },
+    ],
+  ])("%s", async (_, script, outcome) => expect(await playAlone(script)).toMatchObject(outcome));
+
+  test("of the setup has the same limit", async () => {
+    follow(taking(2 * PATIENCE_MS));
+    const scenario = { ...SCENARIO, setup: ["slow"], steps: [] };
+    expect((await prepare(scenario, surroundings, () => {})).reference.runs).toHaveLength(3);
+    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings, () => {})).rejects.toThrow("does not end");
+  });
+});
+
+describe("a fault that is meant for a step", () => {
+  const watch = { side: "api", resource: "pods" } as const;
+  const HOLD: Plan["actions"] = [
+    { before: 1, do: "hold", watch },
+    { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
+  ];
+  const LATE: Plan["actions"] = [{ before: 1, do: "set", fault: { kind: "watch-late", side: "api", delayMs: 1, forMs: 1 } }];
+  const kindsSet = (stage: Stage) => stage.injector.faults().map(({ kind }) => kind);
+
+  test.each([
+    ["watch-silent", HOLD],
+    ["watch-late", LATE],
+  ])("is still set when a slow step makes its first request: %s", async (kind, actions) => {
+    const met: string[] = [];
+    const step = ({ stage, at, endStep }: Scene): void =>
+      at(20 * QUIET_MS, () => {
+        met.push(...kindsSet(stage));
+        endStep();
+      });
+    await play(actions, { step });
+    expect(met).toEqual([kind]);
+  });
+
+  test.each([
+    ["through the cluster", (stage: Stage) => read(stage, "admin"), 5 * QUIET_MS],
+    ["without any request", () => {}, STEP_LIMIT_MS],
+  ])("ends if the step waits for the program %s", async (_, begin, withinMs) => {
+    const step = ({ stage, every, endStep }: Scene): void => {
+      begin(stage);
+      every(100, () => kindsSet(stage).includes("watch-silent") || endStep());
+    };
+    const { outcome, endMs } = await play(HOLD, { step });
+    expect([outcome.kind, endMs < withinMs]).toEqual(["not reached", true]);
+  });
+});
+
+test("time in which the cluster is too busy to serve the program hardly counts", async () => {
+  const LOOKS = 10;
+  const countedMs = await onStage({}, async (stage) => {
+    vi.restoreAllMocks();
+    for (let looks = 0; looks < LOOKS; looks++) {
+      const look = stage.look();
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LOOK_MS);
+      await look;
+    }
+    return stage.nowMs;
+  });
+  expect(countedMs).toBeLessThan(LOOKS * LOOK_MS);
+});
+
+test("a member has no leader from the program's first call on, however late that is", async () => {
+  const start = (stage: Stage): void => record(stage, { side: "store", verb: "range" }, { kind: "read", shown: [] });
+  const [plan] = plansFor(await referenceOf({ start })).filter(({ kind }) => kind === "no-leader");
+  expect(plan?.actions).toEqual([{ before: 0, do: "set", fault: { kind: "no-leader", side: "store" }, lastsMs: 1_500 }]);
+});
