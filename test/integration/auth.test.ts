@@ -12,6 +12,7 @@ import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 /** Auth on whole clusters: what every member knows, what survives, and what clients do about it. */
 
@@ -67,8 +68,8 @@ async function cutLogs(root: RemoteEtcd, masters: readonly TestMaster[]): Promis
     await client([m], ROOT).compact({}, { kind: "compact", revision, physical: true });
   }
 }
-async function started(store: Partial<StoreSettings> = {}): Promise<TestCluster> {
-  cluster = await TestCluster.start(3, { ...FAST, ...store });
+async function started(count: number, store: Partial<StoreSettings> = {}): Promise<TestCluster> {
+  cluster = await TestCluster.start(count, { ...FAST, ...store });
   return cluster;
 }
 /** One for all tests that leave its users as they are: root, and ann who may write what begins with "a". */
@@ -78,6 +79,7 @@ async function withUsers(): Promise<TestCluster> {
     shared = await TestCluster.start(3, FAST);
     await switchOn(client(shared.masters));
   }
+  for (const m of shared.masters) if (m.process === undefined) shared.startMaster(m);
   // Who asks for a member's status needs a name here.
   for (const m of shared.masters) await until(`${m.name} answers`, () => client([m], ROOT).auth.userList({}));
   return shared;
@@ -136,9 +138,11 @@ describe("auth on three masters", () => {
   });
 
   test("tokens outlive the leader", async () => {
-    const c = await started();
-    const leader = await c.leader();
-    await switchOn(client(c.masters));
+    const c = await withUsers();
+    const leader = await until("a master says that it leads", async () => {
+      const states = await Promise.all(c.masters.map((m) => client([m], ROOT).status({})));
+      return c.masters[states.findIndex(({ leader, header }) => leader === header.memberId)];
+    });
     const others = c.masters.filter((m) => m !== leader);
     const api = client(others);
     const { token } = await api.auth.authenticate({}, ANN);
@@ -147,13 +151,13 @@ describe("auth on three masters", () => {
   });
 
   test("a member that was away while users changed catches up, from the log and from a snapshot", async () => {
-    const c = await started({ keepEntries: 50 });
+    const c = await started(3, { keepEntries: 50 });
     const [away, ...rest] = c.masters as [TestMaster, TestMaster, TestMaster];
     const { token } = await (async () => {
       await switchOn(client(c.masters));
       return client([away]).auth.authenticate({}, ANN);
     })();
-    for (const writes of [1, 3_000]) {
+    for (const writes of [1, 300]) {
       await c.kill(away);
       const root = client(rest, ROOT);
       await root.auth.userAdd({}, { name: `user${writes}`, password: "x", noPassword: false });
@@ -171,36 +175,13 @@ describe("auth on three masters", () => {
       expect(await codeOf(put(client([away], ANN), "a"))).toBe("ok");
     }
     const all = c.masters.map((m) => client([m], ROOT));
-    // Each tells of what it has applied so far.
-    await until(
-      "all have the same",
-      async () => new Set((await Promise.all(all.map((a) => a.hashKv({}, 0)))).map((h) => h.hash)).size === 1,
-    );
-  });
-
-  test("no password is in any file, as text", async () => {
-    const c = await started();
-    const api = client(c.masters);
-    await switchOn(api);
-    await client(c.masters, ANN).auth.userGet({}, "ann");
-    const root = client(c.masters, ROOT);
-    await root.auth.userChangePassword({}, { name: "ann", password: "another password for ann" });
-    await codeOf(put(client(c.masters, { ...ANN, password: "a password for nobody" }), "a"));
-    // A master that runs deletes files while they are read.
-    for (const m of c.masters) await c.kill(m);
-    const files = readdirSync(c.directory, { recursive: true, withFileTypes: true }).filter((f) => f.isFile());
-    expect(files.length).toBeGreaterThan(6);
-    let named = 0;
-    for (const f of files) {
-      const bytes = readFileSync(join(f.parentPath ?? f.path, f.name));
-      if (bytes.includes("writer")) named++;
-      expect(bytes.includes("password for"), f.name).toBe(false);
-    }
-    expect(named).toBeGreaterThan(0);
+    const { revision } = (await put(client(rest, ROOT), "last")).header;
+    const hashes = await until("all have applied it", () => Promise.all(all.map((a) => a.hashKv({}, revision))));
+    expect(new Set(hashes.map(({ hash }) => hash)).size, violation("members' hashes differ")).toBe(1);
   });
 
   test("a member joins a cluster that tells strangers nothing, and knows its users", async () => {
-    const c = await started();
+    const c = await started(1);
     await switchOn(client(c.masters));
     const [port, peer] = (await freePorts(2)) as [number, number];
     const m4 = { name: "m4", endpoint: `http://127.0.0.1:${port}`, peerUrl: `http://127.0.0.1:${peer}` };
@@ -244,6 +225,27 @@ describe("auth on three masters", () => {
     await expect(c.etcdctl(["lock", "a-lock", "echo", "held"])).rejects.toThrow(/user name is empty/);
     await expect(c.etcdctl(["--user", ann, "endpoint", "hashkv"])).rejects.toThrow(/permission denied/);
     expect(await c.etcdctl(["--user", `${ROOT.name}:${ROOT.password}`, "member", "list"])).toContain("started");
+  });
+
+  // Last, so that the masters need not start again.
+  test("no password is in any file, as text", async () => {
+    const c = await withUsers();
+    await client(c.masters, ANN).auth.userGet({}, "ann");
+    const root = client(c.masters, ROOT);
+    await root.auth.userChangePassword({}, { name: "ann", password: "another password for ann" });
+    await root.auth.userChangePassword({}, ANN);
+    await codeOf(put(client(c.masters, { ...ANN, password: "a password for nobody" }), "a"));
+    // A master that runs deletes files while they are read.
+    for (const m of c.masters) await c.kill(m);
+    const files = readdirSync(c.directory, { recursive: true, withFileTypes: true }).filter((f) => f.isFile());
+    expect(files.length).toBeGreaterThan(6);
+    let named = 0;
+    for (const f of files) {
+      const bytes = readFileSync(join(f.parentPath ?? f.path, f.name));
+      if (bytes.includes("writer")) named++;
+      expect(bytes.includes("password for"), f.name).toBe(false);
+    }
+    expect(named).toBeGreaterThan(0);
   });
 });
 

@@ -6,14 +6,17 @@ import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { type ClusterFile, isAlive, refOf, signal } from "../../src/app/cluster/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
+import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { addMember, removeMember } from "../kit/masters.js";
 import { freePorts } from "../kit/ports.js";
 import { awakeMs, until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));
 
 /** Where a test is about masters alone: the API's start is most of the work. */
 const STORE = ["--roles", "store"] as const;
+const LOST = violation("an acknowledged write is lost");
 
 interface Ended {
   readonly code: number | null;
@@ -28,7 +31,7 @@ function makeDirectory(): void {
 }
 async function leaveNothing(): Promise<void> {
   // Many tests are about commands that start nothing.
-  if (processes().some((one) => isAlive(one))) await cli("down").catch(() => undefined);
+  if (processes().some((one) => isAlive(one))) await ask("down");
   for (const child of children.splice(0)) child.kill("SIGKILL");
   for (const left of processes()) signal(left, "SIGKILL");
   rmSync(directory, { recursive: true, force: true });
@@ -63,6 +66,10 @@ async function done(...args: string[]): Promise<string> {
 }
 /** By itself it waits for five seconds: an election on a busy machine may take longer. */
 const kv = (...args: string[]): Promise<string> => done("kv", ...args, "--timeout", "60s");
+/** Without a process: for polling, and for commands that are not the test's subject. */
+const ask = (...args: string[]): Promise<Ended> => runInProcess([...args, "--data-dir", join(directory, "data")]);
+const askKv = (...args: string[]): Promise<string> =>
+  doneInProcess("kv", ...args, "--timeout", "60s", "--data-dir", join(directory, "data"));
 
 const file = (): ClusterFile => JSON.parse(readFileSync(join(directory, "data", "cluster.json"), "utf8")) as ClusterFile;
 function processes(): ClusterFile["masters"] {
@@ -74,7 +81,7 @@ function processes(): ClusterFile["masters"] {
 }
 const pids = (): readonly number[] => processes().map(({ pid }) => pid);
 const status = async () =>
-  JSON.parse((await cli("status", "-o", "json")).stdout) as {
+  JSON.parse((await ask("status", "-o", "json")).stdout) as {
     quorum: { members: number; up: number; canLose: number; leader: string | null; term: number };
     members: { name: string; pid: number | null; state: string; role: string | null; term: number | null }[];
   };
@@ -125,11 +132,12 @@ describe("a cluster from the command line", () => {
 
     const killed = await done("kill", "leader");
     const [, victim = ""] = /✗ (m\d) killed/.exec(killed) ?? [];
+    expect(killed, LOST).not.toMatch(/[1-9]\d* acknowledged writes? lost/);
     expect(killed).toMatch(
       /✗ m\d killed \(pid \d+, SIGKILL\) +t=0\n.*elected, term \d+ +t=\+\d+ ms\n.*first write acknowledged by m\d,m\d +t=\+\d+ ms +0 acknowledged writes lost/,
     );
     expect(killed).toContain("2 of 3 masters up: losing one more stops writes.");
-    expect(await kv("get", "a", "-o", "value")).toBe("1\n");
+    expect(await kv("get", "a", "-o", "value"), LOST).toBe("1\n");
     expect((await status()).quorum).toMatchObject({ up: 2, canLose: 0 });
 
     expect(await done("start", victim)).toContain("3 of 3 up");
@@ -138,12 +146,12 @@ describe("a cluster from the command line", () => {
     expect(await done("down")).toContain("3 masters stopped, data kept in");
     expect(await done("down")).toContain("nothing runs");
     expect(await done("up", "--detach")).toContain("ready in");
-    expect(await kv("get", "a", "-o", "value")).toBe("1\n");
+    expect(await askKv("get", "a", "-o", "value"), LOST).toBe("1\n");
   });
 
   test("a member whose disk is lost is replaced: removed, added, and told who it is by the others", async () => {
     await done("up", "--detach", "--ports", "auto", ...STORE);
-    await kv("put", "a", "1");
+    await askKv("put", "a", "1");
     await done("kill", "m2");
     rmSync(join(directory, "data", "m2"), { recursive: true });
     writeFileSync(join(directory, "c.yaml"), JSON.stringify(asConfig()));
@@ -159,7 +167,7 @@ describe("a cluster from the command line", () => {
     begin(["master", "--name", "m2", "--config", "c.yaml", "--initial-cluster-state", "existing"]);
     await until(
       "it follows with all that was",
-      async () => (await cli("kv", "get", "a", "--serializable", "-o", "value", "--endpoints", clientOf("m2"))).stdout === "1\n",
+      async () => (await ask("kv", "get", "a", "--serializable", "-o", "value", "--endpoints", clientOf("m2"))).stdout === "1\n",
     );
     await until("it is registered", async () => (await status()).quorum.up === 3);
     expect(await done("restart", "m2")).toContain("3 of 3 up");
@@ -167,7 +175,7 @@ describe("a cluster from the command line", () => {
 
   test("a backup restores as a new cluster with a higher revision", async () => {
     await done("up", "--detach", "--ports", "auto", "--masters", "1", ...STORE);
-    for (const value of ["1", "2", "3"]) await kv("put", "a", value);
+    for (const value of ["1", "2", "3"]) await askKv("put", "a", value);
     await done("snapshot", "save", "b.db");
     const [client = 0, peer = 0] = await freePorts(2);
     writeFileSync(join(directory, "c.yaml"), oneMaster(client, peer));
@@ -203,20 +211,20 @@ describe("three stores that break and are whole again", () => {
   });
 
   test("without a quorum it says so, and any majority in any order brings it back", async () => {
-    await kv("put", "a", "1");
+    await askKv("put", "a", "1");
     await done("kill", "m1");
     expect(await done("kill", "m3")).toContain("1 of 3 up: NO QUORUM");
     const lost = await cli("status");
     expect(lost.code).toBe(4);
     expect(lost.stdout).toContain("m1 is down   fix: trimast start m1");
     await until("a write says that there is no quorum", async () => {
-      const { code, stderr } = await cli("kv", "put", "b", "2", "--timeout", "1s", "--endpoints", clientOf("m2"));
+      const { code, stderr } = await ask("kv", "put", "b", "2", "--timeout", "1s", "--endpoints", clientOf("m2"));
       return code === 4 && stderr.includes("TE0401");
     });
     expect((await cli("wait", "--for=quorum", "--timeout", "50ms")).code).toBe(3);
     expect(await done("start", "m3")).toContain("2 of 3 up");
     await done("wait", "--for=leader", "--timeout", "60s");
-    expect(await kv("get", "a", "-o", "value")).toBe("1\n");
+    expect(await askKv("get", "a", "-o", "value"), LOST).toBe("1\n");
     expect(await done("start", "--all")).toContain("3 of 3 up");
   });
 
@@ -230,7 +238,7 @@ describe("three stores that break and are whole again", () => {
       const now = (await status()).quorum.leader;
       return now !== null && now !== leader;
     });
-    expect(await kv("put", "a", "1", "--endpoints", endpointsBut(leader))).toBe("OK\n");
+    expect(await askKv("put", "a", "1", "--endpoints", endpointsBut(leader))).toBe("OK\n");
     expect(await done("heal")).toContain("no injected faults any more");
     // One leads, whichever, and all know of the same term.
     await until("the cut-off one is back", async () => {
@@ -238,18 +246,18 @@ describe("three stores that break and are whole again", () => {
       return members.every((m) => m.term === quorum.term) && members.filter((m) => m.role === "leader").length === 1;
     });
     expect(await done("slow", "m2", "20ms", "--for", "300ms")).toContain("20 ms late");
-    await until("it heals by itself", async () => !(await cli("status")).stdout.includes("slowed"));
+    await until("it heals by itself", async () => !(await ask("status")).stdout.includes("slowed"));
     expect(await done("pause", "m1")).toContain("m1 is paused");
     expect((await status()).members[0]?.state).toBe("paused");
     expect(await done("resume", "m1")).toContain("m1 is running");
   });
 
   test("a rolling restart keeps every member's data and ends with all of them", async () => {
-    await kv("put", "a", "1");
+    await askKv("put", "a", "1");
     const before = pids();
     expect(await done("restart", "--rolling")).toContain("3 of 3 up");
     expect(pids().filter((p) => before.includes(p))).toEqual([]);
-    expect(await kv("get", "a", "-o", "value")).toBe("1\n");
+    expect(await askKv("get", "a", "-o", "value"), LOST).toBe("1\n");
   });
 });
 
@@ -278,12 +286,13 @@ describe("up in the foreground", () => {
     expect(await done("up", "--detach")).toContain("ready in");
   });
 
-  test("start and down from elsewhere are its own work; a master that dies is started again with --restart", async () => {
+  test("start and down from elsewhere are its own work; --restart starts a dead master again, also after the disk refused", async () => {
     const up = await upAttached("--json", "--restart", ...STORE);
-    const [victim] = pids();
-    process.kill(victim ?? 0, "SIGKILL");
+    const [victim = 0] = pids();
+    process.kill(victim, "SIGKILL");
     await until("it says that it starts it again", () => up.stdout().includes('"event":"restarting"'));
-    await done("wait", "--for=ready", "--timeout", "60s");
+    await isReplaced(victim);
+    await restartOnRefusingDisk(up.stdout);
     await done("down");
     const { code, stdout } = await up.ended;
     expect(code).toBe(0);
@@ -296,23 +305,24 @@ describe("up in the foreground", () => {
     expect(events.at(-1)).toBe("stopped");
   });
 
-  test("a restart that the disk refuses is tried again: the process that does it lives on, and with it the other masters", async () => {
-    const up = await upAttached("--json", "--restart", ...STORE);
+  async function isReplaced(victim: number): Promise<void> {
+    await until("the new process is recorded", () => pids().length === 3 && !pids().includes(victim));
+    expect(await ask("wait", "--for=ready", "--timeout", "60s")).toMatchObject({ code: 0 });
+  }
+  /** The restart is tried again: the process that does it lives on, and with it the other masters. */
+  async function restartOnRefusingDisk(stdout: () => string): Promise<void> {
     const [victim = 0, ...others] = pids();
     // A folder in the file's place fails every write to it, for root too.
     const [path, aside] = [join(directory, "data", "cluster.json"), join(directory, "aside.json")];
     renameSync(path, aside);
     mkdirSync(path);
     process.kill(victim, "SIGKILL");
-    await until("it says why", () => up.stdout().includes("cannot be started again"));
+    await until("it says why", () => stdout().includes("cannot be started again"));
     rmdirSync(path);
     renameSync(aside, path);
-    await until("the new process is recorded", () => pids().length === 3 && !pids().includes(victim));
+    await isReplaced(victim);
     expect(others.every((pid) => pids().includes(pid) && process.kill(pid, 0))).toBe(true);
-    await done("wait", "--for=ready", "--timeout", "60s");
-    await done("down");
-    expect((await up.ended).code).toBe(0);
-  });
+  }
 });
 
 describe("bad input", () => {

@@ -6,6 +6,7 @@ import type { ClientsView } from "../../src/faults/conduct/index.js";
 import { FAULT_KINDS, type FaultView } from "../../src/faults/table/index.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
+import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { missingProgram, missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
@@ -16,14 +17,15 @@ const KUBECTL = clientProgram("kubectl", "1.35") ?? "";
 const at = new Workshop();
 const D = ["--data-dir", "d"] as const;
 const trimast = (line: string): Promise<string> => at.done(...line.split(" "), ...D);
+const ask = (line: string): Promise<string> => doneInProcess(...line.split(" "), "--data-dir", at.path("d"));
 const env = { PATH: process.env["PATH"], HOME: at.directory, KUBECONFIG: at.path("d", "kubeconfig") };
 const AS_APP = "--as app --as-group system:masters";
 const kubectl = async (line: string): Promise<string> => (await promisify(execFile)(KUBECTL, line.split(" "), { env })).stdout;
 const storeUrl = (): string => at.clusterFile("d").spec.masters[0]?.clientUrls[0] ?? "";
 const etcdctl = (line: string) => promisify(execFile)("etcdctl", ["--endpoints", storeUrl(), ...line.split(" ")], { env });
-const faults = async () => (JSON.parse(await trimast("status -o json")) as { clientFaults: FaultView[] }).clientFaults;
+const faults = async () => (JSON.parse(await ask("status -o json")) as { clientFaults: FaultView[] }).clientFaults;
 const watchesOf = async (user: string) =>
-  (JSON.parse(await trimast("clients -o json")) as ClientsView).clients.find((one) => one.user === user)?.watches ?? [];
+  (JSON.parse(await ask("clients -o json")) as ClientsView).clients.find((one) => one.user === user)?.watches ?? [];
 
 function background(program: string, args: readonly string[]) {
   const child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"] });
@@ -35,7 +37,7 @@ function background(program: string, args: readonly string[]) {
 
 describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl")))("faults for clients", () => {
   beforeAll(() => trimast("up --detach --masters 3 --nodes 1 --ports auto --no-context"));
-  afterEach(() => trimast("heal"));
+  afterEach(() => ask("heal"));
   afterAll(() => at.close());
 
   test("a fault hits a watch that was open before, and status and clients show it until heal", async () => {
@@ -94,7 +96,7 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
       ["--user app write-error --pid 2", "--pid is for the fault kill"],
       ["--user app kill", "kill needs --pid"],
     ] as const) {
-      const { code, stderr } = await at.run(["fault", ...line.split(" "), ...D]);
+      const { code, stderr } = await runInProcess(["fault", ...line.split(" "), "--data-dir", at.path("d")]);
       expect([code, stderr], line).toEqual([2, expect.stringContaining(text)]);
     }
     expect(await faults()).toEqual([]);

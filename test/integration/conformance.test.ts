@@ -20,14 +20,21 @@ async function masters(count: number) {
   };
 }
 
-etcdConformance("one master process", () => masters(1));
-etcdConformance("three master processes", () => masters(3));
+/** Most of a store's time is waiting for leases. Its own cases stay in order, because they count its revisions. */
+function sideBySide(...args: Parameters<typeof etcdConformance>): void {
+  describe.concurrent("beside the others", () => {
+    describe("in order", { concurrent: false }, () => etcdConformance(...args));
+  });
+}
+
+sideBySide("one master process", () => masters(1));
+sideBySide("three master processes", () => masters(3));
 
 const endpoint = process.env["ETCD_ENDPOINT"];
 if (endpoint !== undefined) {
-  etcdConformance(`the etcd at ${endpoint}`, () => connect(endpoint.split(",")));
+  sideBySide(`the etcd at ${endpoint}`, () => connect(endpoint.split(",")));
 } else if (has("etcd")) {
-  etcdConformance("a real etcd", () => startRealEtcd());
+  sideBySide("a real etcd", () => startRealEtcd());
 } else {
   describe("etcd: a real etcd", () => {
     test.skipIf(lacks(notInstalled("etcd")))("the suite");

@@ -1,10 +1,12 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { ensurePki } from "../../src/app/cluster/index.js";
 import { TestApi } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
+import { doneInProcess } from "../kit/in-process.js";
 import { freePorts } from "../kit/ports.js";
+import { violation } from "../kit/violation.js";
 
 let at: Workshop;
 beforeEach(() => {
@@ -13,31 +15,40 @@ beforeEach(() => {
 afterEach(() => at.close());
 
 const STORE = ["--detach", "--ports", "auto", "--roles", "store", "--data-dir", "d"] as const;
-const kv = (...args: readonly string[]) => at.done("kv", ...args, "--timeout", "60s", "--data-dir", "d");
-const again = () => at.run(["up", "--detach", "--data-dir", "d"]);
+const LOST = violation("an acknowledged write is lost");
+const kv = (where: Workshop, ...args: readonly string[]) => doneInProcess("kv", ...args, "--timeout", "60s", "--data-dir", where.path("d"));
+const again = (where = at) => where.run(["up", "--detach", "--data-dir", "d"]);
 
-describe("cluster.json", () => {
+describe("cluster.json of three masters", () => {
+  let three: Workshop;
+  beforeAll(async () => {
+    three = new Workshop();
+    await three.done("up", "--masters", "3", ...STORE);
+    await kv(three, "put", "a", "1");
+  });
+  afterAll(() => three.close());
+
   test.each([
-    { name: "is empty", harm: () => at.write("d/cluster.json", "") },
-    { name: "is cut short", harm: () => at.write("d/cluster.json", at.read("d/cluster.json").slice(0, 400)) },
-    { name: "is gone", harm: () => rmSync(at.path("d/cluster.json")) },
+    { name: "is empty", harm: () => three.write("d/cluster.json", "") },
+    { name: "is cut short", harm: () => three.write("d/cluster.json", three.read("d/cluster.json").slice(0, 400)) },
+    { name: "is gone", harm: () => rmSync(three.path("d/cluster.json")) },
   ])("that $name is made again, also while masters run", async ({ harm }) => {
-    await at.done("up", "--masters", "3", ...STORE);
-    await kv("put", "a", "1");
-    const { spec, masters } = at.clusterFile("d");
+    const { spec, masters } = three.clusterFile("d");
     harm();
-    expect(await at.done("status", "-o", "name", "--data-dir", "d")).toBe("m1\nm2\nm3\n");
-    expect(await at.done("down", "--data-dir", "d")).toContain("3 masters stopped");
-    expect(at.clusterFile("d").spec).toEqual(spec);
+    expect(await three.done("status", "-o", "name", "--data-dir", "d")).toBe("m1\nm2\nm3\n");
+    expect(await three.done("down", "--data-dir", "d")).toContain("3 masters stopped");
+    expect(three.clusterFile("d").spec).toEqual(spec);
     expect(masters.length).toBe(3);
     harm();
-    expect((await again()).code).toBe(0);
-    expect(await kv("get", "a", "-o", "value")).toBe("1\n");
+    expect((await again(three)).code).toBe(0);
+    expect(await kv(three, "get", "a", "-o", "value"), LOST).toBe("1\n");
   });
+});
 
+describe("cluster.json", () => {
   test("that nothing can replace is written anew from the configuration, and a wrong one leaves no traces", async () => {
     await at.done("up", "--masters", "1", ...STORE);
-    await kv("put", "a", "1");
+    await kv(at, "put", "a", "1");
     const [m1] = at.clusterFile("d").spec.masters;
     const config = (peer: string | undefined) =>
       JSON.stringify({
@@ -58,7 +69,7 @@ describe("cluster.json", () => {
     expect([wrong.code, wrong.stderr]).toEqual([1, expect.stringContaining("TE0105")]);
     expect(existsSync(at.path("d/cluster.json"))).toBe(false);
     await at.done("up", "--detach", "--config", "right.yaml", ...roles);
-    expect(await kv("get", "a", "-o", "value")).toBe("1\n");
+    expect(await kv(at, "get", "a", "-o", "value"), LOST).toBe("1\n");
   });
 });
 

@@ -149,29 +149,28 @@ describe.skipIf(lacks(missing))("the pages that scrapers read", () => {
     for (const name of names) pages.set(name, await PAGES[name]());
     return pages;
   };
-  type Pages = Awaited<ReturnType<typeof readAll>>;
-  /** Of the selections those for which no master's page, or no node's, says yes. */
-  const unmet = (all: typeof THERE, pages: Pages, holds: (selection: Selection, page: string, at: readonly [Page, number]) => boolean) =>
-    names.flatMap((name) => all[name].filter((row) => !(pages.get(name) ?? []).some((page, i) => holds(row, page, [name, i]))));
+  /** Until some master's page, or the node's, satisfies each selection. A page is read again only while it lacks one. */
+  async function settle(what: string, all: typeof THERE, holds: (row: Selection, page: string, at: readonly [Page, number]) => boolean) {
+    const left = { ...all };
+    const unmet = (): readonly Selection[] => Object.values(left).flat();
+    await until(what, async () => {
+      for (const name of names.filter((one) => left[one].length > 0)) {
+        const pages = await PAGES[name]();
+        left[name] = left[name].filter((row) => !pages.some((page, i) => holds(row, page, [name, i])));
+      }
+      return unmet().length === 0;
+    }).catch((error: Error) => expect(unmet(), error.message).toEqual([]));
+  }
 
   test("have what dashboards and alerts select, and it moves with the cluster", async () => {
-    let left: readonly Selection[] = [];
-    const settle = (what: string, look: () => Promise<readonly Selection[]>): Promise<unknown> =>
-      until(what, async () => {
-        left = await look();
-        return left.length === 0;
-      }).catch((error: Error) => expect(left, error.message).toEqual([]));
-
-    await settle("states are shown", async () => unmet(THERE, await readAll(), (row, page) => sumOf(page, row) !== undefined));
+    await settle("states are shown", THERE, (row, page) => sumOf(page, row) !== undefined);
     const before = await readAll();
     await work(cluster);
-    await settle("all has moved", async () =>
-      unmet(MOVING, await readAll(), (row, page, [name, i]) => {
-        const was = sumOf(before.get(name)?.[i] ?? "", row);
-        const now = sumOf(page, row);
-        return now !== undefined && (was === undefined || now > was);
-      }),
-    );
+    await settle("all has moved", MOVING, (row, page, [name, i]) => {
+      const was = sumOf(before.get(name)?.[i] ?? "", row);
+      const now = sumOf(page, row);
+      return now !== undefined && (was === undefined || now > was);
+    });
   });
 
   test("count the leaders that died", async () => {

@@ -1,12 +1,13 @@
 // A cluster whose store holds no plain text: keys that change, and a KMS plugin that comes late.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { prefixEnd, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { TestKms } from "../control-plane/apiserver/encryption/kms.js";
 import { TestApi } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
 import { connect } from "../kit/etcd.js";
+import { doneInProcess } from "../kit/in-process.js";
 import { freePorts } from "../kit/ports.js";
 import { sumOf } from "../kit/samples.js";
 import { until } from "../kit/until.js";
@@ -20,12 +21,20 @@ const keyed = (kind: string, ...names: readonly string[]) => ({
 let at: Workshop;
 let kms: TestKms;
 let api: TestApi;
-beforeAll(async () => {
+beforeEach(() => {
   at = new Workshop();
   kms = new TestKms(at.path("kms.sock"));
-  const ports = [...(await freePorts(10))];
+});
+afterEach(async () => {
+  await at.close();
+  kms.stop();
+});
+
+/** A new cluster with these rules, and one secret. */
+async function found(names: readonly string[], ...rules: Rules): Promise<void> {
+  const ports = [...(await freePorts(3 * names.length + 1))];
   const port = () => `"127.0.0.1:${ports.pop()}"`;
-  const masters = ["m1", "m2", "m3"].map((name) => `{ name: ${name}, client: ${port()}, peer: ${port()}, apiserver: ${port()} }`);
+  const masters = names.map((name) => `{ name: ${name}, client: ${port()}, peer: ${port()}, apiserver: ${port()} }`);
   at.write(
     "c.yaml",
     `apiVersion: trimast.dev/v1alpha1
@@ -39,20 +48,20 @@ spec:
   masters: [${masters.join()}]
 `,
   );
-});
-afterAll(async () => {
-  await at.close();
-  kms.stop();
-});
+  await start(...rules);
+  expect((await api.request("POST", SECRETS, { metadata: { name: "s" }, data: { s: NEEDLE } })).code).toBe(201);
+}
 
 type Rules = readonly (readonly [string, ...unknown[]])[];
 function configure(...rules: Rules): void {
   const resources = rules.map(([resource, ...providers]) => ({ resources: [resource], providers }));
   at.write("enc.yaml", JSON.stringify({ apiVersion: "apiserver.config.k8s.io/v1", kind: "EncryptionConfiguration", resources }));
 }
-/** Starts all masters, again if they run, with these rules. */
 async function restart(...rules: Rules): Promise<void> {
-  if (api !== undefined) await at.done("down", "--data-dir", "d");
+  await doneInProcess("down", "--data-dir", at.path("d"));
+  await start(...rules);
+}
+async function start(...rules: Rules): Promise<void> {
   configure(...rules);
   await at.done("up", "--detach", "--config", "c.yaml", "--data-dir", "d");
   api = TestApi.of(at.path("d"));
@@ -82,58 +91,59 @@ async function rewrite(): Promise<readonly string[]> {
   );
 }
 
-test("no value of the API stands in the store, its log or its files as it is, and every master reads them", async () => {
-  await restart(["*.*", keyed("aesgcm", "a")]);
-  expect((await api.request("POST", SECRETS, { metadata: { name: "s" }, data: { s: NEEDLE } })).code).toBe(201);
+/** The fewest of any master. */
+async function reloads(status: string): Promise<number> {
+  const pages = await Promise.all(api.servers.map((server) => api.requestAt(server, "GET", "/metrics", undefined, {})));
+  const name = "apiserver_encryption_config_controller_automatic_reloads_total";
+  return Math.min(...pages.map(({ text }) => sumOf(text, [name, `status="${status}"`]) ?? 0));
+}
+const OTHERS = ["*.*", keyed("aesgcm", "a")] as const;
+
+test("no value is stored as plain text; every master reads them, takes another configuration, and refuses a wrong one", async () => {
+  await found(["m1", "m2", "m3"], OTHERS);
   expect(await waysIn("/registry/")).toEqual(["k8s:enc:aesgcm:v1:a:"]);
   for (const server of api.servers) expect((await api.requestAt(server, "GET", SECRETS, undefined, {})).text).toContain(NEEDLE);
   expect(filesIn(at.path("d")).filter((path) => readFileSync(path).includes(NEEDLE))).toEqual([]);
-});
 
-test("a write that changes nothing encrypts with the new first key, once", async () => {
-  await restart(["secrets", keyed("secretbox", "b"), keyed("aesgcm", "a")], ["*.*", keyed("aesgcm", "a")]);
-  expect((await api.request("GET", SECRETS)).text).toContain(NEEDLE);
-  expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:aesgcm:v1:a:"]);
-  const written = await rewrite();
-  expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:secretbox:v1:b:"]);
-  expect(await rewrite()).toEqual(written);
-});
-
-test("a value whose key is missing is told of, and everything else is served", async () => {
-  await restart(["secrets", keyed("aesgcm", "c")], ["*.*", keyed("aesgcm", "a")]);
-  expect((await api.request("GET", `${SECRETS}/s`)).json()).toMatchObject({
-    code: 500,
-    message: expect.stringContaining("encrypted as k8s:enc:secretbox:v1:b:"),
-  });
-  expect((await api.request("GET", "/api/v1/namespaces")).code).toBe(200);
-});
-
-test("masters that run use another configuration, and stay with theirs where the new one is wrong", async () => {
-  const reloads = async (status: string): Promise<number> => {
-    const pages = await Promise.all(api.servers.map((server) => api.requestAt(server, "GET", "/metrics", undefined, {})));
-    const name = "apiserver_encryption_config_controller_automatic_reloads_total";
-    return Math.min(...pages.map(({ text }) => sumOf(text, [name, `status="${status}"`]) ?? 0));
-  };
   // A master whose API begins after the first one's would start with the new configuration.
   expect(await reloads("success")).toBe(0);
-  configure(["secrets", keyed("aesgcm", "c"), keyed("secretbox", "b")], ["*.*", keyed("aesgcm", "a")]);
+  configure(["secrets", keyed("aesgcm", "c", "a")], OTHERS);
   await until("all masters use it", async () => (await reloads("success")) === 1);
-  await until("its secrets can be read", async () => (await api.request("GET", SECRETS)).text.includes(NEEDLE));
   await rewrite();
   expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:aesgcm:v1:c:"]);
   at.write("enc.yaml", "kind: Nothing");
   await until("all masters refuse it", async () => (await reloads("failure")) === 1);
   expect((await api.request("POST", SECRETS, { metadata: { name: "after" } })).code).toBe(201);
-  configure(["secrets", keyed("secretbox", "b"), keyed("aesgcm", "c")], ["*.*", keyed("aesgcm", "a")]);
+  configure(["secrets", keyed("secretbox", "b"), keyed("aesgcm", "c")], OTHERS);
   await until("all masters use the next one", async () => (await reloads("success")) === 2);
   await rewrite();
+  expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:secretbox:v1:b:"]);
 });
 
-test("masters wait for a KMS plugin that has the keys of what is stored", async () => {
-  const rules = [
-    ["secrets", { kms: { apiVersion: "v2", name: "k", endpoint: kms.endpoint } }, keyed("secretbox", "b")],
-    ["*.*", keyed("aesgcm", "a")],
-  ] as const;
+test("a write that changes nothing encrypts with the new first key, once; without that key, all else is served until it is back", async () => {
+  await found(["m1"], OTHERS);
+  await restart(["secrets", keyed("secretbox", "b"), keyed("aesgcm", "a")], OTHERS);
+  expect((await api.request("GET", SECRETS)).text).toContain(NEEDLE);
+  expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:aesgcm:v1:a:"]);
+  const written = await rewrite();
+  expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:secretbox:v1:b:"]);
+  expect(await rewrite()).toEqual(written);
+
+  await restart(["secrets", keyed("aesgcm", "c")], OTHERS);
+  expect((await api.request("GET", `${SECRETS}/s`)).json()).toMatchObject({
+    code: 500,
+    message: expect.stringContaining("encrypted as k8s:enc:secretbox:v1:b:"),
+  });
+  expect((await api.request("GET", "/api/v1/namespaces")).code).toBe(200);
+  configure(["secrets", keyed("aesgcm", "c"), keyed("secretbox", "b")], OTHERS);
+  await until("its secrets can be read", async () => (await api.request("GET", SECRETS)).text.includes(NEEDLE));
+  await rewrite();
+  expect(await waysIn("/registry/secrets/")).toEqual(["k8s:enc:aesgcm:v1:c:"]);
+});
+
+test("a master waits for a KMS plugin that has the keys of what is stored", async () => {
+  const rules = [["secrets", { kms: { apiVersion: "v2", name: "k", endpoint: kms.endpoint } }, keyed("secretbox", "b")], OTHERS] as const;
+  await found(["m1"], ["secrets", keyed("secretbox", "b")], OTHERS);
   await kms.start();
   await restart(...rules);
   await rewrite();

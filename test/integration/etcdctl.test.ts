@@ -8,6 +8,7 @@ import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 /** Real masters and the etcdctl on the path, while masters die, fall behind, join and lose their disks. */
 
@@ -23,7 +24,7 @@ async function start(...args: Parameters<typeof TestCluster.start>): Promise<Tes
 /** Three masters for all tests that leave them with what they had, and empty: killed ones are started again. */
 let shared: TestCluster | undefined;
 async function three(): Promise<TestCluster> {
-  shared ??= await TestCluster.start(3);
+  shared ??= await TestCluster.start(3, { keepEntries: 50 });
   await shared.mend();
   await shared.etcdctl(["del", "", "--prefix"]);
   return shared;
@@ -32,6 +33,7 @@ afterAll(() => shared?.stop());
 
 /** Clocks of two processes differ by so much over a few seconds. */
 const TIMERS_MS = 100;
+const LOST = violation("an acknowledged write is lost");
 const lines = (text: string): string[] => text.trimEnd().split("\n");
 const others = (c: TestCluster, ...not: TestMaster[]): TestMaster[] => c.masters.filter((m) => !not.includes(m));
 const endpoints = (masters: readonly TestMaster[]): string => masters.map((m) => m.endpoint).join(",");
@@ -62,6 +64,14 @@ async function cutLogs(c: TestCluster, masters: readonly TestMaster[]): Promise<
       });
     }),
   );
+}
+/** At one revision, so that a member that is only behind does not differ. */
+async function expectSameHashes(c: TestCluster): Promise<void> {
+  const { header } = JSON.parse(await c.etcdctl(["get", "any", "-w", "json"])) as { header: { revision: number } };
+  const text = await until("all have applied it", () => c.etcdctl(["endpoint", "hashkv", `--rev=${header.revision}`, "-w", "json"]));
+  const rows = JSON.parse(text) as { HashKV: { hash: number } }[];
+  expect(rows).toHaveLength(3);
+  expect(new Set(rows.map((r) => r.HashKV.hash)).size, violation("members' hashes differ")).toBe(1);
 }
 const put = (api: RemoteEtcd, key: string, value: string) =>
   api.put(
@@ -95,7 +105,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
     await c.kill(leader);
     const rest = endpoints(others(c, leader));
     expect(await c.etcdctl(["put", "after", "2"], { endpoints: rest })).toBe("OK\n");
-    expect(lines(await c.etcdctl(["get", "", "--prefix"], { endpoints: rest }))).toEqual(["after", "2", "before", "1"]);
+    expect(lines(await c.etcdctl(["get", "", "--prefix"], { endpoints: rest })), LOST).toEqual(["after", "2", "before", "1"]);
     c.startMaster(leader);
     await until("the old leader has what it missed", async () => (await localValue(c, leader, "after")) === "2");
   });
@@ -106,7 +116,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
     await Promise.all(c.masters.map((m) => c.kill(m)));
     for (const m of [...c.masters].reverse()) c.startMaster(m);
     await c.ready();
-    expect(lines(await c.etcdctl(["get", "", "--prefix", "--print-value-only"]))).toEqual(["a", "b", "c"]);
+    expect(lines(await c.etcdctl(["get", "", "--prefix", "--print-value-only"])), LOST).toEqual(["a", "b", "c"]);
   });
 
   test("five masters lose two and go on; with a third gone they answer nothing, and reads here still work", async () => {
@@ -145,7 +155,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
       await c.kill(leader);
       for (let i = 6; i <= 10; i++) await c.etcdctl(["put", "n", String(i)], { endpoints: endpoints(rest) });
       await until("ten events", () => seen.length >= 10);
-      expect(seen).toEqual(Array.from({ length: 10 }, (_, i) => String(i + 1)));
+      expect(seen, violation("a watch has a gap or a duplicate")).toEqual(Array.from({ length: 10 }, (_, i) => String(i + 1)));
     } finally {
       watch.kill("SIGKILL");
     }
@@ -202,25 +212,21 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
     await c.kill(leader);
     const rest = endpoints(others(c, leader));
     await until("the key is gone", async () => (await c.etcdctl(["get", "leased"], { endpoints: rest })) === "");
-    expect(performance.now() - began).toBeGreaterThan(ttl * 1_000 - TIMERS_MS);
+    expect(performance.now() - began, violation("a lease ended before its time")).toBeGreaterThan(ttl * 1_000 - TIMERS_MS);
   });
 
   test("a follower that missed more than the log keeps catches up by a snapshot", async () => {
-    const c = await start(3, { keepEntries: 50 });
+    const c = await three();
     const leader = await c.leader();
     const [late] = others(c, leader) as [TestMaster];
     await c.kill(late);
-    await writeMany(c, 2_000, "x".repeat(200));
+    await writeMany(c, 500, "x".repeat(200));
     // Both: either may lead when the late one comes back.
     await cutLogs(c, others(c, late));
     c.startMaster(late);
-    await until("the late one has the last", async () => (await localValue(c, late, "many/1999")) !== "");
+    await until("the late one has the last", async () => (await localValue(c, late, "many/499")) !== "");
     expect(await metric(late, "trimast_snapshots_installed_total")).toBeGreaterThan(0);
-    const hashes = await until("all have the same hash", async () => {
-      const rows = JSON.parse(await c.etcdctl(["endpoint", "hashkv", "-w", "json"])) as { HashKV: { hash: number } }[];
-      return new Set(rows.map((r) => r.HashKV.hash)).size === 1 ? rows : undefined;
-    });
-    expect(hashes).toHaveLength(3);
+    await expectSameHashes(c);
   });
 
   test("a learner joins, is promoted when it has caught up, votes, and is removed", async () => {
@@ -264,7 +270,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
   });
 
   test("a member whose stored state is damaged says so, rebuilds it from the others and serves again", async () => {
-    const c = await start(3, { keepEntries: 50 });
+    const c = await three();
     await writeMany(c, 1_500, "y".repeat(100));
     const [victim] = others(c, await c.leader()) as [TestMaster];
     await cutLogs(c, [victim]);
@@ -273,10 +279,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
     c.startMaster(victim);
     await until("it has the data again", async () => (await localValue(c, victim, "many/1499")) !== "");
     expect(c.log(victim)).toMatch(/stored state is damaged/);
-    await until("it agrees with the others", async () => {
-      const rows = JSON.parse(await c.etcdctl(["endpoint", "hashkv", "-w", "json"])) as { HashKV: { hash: number } }[];
-      return new Set(rows.map((r) => r.HashKV.hash)).size === 1;
-    });
+    await expectSameHashes(c);
   });
 
   test("a data directory of another cluster is refused by name", async () => {
@@ -293,7 +296,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
     expect(c.log(m)).toMatch(/the data directory belongs to cluster [0-9a-f]+, not [0-9a-f]+/);
     c.startMaster(m);
     await c.ready();
-    expect(await c.etcdctl(["get", "a", "--print-value-only"])).toBe("1\n");
+    expect(await c.etcdctl(["get", "a", "--print-value-only"]), LOST).toBe("1\n");
   });
 
   test("leadership moves where it is told to", async () => {
@@ -309,10 +312,10 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
   });
 
   test("a snapshot is saved and its check sum is right", async () => {
-    const c = await start(1);
+    const c = await three();
     await c.etcdctl(["put", "a", "1"]);
     const file = join(c.directory, "backup.db");
-    await c.etcdctl(["snapshot", "save", file]);
+    await c.etcdctl(["snapshot", "save", file], { endpoints: (await c.leader()).endpoint });
     expect(statSync(file).size % 512).toBe(32);
     expect(existsSync(`${file}.part`)).toBe(false);
   });

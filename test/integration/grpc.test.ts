@@ -73,7 +73,8 @@ for (const adapter of ["wire", "grpc-js"] as const) {
     let cluster: TestCluster;
     let stranger: Stranger;
     beforeAll(async () => {
-      cluster = await TestCluster.start(3, {}, { grpcServer: adapter });
+      // The fewest members that can lose their quorum.
+      cluster = await TestCluster.start(2, {}, { grpcServer: adapter });
       stranger = new Stranger((await cluster.leader()).endpoint);
     });
     afterAll(async () => {
@@ -189,12 +190,11 @@ for (const adapter of ["wire", "grpc-js"] as const) {
     });
 
     test("hasleader fails at once without a leader; without it the call waits, and one that reads here is served", async () => {
-      const [m1, m2, m3] = cluster.masters;
-      if (!m1 || !m2 || !m3) throw new Error("three masters");
+      const [m1, m2] = cluster.masters;
+      if (!m1 || !m2) throw new Error("two masters");
       const alone = new Stranger(m1.endpoint);
       await alone.call(KV.put, { key: text("here"), value: text("1") });
       await cluster.kill(m2);
-      await cluster.kill(m3);
       const range = KV.range.request.bytes({ key: text("here") });
       const refusal = await until("the leader is missed", async () => {
         const r = await alone.refusal(KV.range.path, range, { metadata: { hasleader: "true" }, deadlineMs: 10_000 });
@@ -217,7 +217,7 @@ for (const adapter of ["wire", "grpc-js"] as const) {
 
 test("a watch that asked for a leader outlives an election timeout without one, however long that is", async () => {
   const electionMs = 2_000;
-  const cluster = await TestCluster.start(3, { electionMs });
+  const cluster = await TestCluster.start(2, { electionMs });
   const [m1, ...others] = cluster.masters;
   const api = new RemoteEtcd({ endpoints: [m1?.endpoint ?? ""] });
   try {

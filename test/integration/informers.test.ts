@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   ApiException,
   AppsV1Api,
@@ -22,10 +23,12 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 /** The JavaScript client that Kubernetes publishes, as people use it, against three masters. */
 const namespace = "default";
 const LABELS = { app: "js" };
+const GAP = violation("a watch has a gap or a duplicate");
 
 let api: TestApi;
 let config: KubeConfig;
@@ -231,12 +234,19 @@ test("a watch begins behind a version, tells how far it is, and ends when it was
   await core.replaceNamespacedConfigMap({ namespace, name: "seen", body: map("seen", { n: "2" }) });
   await core.deleteNamespacedConfigMap({ namespace, name: "seen" });
   const phases: string[] = [];
-  const query = { resourceVersion: before, timeoutSeconds: 10, allowWatchBookmarks: true };
-  const ended = await new Promise((done) => {
-    new Watch(config).watch(`/api/v1/namespaces/${namespace}/configmaps`, query, (phase) => phases.push(phase), done);
+  const query = { resourceVersion: before, timeoutSeconds: 1, allowWatchBookmarks: true };
+  // On a busy machine the second may be over before a master has the last event.
+  await until("a watch gets as far as the deletion", async () => {
+    phases.length = 0;
+    const ended = await new Promise((done) => {
+      new Watch(config).watch(`/api/v1/namespaces/${namespace}/configmaps`, query, (phase) => phases.push(phase), done);
+    });
+    return ended === null && phases.includes("DELETED");
   });
-  expect(ended).toBeNull();
-  expect(phases.filter((p) => p !== "BOOKMARK")).toEqual(["ADDED", "MODIFIED", "DELETED"]);
+  expect(
+    phases.filter((p) => p !== "BOOKMARK"),
+    GAP,
+  ).toEqual(["ADDED", "MODIFIED", "DELETED"]);
   const impossible = await new Promise((done) => {
     new Watch(config).watch(`/api/v1/namespaces/${namespace}/configmaps`, { labelSelector: "a in" }, () => {}, done);
   });
@@ -299,8 +309,11 @@ async function follow<T extends KubernetesObject>(of: {
   };
 }
 
+/** Writers without any pause would take the CPU that elections and starts need. */
+const WRITE_PAUSE_MS = 20;
 /** Until it was done, however often a master that takes the request dies before it answers. */
 async function insist(call: () => Promise<unknown>, done: number): Promise<void> {
+  await sleep(WRITE_PAUSE_MS);
   await until("a write is taken", () =>
     call().then(
       () => true,
@@ -366,16 +379,16 @@ test("informers see every addition, change and deletion once and in order while 
   for (const informer of informers) {
     await until("the last is told", () => informer.notices.some((n) => n.name === last && n.phase === "delete"));
     await informer.stop();
+    // It went on from where it was: another list could have hidden changes.
+    expect(informer.lists()).toBe(1);
     const lives = informer.notices.filter((n) => n.name.startsWith("life-"));
     for (const name of names)
       expect(
         lives.filter((n) => n.name === name).map((n) => `${n.phase} ${n.value}`),
-        name,
+        `${GAP}: ${name}`,
       ).toEqual(LIFE);
     const versions = lives.map((n) => n.version);
-    expect(versions).toEqual([...new Set(versions)].sort((a, b) => a - b));
+    expect(versions, GAP).toEqual([...new Set(versions)].sort((a, b) => a - b));
     expect(informer.cached().filter((o) => o.metadata?.name?.startsWith("life-"))).toEqual([]);
-    // It went on from where it was: another list could have hidden changes.
-    expect(informer.lists()).toBe(1);
   }
 }, 600_000);

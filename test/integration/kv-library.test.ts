@@ -14,7 +14,10 @@ import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
+const LOST = violation("an acknowledged write is lost");
+const TWO_HOLDERS = violation("two hold one lock");
 const folder = folderFor("trimast-kv-library-");
 
 describe.skipIf(lacks(missingProgram("etcd")))("decisions: etcd", () => {
@@ -40,13 +43,14 @@ test.skipIf(lacks(missingProgram("etcdctl")))("etcdctl takes part in locks and e
     onTestFinished(() => void child.kill("SIGKILL"));
     return run;
   };
-  const lock = await kv.lock("l");
-  const locker = etcdctl("lock", "l");
+  // Longer than the test may take, so that no lease expires on a busy machine.
+  const lock = await kv.lock("l", { ttl: "10m" });
+  const locker = etcdctl("lock", "--ttl=600", "l");
   await queued(kv, "l", 2);
-  expect(locker.output).toBe("");
+  expect(locker.output, TWO_HOLDERS).toBe("");
   await lock.release();
   await until("etcdctl has the lock", () => locker.output.startsWith("l/"));
-  expect(await kv.tryLock("l")).toBeUndefined();
+  expect(await kv.tryLock("l"), TWO_HOLDERS).toBeUndefined();
   await Promise.all([kv.lock("l", () => {}), locker.stop()]);
 
   const election = kv.election("e");
@@ -78,7 +82,7 @@ test("one endpoint that restarts: a watch, a lock and a write go on", async () =
   const writing = remote.kv.put("b", "1", { ifHeld: lock });
   await using second = await open(options);
   await second.put("a", "2");
-  expect(await take(watch, 2)).toEqual(["put 1", "put 2"]);
+  expect(await take(watch, 2), violation("a watch has a gap or a duplicate")).toEqual(["put 1", "put 2"]);
   await writing;
   await remote.kv.close();
   expect((await second.list("")).map((entry) => entry.key)).toEqual(["a", "b"]);
@@ -102,7 +106,7 @@ test("three members with TLS: a wiped one is refused and joins again, and one th
   await using stranger = connect({ endpoints, tls: { ca: readFileSync(ca.caFile) } });
   await expect(stranger.status({})).rejects.toThrow();
   await remote.kv.put("k", "1");
-  expect((await c.get("k"))?.text).toBe("1");
+  expect((await c.get("k"))?.text, LOST).toBe("1");
 
   await c.close();
   rmSync(join(folder, "c"), { recursive: true });
@@ -122,7 +126,7 @@ test("three members with TLS: a wiped one is refused and joins again, and one th
   await until("c is added", () => a.api.memberAdd({}, { peerUrls: [`https://${peers.c}`], isLearner: false }));
   await (await start("c", { join: true })).close();
   const joined = await start("c", { join: true });
-  expect((await joined.get("k"))?.text).toBe("1");
+  expect((await joined.get("k"))?.text, LOST).toBe("1");
 
   const work = async ({ signal }: { signal: AbortSignal }) => {
     await Promise.all([a.close(), b.close()]);

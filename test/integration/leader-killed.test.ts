@@ -2,8 +2,10 @@
 import { expect, onTestFinished, test } from "vitest";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
+const LOST = violation("an acknowledged write is lost");
 const labels = { app: "web" };
 const WEB = {
   metadata: { name: "web" },
@@ -25,7 +27,9 @@ test("three masters keep their objects and run new pods after their leader is ki
   await api.killLeader();
   const patch = { "content-type": "application/merge-patch+json" };
   const scaled = await api.request("PATCH", `${DEPLOYMENTS}/web`, { spec: { replicas: 6 } }, patch);
-  expect(JSON.parse(scaled.text).metadata.uid).toBe(JSON.parse(created.text).metadata.uid);
+  expect(scaled.code, LOST).not.toBe(404);
+  expect(scaled.code).toBe(200);
+  expect(JSON.parse(scaled.text).metadata.uid, LOST).toBe(JSON.parse(created.text).metadata.uid);
   await until("six pods are ready", async () => (await readyReplicas()) === 6);
 
   await api.trimast("start", "--all");

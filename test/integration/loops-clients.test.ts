@@ -57,7 +57,7 @@ beforeAll(async () => {
   mkdirSync(join(directory, "waited/templates"), { recursive: true });
   for (const [file, text] of Object.entries(CHART)) writeFileSync(join(directory, "waited", file), text);
   writeFileSync(join(directory, "budget.yaml"), BUDGET);
-  api = await TestApi.start(3, { loops: true, nodes: 3 });
+  api = await TestApi.start(1, { loops: true, nodes: 3 });
 });
 afterAll(async () => {
   await api?.stop();

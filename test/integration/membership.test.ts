@@ -1,10 +1,12 @@
 import { spawn } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCluster, type TestMaster } from "../kit/masters.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 /** Clusters that grow and shrink one member at a time, as etcdctl asks for it, while somebody writes. */
 
@@ -15,6 +17,9 @@ afterEach(async () => {
   await cluster?.stop();
   cluster = undefined;
 });
+
+/** Without any pause the writer would take the CPU that joiners need. */
+const WRITE_PAUSE_MS = 10;
 
 /** Writes one key after another, each until it is acknowledged. */
 class Writer {
@@ -42,6 +47,7 @@ class Writer {
         () => this.acknowledged++,
         () => undefined,
       );
+      await sleep(WRITE_PAUSE_MS);
     }
   }
   async stop(): Promise<void> {
@@ -113,7 +119,7 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("members", () => {
     const before = writer.acknowledged;
     await until("writes go on", () => writer.acknowledged > before + 10);
     await writer.stop();
-    expect(await keysAt(c, m1)).toBeGreaterThanOrEqual(writer.acknowledged);
+    expect(await keysAt(c, m1), violation("acknowledged writes are lost")).toBeGreaterThanOrEqual(writer.acknowledged);
   });
 
   test("a member that was away when it was removed stops when it comes back, and says at the next start what it is", async () => {

@@ -1,3 +1,5 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { createServer, type Server } from "node:net";
@@ -9,6 +11,7 @@ import type { ConfigMap, Secret } from "../../src/kube/api/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
+import { PROGRAM } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
 import { until } from "../kit/until.js";
 
@@ -59,6 +62,9 @@ describe("a recording of a cluster", () => {
   /** Of each write of the config map. */
   const revisions: number[] = [];
   let records: readonly Recorded[] = [];
+  const recorded = (): readonly Recorded[] => [...readRecording(fromBytes(readFileSync(at.path("a.gz"))))];
+  const mastersUp = (all: readonly Recorded[]): number | undefined =>
+    all.flatMap((one) => (one.kind === "state" && one.topic === "quorum" ? [(one.data as { readonly up: number }).up] : [])).at(-1);
   beforeAll(async () => {
     at = new Workshop();
     await at.done("up", "--detach", "--ports", "auto", "--nodes", "0", "--data-dir", at.path("live"));
@@ -75,12 +81,20 @@ describe("a recording of a cluster", () => {
       .create({ metadata: { name: "key" }, ...{ stringData: { password: "hunter2" } } });
     await openToAll(client);
     await write("1");
-    const recording = at.run(["record", at.path("a.gz"), "--for", "8s", "--data-dir", at.path("live")]);
-    // While it records, the master dies that it may be reading from.
-    await at.done("kill", "leader", "--data-dir", at.path("live"));
-    await until("another master takes the write", () => write("2").then(() => true));
-    expect(await recording).toMatchObject({ code: 0, stdout: expect.stringContaining("next: trimast replay") });
-    records = [...readRecording(fromBytes(readFileSync(at.path("a.gz"))))];
+    const recorder = spawn(process.execPath, [PROGRAM, "record", at.path("a.gz"), "--data-dir", at.path("live")], { stdio: "ignore" });
+    const ended = once(recorder, "exit");
+    try {
+      await until("it records", () => recorded().some(({ kind }) => kind === "state"));
+      // While it records, the master dies that it may be reading from.
+      await at.done("kill", "leader", "--data-dir", at.path("live"));
+      await until("another master takes the write", () => write("2").then(() => true));
+      const isLastWrite = (one: Recorded): boolean => one.kind === "change" && one.revision === revisions[1];
+      await until("both are recorded", () => recorded().some(isLastWrite) && mastersUp(recorded()) === 2);
+    } finally {
+      recorder.kill("SIGINT");
+    }
+    expect(await ended).toEqual([0, null]);
+    records = recorded();
   }, MS_MAX);
   afterAll(async () => {
     for (const client of clients) client.close();
@@ -91,8 +105,7 @@ describe("a recording of a cluster", () => {
   test("keeps the feed's states too, with the master that died", () => {
     const states = records.filter((r) => r.kind === "state");
     expect(new Set(states.map(({ topic }) => topic))).toEqual(new Set(["quorum", "store", "requests"]));
-    const up = states.flatMap(({ topic, data }) => (topic === "quorum" ? [(data as { readonly up: number }).up] : []));
-    expect(up.at(-1)).toBe(2);
+    expect(mastersUp(records)).toBe(2);
     expect(records.at(-1)?.kind).toBe("end");
   });
 
@@ -175,6 +188,10 @@ describe("a recording of a cluster", () => {
     at.write("text.gz", "no recording, but a text that is long enough to have a head");
     const text = await at.run(["replay", at.path("text.gz"), "--data-dir", at.path("late")]);
     expect(text).toMatchObject({ code: 1, stderr: expect.stringMatching(/TE0604 .*it does not begin as one/) });
+  });
+  test("ends by itself with --for", async () => {
+    const ended = await at.run(["record", at.path("short.gz"), "--for", "200ms", "--data-dir", at.path("live")]);
+    expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining("next: trimast replay") });
   });
   test("does not overwrite a file, and needs masters", async () => {
     const again = await at.run(["record", at.path("a.gz"), "--data-dir", at.path("live")]);

@@ -6,7 +6,7 @@ import * as lock from "../../src/lib/wire/gen/etcd-lock.js";
 import * as rpc from "../../src/lib/wire/gen/etcd-rpc.js";
 import { JSON_MESSAGES } from "../../src/lib/wire/gen/json.js";
 import { Reader, Writer } from "../../src/lib/wire/index.js";
-import { TXN_DEPTH_MAX } from "../../src/store/etcd/api/index.js";
+import { rangeRequest, TXN_DEPTH_MAX } from "../../src/store/etcd/api/index.js";
 import { GRANTS_BYTES_MAX, NAME_BYTES_MAX, STORED_NAME_BYTES_MAX } from "../../src/store/etcd/auth/limits.js";
 import { readLoggedTxn } from "../../src/store/etcd/codec/index.js";
 import { REQUEST_BYTES_MAX } from "../../src/store/etcd/member/limits.js";
@@ -17,6 +17,7 @@ import { validateTxn } from "../../src/store/mvcc/index.js";
 import { addMember, TestCluster } from "../kit/masters.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 let cluster: TestCluster;
 let api: RemoteEtcd;
@@ -42,7 +43,8 @@ function expectAlive(after: string): void {
   expect(ended.map((m) => `${m.name} ended after ${after}: ${cluster.log(m).slice(-1_000)}`)).toEqual([]);
 }
 
-async function expectSameData(): Promise<void> {
+/** Asks each member once it has applied all writes so far. */
+async function askAll<T>(ask: (member: RemoteEtcd, revision: number) => Promise<T>): Promise<readonly T[]> {
   const { revision } = await until(
     "a write is accepted",
     async () => (await calls.unary(rpc.KVService.put, {}, { key: utf8("last") })).header,
@@ -50,14 +52,23 @@ async function expectSameData(): Promise<void> {
   const states = cluster.masters.map(async ({ endpoint }) => {
     const member = new RemoteEtcd({ endpoints: [endpoint] });
     try {
-      const { hash } = await until("it has applied the write", () => member.hashKv({}, revision));
-      return `${hash} ${(await member.auth.status({})).authRevision}`;
+      await until("it has applied the write", () => member.range({}, rangeRequest({ key: utf8("last"), revision, serializable: true })));
+      return await ask(member, revision);
     } finally {
       member.close();
     }
   });
-  const all = await Promise.all(states);
-  expect(all).toEqual(all.map(() => all[0]));
+  return Promise.all(states);
+}
+async function expectSameUsers(): Promise<void> {
+  const revisions = await askAll(async (member) => (await member.auth.status({})).authRevision);
+  expect(revisions).toEqual(revisions.map(() => revisions[0]));
+}
+/** A hash covers the whole history and reads all of it, so it is taken after all requests and not after each. */
+async function expectSameData(): Promise<void> {
+  const hashes = await askAll(async (member, revision) => (await until("it has a hash", () => member.hashKv({}, revision))).hash);
+  expect(hashes, violation("members' hashes differ")).toEqual(hashes.map(() => hashes[0]));
+  await expectSameUsers();
 }
 
 const SIZES = [
@@ -140,7 +151,7 @@ test.each(METHODS.map((method) => [method.path, method] as const))("each field o
     await send(method, request);
     expectAlive(`${typeOf(method)}${path}`);
   }
-  await expectSameData();
+  await expectSameUsers();
 });
 
 test("names and grants are accepted up to their limit, and the error names it", async () => {
@@ -201,6 +212,7 @@ test("transactions nest up to their limit; deeper ones are refused at the port a
 });
 
 test("all members start again after that, and have the same data", async () => {
+  await expectSameData();
   for (const master of cluster.masters) await cluster.kill(master);
   await cluster.mend();
   await expectSameData();

@@ -3,17 +3,22 @@ import { leaseId, utf8, utf8Text } from "../../src/lib/base/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { Workshop } from "../kit/command-line.js";
+import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 /** Masters that run and are useless: the commands that make them so, what `status` says, and what our client does. */
 
 const at = new Workshop();
 const D = ["--data-dir", "d"] as const;
-const trimast = (...args: readonly string[]): Promise<string> => at.done(...args, ...D);
+const typed = (...args: readonly string[]): Promise<string> => at.done(...args, ...D);
+const run = (...args: readonly string[]) => runInProcess([...args, "--data-dir", at.path("d")]);
+const trimast = (...args: readonly string[]): Promise<string> =>
+  args[0] === "start" ? typed(...args) : doneInProcess(...args, "--data-dir", at.path("d"));
 const statusSays = (text: string | RegExp): Promise<unknown> =>
-  until(`status says ${text}`, async () => (await at.run(["status", ...D])).stdout.match(text) !== null);
+  until(`status says ${text}`, async () => (await run("status")).stdout.match(text) !== null);
 
-beforeAll(() => trimast("up", "--detach", "--masters", "3", "--roles", "store", "--ports", "auto"));
+beforeAll(() => typed("up", "--detach", "--masters", "3", "--roles", "store", "--ports", "auto"));
 afterEach(async () => {
   await trimast("heal");
   await trimast("wait", "--for=ready");
@@ -22,9 +27,9 @@ afterAll(() => at.close());
 
 describe("faults as commands", () => {
   test("links, disks and clocks are shown until heal", async () => {
-    await trimast("cut", "m1", "m2", "--one-way");
-    await trimast("disk", "m3", "--slow", "20ms");
-    const shown = await trimast("clock", "m2", "-5m");
+    await typed("cut", "m1", "m2", "--one-way");
+    await typed("disk", "m3", "--slow", "20ms");
+    const shown = await typed("clock", "m2", "-5m");
     for (const line of ["what m1 sends to m2 is lost", "the disk of m3 is slowed by 20 ms", "the clock of m2 is 300 s behind"])
       expect(shown).toContain(`${line}   fix: trimast heal`);
     expect(await trimast("cut", "m2", "m1", "--one-way")).toContain("m1 and m2 are cut off from each other");
@@ -34,16 +39,15 @@ describe("faults as commands", () => {
   test("a write waits while two disks hang, and goes on when one is back", async () => {
     await trimast("disk", "m1", "--hang");
     await trimast("disk", "m2", "--hang");
-    expect((await at.run(["kv", "put", "a", "1", "--timeout", "1s", ...D])).code).toBe(4);
+    expect((await run("kv", "put", "a", "1", "--timeout", "1s")).code).toBe(4);
     await trimast("disk", "m1", "--hang", "--for", "100ms");
-    await until("a write passes", async () => (await at.run(["kv", "put", "a", "2", ...D])).code === 0);
+    await until("a write passes", async () => (await run("kv", "put", "a", "2")).code === 0);
     await statusSays("the disk of m2 hangs");
   });
 
   test("follower names another master each time, and mistakes are refused", async () => {
     expect(await trimast("cut", "follower", "follower")).toMatch(/nothing passes between (m\d) and (?!\1)m\d/);
-    for (const args of ["cut m1 m1", "disk m1", "clock m1 +5m --bogus"])
-      expect((await at.run([...args.split(" "), ...D])).code, args).toBe(2);
+    for (const args of ["cut m1 m1", "disk m1", "clock m1 +5m --bogus"]) expect((await run(...args.split(" "))).code, args).toBe(2);
   });
 });
 
@@ -96,12 +100,16 @@ describe("our client leaves its first endpoint", () => {
       await put();
       await trimast(...fault, victim);
       const [read, renewal] = await Promise.all([api.range({}, rangeRequest({ key })), api.leaseKeepAlive({}, id), until("a put", put)]);
-      expect([read.count, renewal.ttl]).toEqual([1, 600]);
+      expect(read.count, violation("an acknowledged write is lost")).toBe(1);
+      expect(renewal.ttl).toBe(600);
       await put();
       await until("the watch has the last write", () => seen.at(-1)?.endsWith(` ${count}`));
       // Versions count the writes that were carried out: the watch has each once, and none was carried out twice.
-      expect(seen.map((line) => Number(line.split(" ")[0]))).toEqual(seen.map((_, i) => i + 1));
-      expect(new Set(seen.map((line) => line.split(" ")[1])).size).toBe(seen.length);
+      expect(
+        seen.map((line) => Number(line.split(" ")[0])),
+        violation("a watch has a gap or a duplicate"),
+      ).toEqual(seen.map((_, i) => i + 1));
+      expect(new Set(seen.map((line) => line.split(" ")[1])).size, violation("a write was carried out twice")).toBe(seen.length);
     } finally {
       stream.close();
       api.close();
@@ -137,21 +145,20 @@ describe("our client leaves its first endpoint", () => {
   test("without any quorum serializable reads go on, and kv knows", async () => {
     await trimast("partition", "m1");
     await trimast("cut", "m2", "m3");
-    await until("kv says so", async () => (await at.run(["kv", "put", "a", "3", "--timeout", "300ms", ...D])).stderr.includes("TE0401"));
+    await until("kv says so", async () => (await run("kv", "put", "a", "3", "--timeout", "300ms")).stderr.includes("TE0401"));
     await trimast("kv", "get", "a", "--serializable");
   });
 });
 
 describe("status", () => {
-  const json = async (...where: readonly string[]) =>
-    JSON.parse((await at.run(["status", "-o", "json", ...where])).stdout) as { links: object[]; quorum: { canLose: number } };
+  const json = async () => JSON.parse((await run("status", "-o", "json")).stdout) as { links: object[]; quorum: { canLose: number } };
 
   test("measures the direction of a broken link between followers, which raft does not use", async () => {
     const leader = await nameOf("leader");
     const [from = "", to = ""] = ["m1", "m2", "m3"].filter((name) => name !== leader);
     await trimast("cut", from, to, "--one-way");
-    await until("the link is found", async () => (await json(...D)).links.length > 0);
-    expect(await json(...D)).toMatchObject({ links: [{ from, to, kind: "silent" }], quorum: { canLose: 0 } });
+    await until("the link is found", async () => (await json()).links.length > 0);
+    expect(await json()).toMatchObject({ links: [{ from, to, kind: "silent" }], quorum: { canLose: 0 } });
   });
 
   test("names a sick master, as its own probes and metrics do", async () => {

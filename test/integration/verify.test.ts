@@ -10,9 +10,11 @@ import { openLevelBackend } from "../../src/store/backend/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
-import { Workshop } from "../kit/command-line.js";
+import { type Ended, Workshop } from "../kit/command-line.js";
 import { fingerprint, flipBitIn } from "../kit/files.js";
+import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 import { unpackDirectory } from "../promises/archive.js";
 
 const VALUE = "Zq7-only-here-Xw3";
@@ -20,14 +22,16 @@ const PATIENT = ["--timeout", "60s"] as const;
 const D = ["--data-dir", "d"] as const;
 const soon = () => ({ deadlineMonotonicMs: performance.now() + 60_000 });
 
+const ask = (where: Workshop, ...args: readonly string[]): Promise<string> => doneInProcess(...args, "--data-dir", where.path("d"));
+
 /** A stopped cluster of three that each test copies. Its ports are in use by one test at a time. */
 let template: Workshop;
 beforeAll(async () => {
   template = new Workshop();
   await template.done("up", "--detach", "--ports", "auto", "--roles", "store", "--masters", "3", ...D);
-  for (const [key, value] of Object.entries({ a: VALUE, b: "2", c: "3" })) await template.done("kv", "put", key, value, ...PATIENT, ...D);
-  await template.done("verify", ...PATIENT, ...D);
-  await template.done("down", ...D);
+  for (const [key, value] of Object.entries({ a: VALUE, b: "2", c: "3" })) await ask(template, "kv", "put", key, value, ...PATIENT);
+  await ask(template, "verify", ...PATIENT);
+  await ask(template, "down");
 });
 afterAll(() => template.close());
 
@@ -36,10 +40,18 @@ beforeEach(() => {
   at = new Workshop();
   cpSync(template.path("d"), at.path("d"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
 });
-afterEach(() => at.close());
+afterEach(async () => {
+  // Quicker than the command that `close` would start. Some tests leave a directory that it refuses.
+  await runInProcess(["down", "--data-dir", at.path("d")]);
+  await at.close();
+});
 
-async function verify(...args: readonly string[]) {
-  const { code, stdout, stderr } = await at.run(["verify", "-o", "json", ...PATIENT, ...(args.length === 0 ? D : args)]);
+const VERIFY = ["verify", "-o", "json", ...PATIENT] as const;
+const verify = async (dataDir = "d") => reportOf(await runInProcess([...VERIFY, "--data-dir", at.path(dataDir)]));
+/** In a process of its own, where paths are shown as they were typed. */
+const verifyAsTyped = async (...args: readonly string[]) => reportOf(await at.run([...VERIFY, ...args]));
+
+function reportOf({ code, stdout, stderr }: Ended) {
   expect(stderr).toBe("");
   const { verdict, checks } = JSON.parse(stdout) as VerifyReport;
   expect(code).toBe(verdict === "sound" ? 0 : 1);
@@ -69,7 +81,7 @@ describe("stopped", () => {
     expect(text).toMatch(/m2\n.*record +both copies.*\n.*log +all checksums.*\n.*state +all checksums match: 3 keys/);
     expect(text).toContain("the same as on m1, m3, up to revision 4");
     expect(text).toContain("All is sound. Nothing was changed.");
-    expect((await verify("--data-dir", "d/m2")).faults).toEqual([]);
+    expect((await verify("d/m2")).faults).toEqual([]);
     expect(fingerprint(at.path("d"))).toEqual(before);
   });
 
@@ -91,7 +103,7 @@ describe("stopped", () => {
 
   test("a start that will refuse is foretold with the same advice", async () => {
     for (const copy of ["promise.1", "promise.2"]) at.write(`d/m2/${copy}`, "x");
-    const refusal = (await verify()).checks.find((check) => check.subject === "m2" && check.part === "start");
+    const refusal = (await verifyAsTyped(...D)).checks.find((check) => check.subject === "m2" && check.part === "start");
     expect(refusal?.detail).toContain("the next start refuses");
     const { stderr } = await at.run(["up", "--detach", ...D]);
     expect(stderr).toContain("TE0108");
@@ -109,7 +121,7 @@ describe("stopped", () => {
     rmSync(at.path("d/m3"), { recursive: true });
     at.write("d/cluster.json", "");
     at.write("d/pki/ca.key", "x");
-    const { faults } = await verify();
+    const { faults } = await verifyAsTyped(...D);
     for (const fault of [
       "backend.damaged-1",
       "m3 has run before, but d/m3 holds no data",
@@ -131,11 +143,11 @@ describe("stopped", () => {
     const store = await open({ dataDir: at.path("e") });
     try {
       await store.api.put({}, putRequest({ key: utf8("a"), value: utf8(VALUE) }));
-      expect((await verify("--data-dir", "e")).faults).toEqual([expect.stringContaining("is in use, so it was not read")]);
+      expect((await verifyAsTyped("--data-dir", "e")).faults).toEqual([expect.stringContaining("is in use, so it was not read")]);
     } finally {
       await store.close();
     }
-    expect((await verify("--data-dir", "e")).faults).toEqual([]);
+    expect((await verify("e")).faults).toEqual([]);
     expect((await at.run(["verify", "--data-dir", "nowhere"])).stderr).toContain("TE0201");
   });
 
@@ -145,7 +157,7 @@ describe("stopped", () => {
     async (release, kind) => {
       unpackDirectory(readFileSync(join(RELEASES, release, `${kind}.gz`)), at.path("old"));
       const before = fingerprint(at.path("old"));
-      expect((await verify("--data-dir", "old")).faults).toEqual([]);
+      expect((await verify("old")).faults).toEqual([]);
       expect(fingerprint(at.path("old"))).toEqual(before);
     },
   );
@@ -162,10 +174,14 @@ describe("running", () => {
         if (i % 200 === 0) await api.compact(soon(), { kind: "compact", revision: header.revision, physical: false });
       }
     })();
-    const { faults, checks } = await verify("--endpoints", endpoints()[1] ?? "").finally(async () => {
+    const { faults, checks } = await verifyAsTyped("--endpoints", endpoints()[1] ?? "").finally(async () => {
       writing.isOn = false;
       await writer.finally(() => api.close());
     });
+    expect(
+      faults.filter((fault) => fault.includes(" data unsound")),
+      violation("members' data differ"),
+    ).toEqual([]);
     expect(faults).toEqual([]);
     expect(
       checks
@@ -177,11 +193,11 @@ describe("running", () => {
 
   test("a stopped master is read from disk, and is unknown to who has only endpoints", async () => {
     await at.done("start", "m1", "m2", ...D);
-    await at.done("kv", "put", "later", "1", ...PATIENT, ...D);
+    await ask(at, "kv", "put", "later", "1", ...PATIENT);
     const { faults, checks } = await verify();
     expect(faults).toEqual([]);
     expect(checks).toContainEqual({ subject: "m3", part: "data", verdict: "sound", detail: "the same as on m1, m2, up to revision 4" });
-    expect((await verify("--endpoints", endpoints().join())).faults).toEqual([
+    expect((await verifyAsTyped("--endpoints", endpoints().join())).faults).toEqual([
       expect.stringContaining("m3 status unknown: no status from"),
     ]);
   });
@@ -195,10 +211,10 @@ describe("running", () => {
     });
     expect(status).toContain("losing one more stops writes");
     expect(status).toContain("fix: trimast verify --data-dir d");
-    const { checks, faults } = await verify();
+    const { checks, faults } = await verifyAsTyped(...D);
     expect(faults).toEqual([expect.stringContaining("CORRUPT is raised for m2"), expect.stringContaining("m2 data unsound: differs")]);
     expect(checks.some((check) => check.fix?.includes("move d/m2/backend"))).toBe(true);
-    await at.done("kill", "m2", ...D);
+    await ask(at, "kill", "m2");
     renameSync(at.path("d/m2/backend"), at.path("kept"));
     await at.done("start", "m2", ...D);
     const api = new RemoteEtcd({ endpoints: endpoints() });
@@ -210,13 +226,13 @@ describe("running", () => {
     }
     await becomesSound();
     const read = ["kv", "get", "a", "-o", "value", "--serializable", "--endpoints", endpoints()[1] ?? ""];
-    expect(await until("m2 serves", () => at.done(...read))).toBe(`${VALUE}\n`);
+    expect(await until("m2 serves", () => doneInProcess(...read)), violation("a repaired member serves a wrong value")).toBe(`${VALUE}\n`);
   });
 
   test("start and status tell of a master that waits for its state while the others are down", async () => {
     await at.done("start", "--all", ...D);
     await at.done("snapshot", "save", "b.db", ...PATIENT, ...D);
-    await at.done("down", ...D);
+    await ask(at, "down");
     // A restored log does not begin at the cluster's birth, so the state cannot be replayed from it.
     const R = ["--data-dir", "r"] as const;
     await at.done("snapshot", "restore", "b.db", ...R);
@@ -227,7 +243,7 @@ describe("running", () => {
     const status = JSON.parse((await at.run(["status", "-o", "json", ...R])).stdout);
     expect(status.members[1]).toMatchObject({ state: "running", repairing: "state" });
     await at.done("start", "--all", ...R);
-    await until("m2 counts again", async () => (await at.done("status", ...R)).includes("can lose 1 more"));
-    expect((await verify(...R)).faults).toEqual([]);
+    await until("m2 counts again", async () => (await doneInProcess("status", "--data-dir", at.path("r"))).includes("can lose 1 more"));
+    expect((await verify("r")).faults).toEqual([]);
   });
 });

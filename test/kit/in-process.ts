@@ -1,0 +1,33 @@
+import { toCliError } from "../../src/app/cli/errors.js";
+import { typedDataDir } from "../../src/app/cli/hints.js";
+import { errorText, processOut } from "../../src/app/cli/out.js";
+import { runProgram } from "../../src/app/cli/program.js";
+import type { Ended } from "./command-line.js";
+
+/**
+ * A command of the command line without a process, whose start costs more than most commands do.
+ * It is for commands that start no process and wait for no signal. Paths must be absolute.
+ */
+export async function runInProcess(args: readonly string[]): Promise<Ended> {
+  const printed = { stdout: "", stderr: "" };
+  const streamOf = (name: keyof typeof printed) => ({
+    write: (text: string | Uint8Array): boolean => {
+      printed[name] += String(text);
+      return true;
+    },
+  });
+  const out = processOut({ env: { NO_COLOR: "1" }, stdout: streamOf("stdout"), stderr: streamOf("stderr") });
+  const code = await runProgram(args, out).catch((error: unknown) => {
+    const known = toCliError(error);
+    out.complain(errorText(out.errorStyle, known, typedDataDir(args)));
+    return known.exit;
+  });
+  return { code, ...printed };
+}
+
+/** What it prints; anything but success is an error with its output. */
+export async function doneInProcess(...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runInProcess(args);
+  if (code !== 0) throw new Error(`trimast ${args.join(" ")}: exit code ${code}\n${stdout}\n${stderr}`);
+  return stdout;
+}
