@@ -969,6 +969,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "faults/table",
       "kube/api",
       "lib/base",
+      "lib/host",
       "lib/host/process",
       "lib/host/programs",
       "store/etcd/api",

@@ -11,6 +11,8 @@ export const STEP_WAITS_FACTOR = 2;
 export const LOOK_MS = 20;
 /** Of the time between two looks, no more counts: if this process was busy for longer, requests may wait in its sockets. */
 export const LOOK_COUNTS_MS_MAX = 30;
+/** Of a time in which this process does not run, no more passes for the cluster. Far below the election timeout. */
+export const STALL_COUNTS_MS_MAX = 50;
 /** While the program or the cluster runs or waits for a CPU, time counts so much. Not 0: a program that spins must come to its verdict too. */
 export const BUSY_TIME_FACTOR = 0.2;
 /** That check reads two files for each thread. */

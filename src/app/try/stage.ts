@@ -17,6 +17,7 @@ import { followStore, type Image, type Keys, realWorld, type Started, startIn } 
 import { History } from "./history.js";
 import { BUSY_TIME_FACTOR, EVENTS_MAX, LOOK_COUNTS_MS_MAX, LOOK_MS, LOOKS_PER_BUSY_CHECK } from "./limits.js";
 import { GroupProcess, RunLog } from "./process.js";
+import { SteadyClock } from "./steady-clock.js";
 import type { Scenario, Surroundings } from "./types.js";
 
 /** The users of the program's copies. */
@@ -60,7 +61,7 @@ export class Stage {
   longestPauseMs = 0;
   /** Of any kind and any user, on the API's socket. */
   requests = 0;
-  readonly #started: Started;
+  readonly #started: Started & { readonly clock: SteadyClock };
   readonly #judge = new ConductJudge();
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: GroupProcess[] = [];
@@ -71,7 +72,12 @@ export class Stage {
   #isBusy = false;
   #finding: Finding | undefined;
 
-  private constructor(base: Base, started: Started, history: History, invariants: Invariants | undefined) {
+  private constructor(
+    base: Base,
+    started: Started & { readonly clock: SteadyClock },
+    history: History,
+    invariants: Invariants | undefined,
+  ) {
     this.base = base;
     this.#started = started;
     this.cluster = started.cluster;
@@ -79,7 +85,7 @@ export class Stage {
     this.history = history;
     this.start = new Map(history.present);
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
-    const world = realWorld(base.keys);
+    const world = { ...realWorld(base.keys), clock: started.clock };
     const following = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
     this.#stops = [following, this.injector.listen((event) => this.#see(event))];
   }
@@ -89,10 +95,17 @@ export class Stage {
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let stage: Stage | undefined;
     const heard = (): void => void (stage && stage.requests++);
-    const started = await startIn({ ...realWorld(keys), temporary, heard }, options, image);
-    const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
-    stage = new Stage(base, started, history, invariants);
-    return stage;
+    const real = realWorld(keys);
+    const world = { ...real, clock: new SteadyClock(real.clock), temporary, heard };
+    try {
+      const started = await startIn(world, options, image);
+      const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
+      stage = new Stage(base, { ...started, clock: world.clock }, history, invariants);
+      return stage;
+    } catch (error) {
+      world.clock.stop();
+      throw error;
+    }
   }
 
   image(): Promise<Image> {
@@ -162,7 +175,7 @@ export class Stage {
   async close(): Promise<void> {
     await this.stopProcesses();
     for (const { stop } of this.#stops) stop();
-    await this.cluster.stop();
+    await this.cluster.stop().finally(() => this.#started.clock.stop());
   }
 
   #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {

@@ -238,18 +238,31 @@ describe("a fault that is meant for a step", () => {
   });
 });
 
+const stall = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
 test("time in which the cluster is too busy to serve the program hardly counts", async () => {
   const LOOKS = 10;
   const countedMs = await onStage({}, async (stage) => {
     vi.restoreAllMocks();
     for (let looks = 0; looks < LOOKS; looks++) {
       const look = stage.look();
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LOOK_MS);
+      stall(2 * LOOK_MS);
       await look;
     }
     return stage.nowMs;
   });
   expect(countedMs).toBeLessThan(LOOKS * LOOK_MS);
+});
+
+test("a stall of this process is no time for the cluster, whose masters would elect another leader", async () => {
+  const faults = await onStage({}, async (stage) => {
+    vi.restoreAllMocks();
+    stage.injector.set({ kind: "write-error", side: "api", user: PROGRAM, forMs: 1_000 });
+    stall(1_200);
+    await stage.look();
+    return stage.injector.faults();
+  });
+  expect(faults).toHaveLength(1);
 });
 
 test("a member has no leader from the program's first call on, however late that is", async () => {

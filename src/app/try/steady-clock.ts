@@ -1,0 +1,50 @@
+import type { Clock, Timer } from "../../lib/host/index.js";
+import { LOOK_MS, STALL_COUNTS_MS_MAX } from "./limits.js";
+
+/**
+ * A clock that leaves out the time in which this process does not run. All masters of a stage share the process, so they would take a stall
+ * for each other's silence, elect another leader and cut the program's connections: a fault that no plan has.
+ */
+export class SteadyClock implements Clock {
+  readonly #clock: Clock;
+  #readMs: number;
+  #lostMs = 0;
+  #pulse: Timer | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#readMs = clock.monotonicMs();
+    this.#beat();
+  }
+  monotonicMs(): number {
+    const nowMs = this.#clock.monotonicMs();
+    this.#lostMs += Math.max(0, nowMs - this.#readMs - STALL_COUNTS_MS_MAX);
+    this.#readMs = nowMs;
+    return nowMs - this.#lostMs;
+  }
+  wallMs(): number {
+    return this.#clock.wallMs();
+  }
+  after(delayMs: number, run: () => void): Timer {
+    const dueMs = this.monotonicMs() + delayMs;
+    const runIfDue = (): void => {
+      const leftMs = dueMs - this.monotonicMs();
+      if (leftMs <= 0) run();
+      else timer = this.#clock.after(leftMs, runIfDue);
+    };
+    let timer = this.#clock.after(delayMs, runIfDue);
+    return { cancel: () => timer.cancel() };
+  }
+  soon(run: () => void): void {
+    this.#clock.soon(run);
+  }
+  stop(): void {
+    this.#pulse?.cancel();
+  }
+
+  /** Regular readings tell an idle process from a stalled one. */
+  #beat(): void {
+    this.monotonicMs();
+    this.#pulse = this.#clock.after(LOOK_MS, () => this.#beat());
+  }
+}
