@@ -5,6 +5,8 @@ const PAUSE_MS_MIN = 25;
 const PAUSE_MS_MAX = 500;
 /** Of the time that a probe takes: one that starts a program would take the processor from what it waits for. */
 const PAUSE_FACTOR = 3;
+/** The factor grows by one in this time, so that a long wait does not take a quarter of a core from the tests beside it. */
+const PAUSE_GROWTH_MS = 1_000;
 
 let turns = 0;
 setInterval(() => turns++, TURN_MS).unref();
@@ -17,7 +19,8 @@ export async function until<T>(
   probe: () => Promise<T | undefined | false> | T | undefined | false,
   timeoutMs = UNTIL_MS_MAX,
 ): Promise<T> {
-  const deadline = awakeMs() + timeoutMs;
+  const fromMs = awakeMs();
+  const deadline = fromMs + timeoutMs;
   let last: unknown;
   for (;;) {
     const beganMs = performance.now();
@@ -28,7 +31,7 @@ export async function until<T>(
       last = error;
     }
     if (awakeMs() > deadline) throw new Error(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`);
-    const pauseMs = PAUSE_FACTOR * (performance.now() - beganMs);
+    const pauseMs = (PAUSE_FACTOR + (awakeMs() - fromMs) / PAUSE_GROWTH_MS) * (performance.now() - beganMs);
     await new Promise((resolve) => setTimeout(resolve, Math.min(Math.max(pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX)));
   }
 }
