@@ -1,8 +1,18 @@
 // Pods and services with addresses of both families, on nodes that have both.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Pod, Service } from "../../src/kube/api/index.js";
+import { RESOURCES } from "../../src/kube/api/index.js";
 import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NO_ORDINARY_USER, NODE, NodeCluster, ordinaryUser, pod, WEB } from "../kit/node-cluster.js";
+import {
+  IDLE,
+  missingForNodeCluster,
+  NO_ORDINARY_USER,
+  NODE,
+  NodeCluster,
+  ordinaryUser,
+  pod,
+  WEB,
+  webService,
+} from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
 
 const missing = missingForNodeCluster();
@@ -12,21 +22,24 @@ const USERS = [
   { name: "an ordinary user", user, skip: missing ?? (user === undefined ? NO_ORDINARY_USER : undefined) },
 ];
 const get = (url: string): string => `wget -qO- http://${url}`;
+const { networkPolicies, nodes: NODES, pods, services } = RESOURCES;
+const BOTH = { ipFamilyPolicy: "RequireDualStack" } as const;
 
 describe.each(USERS)("a node of $name with both families", ({ user = 0, skip }) => {
   if (lacks(skip)) return test.skip("needs what this machine lacks: the run ends with the reason");
   let cluster: NodeCluster;
   const addressesOf = async (name: string): Promise<readonly string[]> => {
-    const { status }: Pod = JSON.parse(await cluster.kubectl("get", "pod", name, "-o", "json"));
+    const { status } = await cluster.api.get(pods, name);
     return (status.podIPs ?? []).map(({ ip }) => ip);
   };
   beforeAll(async () => {
     cluster = await NodeCluster.start({ user, up: ["--dual-stack"] });
-    await cluster.apply(
-      pod("client", { command: ["sleep", "10000"] }),
+    await cluster.api.apply(
+      pod("client", IDLE),
       pod("web", { ...WEB, ports: [{ containerPort: 8080, hostPort: 8088 }] }, { labels: { app: "web" } }),
+      webService("web", "web", { type: "NodePort", ...BOTH }),
     );
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
+    await cluster.api.untilPodsReady("client", "web");
   });
   afterAll(() => cluster?.stop());
 
@@ -38,14 +51,7 @@ describe.each(USERS)("a node of $name with both families", ({ user = 0, skip }) 
   });
 
   test("carries services over both, at the cluster's addresses and the machine's", async () => {
-    const spec = {
-      type: "NodePort",
-      ipFamilyPolicy: "RequireDualStack",
-      selector: { app: "web" },
-      ports: [{ port: 80, targetPort: 8080 }],
-    };
-    await cluster.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec });
-    const service: Service = JSON.parse(await cluster.kubectl("get", "service", "web", "-o", "json"));
+    const service = await cluster.api.get(services, "web");
     const [first = "", second = ""] = service.spec.clusterIPs ?? [];
     const port = service.spec.ports?.[0]?.nodePort;
     for (const to of [first, `[${second}]`, `10.244.0.1:${port}`, `[fd00:10:244::1]:${port}`])
@@ -64,17 +70,16 @@ describe.each(USERS)("a node of $name with both families", ({ user = 0, skip }) 
       await cluster.on("world", "ip", "address", "add", `${world}/64`, "dev", "eth0", "nodad");
       // The world has no way back to a pod's own address.
       await until("pods reach the world", async () => !/^wget|^$/.test(await cluster.inPod("client", get(`[${world}]/hostname`))));
-      const port = await cluster.kubectl("get", "service", "web", "-o", "jsonpath={.spec.ports[0].nodePort}");
+      const port = (await cluster.api.get(services, "web")).spec.ports?.[0]?.nodePort;
       for (const address of [NODE, `[${own}]`])
         for (const to of [port, "8088"])
           expect(await cluster.on("world", "busybox", "wget", "-qO-", `http://${address}:${to}`), address).toBe("web\n");
-      const addresses = (): Promise<string> => cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[0].status.addresses[*].address}");
-      await until("the node tells both", async () => (await addresses()).startsWith(`${NODE} ${own} `));
+      const addresses = async () => (await cluster.api.list(NODES))[0]?.status?.addresses?.map(({ address }) => address).join(" ");
+      await until("the node tells both", async () => (await addresses())?.startsWith(`${NODE} ${own} `));
       const ports = [{ port: 90, targetPort: 8080 }];
-      const spec = { type: "LoadBalancer", ipFamilyPolicy: "RequireDualStack", selector: { app: "web" }, ports };
-      await cluster.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "public" }, spec });
-      const given = "jsonpath={.status.loadBalancer.ingress[*].ip}";
-      await until("a balancer has both", async () => (await cluster.kubectl("get", "service", "public", "-o", given)) === `${NODE} ${own}`);
+      await cluster.api.apply(webService("public", "web", { type: "LoadBalancer", ports, ...BOTH }));
+      const ingress = async () => (await cluster.api.get(services, "public")).status?.loadBalancer?.ingress?.map(({ ip }) => ip);
+      await until("a balancer has both", async () => (await ingress())?.join(" ") === `${NODE} ${own}`);
       for (const address of [NODE, `[${own}]`])
         await until(`${address} answers`, () =>
           cluster.on("world", "busybox", "wget", "-qO-", `http://${address}:90`).then(
@@ -82,7 +87,7 @@ describe.each(USERS)("a node of $name with both families", ({ user = 0, skip }) 
             () => false,
           ),
         );
-      await cluster.apply(pod("host", { command: ["sleep", "10000"] }, { spec: { hostNetwork: true } }));
+      await cluster.api.apply(pod("host", IDLE, { spec: { hostNetwork: true } }));
       await until("pods in its network have both", async () => (await addressesOf("host")).join(" ") === `${NODE} ${own}`);
     });
 
@@ -96,13 +101,13 @@ describe.each(USERS)("a node of $name with both families", ({ user = 0, skip }) 
       metadata: { name: "web" },
       spec: { podSelector: { matchLabels: { app: "web" } }, ingress: [{ from: [from] }] },
     });
-    await cluster.apply(policy({ podSelector: { matchLabels: { role: "friend" } } }));
+    await cluster.api.apply(policy({ podSelector: { matchLabels: { role: "friend" } } }));
     for (const address of [first, `[${second}]`]) await until("strangers are shut out", async () => !(await reach(address)));
-    await cluster.kubectl("label", "pod", "client", "role=friend");
+    await cluster.api.patch(pods, "client", { metadata: { labels: { role: "friend" } } });
     for (const address of [first, `[${second}]`]) await until("friends get in", () => reach(address));
-    await cluster.apply(policy({ ipBlock: { cidr: "fd00::/16" } }));
+    await cluster.api.apply(policy({ ipBlock: { cidr: "fd00::/16" } }));
     await until("a block lets one family in", async () => (await reach(`[${second}]`)) && !(await reach(first)));
-    await cluster.kubectl("delete", "networkpolicies", "--all");
+    await cluster.api.deleteAll(networkPolicies);
   });
 });
 
@@ -115,14 +120,13 @@ describe.skipIf(lacks(missing))("two machines with both families", () => {
   afterAll(() => cluster?.stop());
 
   test("reach each other's pods and services over both, without addresses of IPv6 of their own", async () => {
-    const nodes = (await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
-    await cluster.apply(...nodes.map((nodeName, i) => pod(`web-${i}`, WEB, { labels: { app: `web-${i}` }, spec: { nodeName } })));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
+    const nodes = await cluster.api.names(NODES);
+    await cluster.api.apply(...nodes.map((nodeName, i) => pod(`web-${i}`, WEB, { labels: { app: `web-${i}` }, spec: { nodeName } })));
+    await cluster.api.untilPodsReady("web-0", "web-1");
     for (const i of [0, 1]) {
-      const { status }: Pod = JSON.parse(await cluster.kubectl("get", "pod", `web-${i}`, "-o", "json"));
-      const spec = { ipFamilyPolicy: "RequireDualStack", selector: { app: `web-${i}` }, ports: [{ port: 80, targetPort: 8080 }] };
-      await cluster.apply({ apiVersion: "v1", kind: "Service", metadata: { name: `web-${i}` }, spec });
-      const service: Service = JSON.parse(await cluster.kubectl("get", "service", `web-${i}`, "-o", "json"));
+      const { status } = await cluster.api.get(pods, `web-${i}`);
+      await cluster.api.apply(webService(`web-${i}`, `web-${i}`, BOTH));
+      const service = await cluster.api.get(services, `web-${i}`);
       const [first, second] = service.spec.clusterIPs ?? [];
       for (const place of [`[${status.podIPs?.[1]?.ip}]:8080`, first ?? "", `[${second}]`])
         await until(`${place} answers`, async () => (await cluster.inPod(`web-${1 - i}`, get(place))) === `web-${i}\n`);

@@ -3,13 +3,15 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { RESOURCES } from "../../src/kube/api/index.js";
 import { cgroups } from "../../src/lib/host/cgroups/index.js";
 import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NodeCluster, pod } from "../kit/node-cluster.js";
+import { IDLE, missingForNodeCluster, NodeCluster, pod } from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
 import { TestPlugin } from "../node/devices/plugin.js";
 
 const missing = missingForNodeCluster();
+const { nodes, persistentVolumeClaims, pods } = RESOURCES;
 const MAPPED = "/run/trimast-pods";
 const mappedPlaces = (): readonly string[] => (existsSync(MAPPED) ? readdirSync(MAPPED) : []);
 
@@ -19,17 +21,18 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     cluster = await NodeCluster.start({});
   });
   afterAll(() => cluster?.stop());
+  const statusOf = async (name: string) => (await cluster.api.get(pods, name)).status;
 
   test("have users of their own where they ask for it", async () => {
     const part = { name: "data", mountPath: "/part", subPath: "a/part" };
-    const sleeper = { command: ["sleep", "1000"], volumeMounts: [{ name: "data", mountPath: "/data" }, part] };
+    const sleeper = { ...IDLE, volumeMounts: [{ name: "data", mountPath: "/data" }, part] };
     const spec = (more: object): object => ({ hostUsers: false, volumes: [{ name: "data", emptyDir: {} }], ...more });
     const before = mappedPlaces();
-    await cluster.apply(
+    await cluster.api.apply(
       pod("own-root", sleeper, { spec: spec({}) }),
       pod("own-user", sleeper, { spec: spec({ securityContext: { runAsUser: 101, fsGroup: 2000 } }) }),
     );
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/own-root", "pod/own-user", "--timeout=30s");
+    await cluster.api.untilPodsReady("own-root", "own-user");
     const firstId = async (name: string): Promise<number> =>
       Number((await cluster.inPod(name, "cat /proc/self/uid_map")).trim().split(/\s+/)[1]);
     const ranges = [await firstId("own-root"), await firstId("own-user")];
@@ -42,13 +45,13 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     // Other clusters of this machine mount there too.
     const own = mappedPlaces().filter((place) => !before.includes(place));
     expect(own.length).toBeGreaterThan(0);
-    await cluster.kubectl("delete", "pod", "own-root", "own-user", "--now");
+    await cluster.api.delete(pods, "own-root", "own-user");
     await until("nothing stays mounted", async () => !mappedPlaces().some((place) => own.includes(place)));
   });
 
   test("cannot use the store, in the machine's own network neither", async () => {
-    await cluster.apply(pod("near", { command: ["sleep", "1000"] }, { spec: { hostNetwork: true } }));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/near", "--timeout=30s");
+    await cluster.api.apply(pod("near", IDLE, { spec: { hostNetwork: true } }));
+    await cluster.api.untilPodsReady("near");
     const read = 'wget -qO- --header content-type:application/json --post-data \'{"key":"AA=="}\' http://127.0.0.1:2379/v3/kv/range';
     expect(await cluster.inPod("near", read)).toContain("403 Forbidden");
     // A connection that is forwarded into the pod is the pod's.
@@ -60,7 +63,7 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     };
     expect(await until("the port is forwarded", code)).toBe("403");
     forward.kill();
-    await cluster.kubectl("delete", "pod", "near", "--now");
+    await cluster.api.delete(pods, "near");
   });
 
   test.each([
@@ -70,33 +73,31 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     const [program = "", ...args] = cluster.inside("busybox", "httpd", "-f", "-p", "127.0.0.1:2998", "-h", "/etc");
     const server = spawn(program, args, { stdio: "ignore" });
     await until("the program listens", async () => (await cluster.on("node", "cat", "/proc/net/tcp")).includes("0100007F:0BB6"));
-    await cluster.apply(pod("greedy", { command: ["sleep", "1000"], ports: [{ containerPort: 80, hostPort }] }));
-    const events = (): Promise<string> =>
-      cluster.kubectl("get", "events", "--field-selector", "involvedObject.name=greedy", "-o", "jsonpath={..message}");
+    const name = `greedy-${hostPort}`;
+    await cluster.api.apply(pod(name, { ...IDLE, ports: [{ containerPort: 80, hostPort }] }));
+    const events = (): Promise<string> => cluster.api.events(name);
     await until("an event says why", async () => (await events()).includes(`port ${hostPort} of this machine cannot be opened`));
     expect(await events()).toContain(why);
     server.kill();
-    if (hostPort === 2998) await cluster.kubectl("wait", "--for=condition=Ready", "pod/greedy", "--timeout=60s");
-    await cluster.kubectl("delete", "pod", "greedy", "--now");
-    await cluster.kubectl("delete", "events", "--all");
+    if (hostPort === 2998) await cluster.api.untilPodsReady(name);
+    await cluster.api.delete(pods, name);
   });
 
   const groupOf = async (name: string): Promise<string> => {
-    const id = (await cluster.kubectl("get", "pod", name, "-o", "jsonpath={.status.containerStatuses[0].containerID}")).split("//")[1];
+    const id = (await statusOf(name)).containerStatuses?.[0]?.containerID?.split("//")[1];
     const pid = execFileSync("pgrep", ["-f", `conmon .*-c ${id}`], { encoding: "utf8" }).trim();
     const child = execFileSync("pgrep", ["-P", pid], { encoding: "utf8" }).trim();
     const lines = readFileSync(`/proc/${child}/cgroup`, "utf8").split("\n");
     return dirname((lines.find((line) => line.includes(":memory:")) ?? lines[0] ?? "").split(":")[2] ?? "");
   };
   test("have a control group for the whole pod, in one for its class", async () => {
-    const busy = (name: string, resources: object, whole = {}): object =>
-      pod(name, { command: ["sleep", "1000"], resources }, { spec: { resources: whole } });
-    await cluster.apply(
+    const busy = (name: string, resources: object, whole = {}): object => pod(name, { ...IDLE, resources }, { spec: { resources: whole } });
+    await cluster.api.apply(
       busy("whole", { requests: { cpu: "10m" } }, { requests: { cpu: "100m" }, limits: { cpu: "500m", memory: "64Mi" } }),
       busy("sure", { limits: { cpu: "200m", memory: "32Mi" } }),
       busy("best", {}),
     );
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
+    await cluster.api.untilPodsReady("whole", "sure", "best");
     const [whole, sure, best] = [await groupOf("whole"), await groupOf("sure"), await groupOf("best")];
     expect(whole).toMatch(/^\/trimast\/[^/]+\/burstable\/pod/);
     expect(sure).toMatch(/^\/trimast\/[^/]+\/pod/);
@@ -106,11 +107,11 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     expect(cgroups.limits(sure)).toEqual({ cpuShares: 204, cpuQuotaMicros: 20_000, memoryBytes: 32 * 1024 * 1024 });
     expect(cgroups.limits(best)).toEqual({ cpuShares: 2, cpuQuotaMicros: undefined, memoryBytes: undefined });
     const more = { limits: { cpu: "300m", memory: "48Mi" }, requests: { cpu: "300m", memory: "48Mi" } };
-    const patch = JSON.stringify({ spec: { containers: [{ name: "c", resources: more }] } });
-    await cluster.kubectl("patch", "pod", "sure", "--subresource=resize", "-p", patch);
+    await cluster.api.patch(pods, "sure/resize", { spec: { containers: [{ name: "c", resources: more }] } });
     await until("the group grows with its container", async () => cgroups.limits(sure)?.cpuQuotaMicros === 30_000);
-    const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "50m" }, limits: { cpu: "400m", memory: "96Mi" } } } });
-    await cluster.kubectl("patch", "pod", "whole", "--subresource=resize", "-p", smaller);
+    await cluster.api.patch(pods, "whole/resize", {
+      spec: { resources: { requests: { cpu: "50m" }, limits: { cpu: "400m", memory: "96Mi" } } },
+    });
     await until("the group follows the pod's own resources", async () => cgroups.limits(whole)?.cpuQuotaMicros === 40_000);
     expect(cgroups.limits(whole)).toEqual({ cpuShares: 51, cpuQuotaMicros: 40_000, memoryBytes: 96 * 1024 * 1024 });
     expect(
@@ -118,46 +119,44 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     ).toMatchObject({
       memoryBytes: 96 * 1024 * 1024,
     });
-    await cluster.kubectl("delete", "pod", "--all", "--now");
+    await cluster.api.deleteAll(pods);
     await until("the groups are gone", async () => cgroups.limits(dirname(sure)) === undefined);
   });
 
   test.skipIf(lacks(cgroups.isVersion2 ? "needs cgroup v1" : undefined))(
     "are being resized until the kernel has taken the new limit of the whole pod",
     async () => {
-      await cluster.apply(pod("held", { command: ["sleep", "1000"] }, { spec: { resources: { limits: { cpu: "500m" } } } }));
-      await cluster.kubectl("wait", "--for=condition=Ready", "pod/held", "--timeout=30s");
+      await cluster.api.apply(pod("held", IDLE, { spec: { resources: { limits: { cpu: "500m" } } } }));
+      await cluster.api.untilPodsReady("held");
       const group = await groupOf("held");
       // Version 1 refuses a quota below that of a child.
       await cgroups.limit(`${group}/left`, { cpuShares: 2, cpuQuotaMicros: 50_000 });
       const sleeper = spawn("sleep", ["1000"]);
       onTestFinished(() => void sleeper.kill());
       await cgroups.adopt(Number(sleeper.pid), `${group}/left`);
-      const smaller = JSON.stringify({ spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
-      await cluster.kubectl("patch", "pod", "held", "--subresource=resize", "-p", smaller);
-      const progress = (): Promise<string> =>
-        cluster.kubectl("get", "pod", "held", "-o", 'jsonpath={.status.conditions[?(@.type=="PodResizeInProgress")]}');
-      await until("the refusal is in the status", async () => (await progress()).includes("EINVAL"));
+      await cluster.api.patch(pods, "held/resize", { spec: { resources: { requests: { cpu: "200m" }, limits: { cpu: "200m" } } } });
+      const progress = async () => (await statusOf("held")).conditions?.find(({ type }) => type === "PodResizeInProgress");
+      await until("the refusal is in the status", async () => (await progress())?.message?.includes("EINVAL"));
       // Its group stays, as that of a container that has ended.
       sleeper.kill();
-      await until("the resize is over", async () => (await progress()) === "");
+      await until("the resize is over", async () => (await progress()) === undefined);
       expect(cgroups.limits(group)?.cpuQuotaMicros).toBe(20_000);
       await cgroups.remove(`${group}/left`);
-      await cluster.kubectl("delete", "pod", "held", "--now");
+      await cluster.api.delete(pods, "held");
     },
   );
 
   test("have the image's volumes, take long commands, and become unready while they terminate", async () => {
     const readinessProbe = { exec: { command: ["ls", "/ready"] }, periodSeconds: 1, failureThreshold: 1 };
     const command = ["sh", "-c", "trap 'rm /ready' TERM; touch /ready; while sleep 1; do :; done"];
-    await cluster.apply(pod("lingers", { command, readinessProbe }, { spec: { terminationGracePeriodSeconds: 600 } }));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/lingers", "--timeout=60s");
+    await cluster.api.apply(pod("lingers", { command, readinessProbe }, { spec: { terminationGracePeriodSeconds: 600 } }));
+    await cluster.api.untilPodsReady("lingers");
     expect(await cluster.inPod("lingers", "touch /var/lib/store/f && ls /var/lib/store")).toBe("f\n");
     const long = "ü ".repeat(20_000);
     expect(await cluster.kubectl("exec", "lingers", "--", "echo", long)).toBe(`${long}\n`);
     await cluster.kubectl("delete", "pod", "lingers", "--wait=false");
-    await cluster.kubectl("wait", "--for=condition=Ready=false", "pod/lingers", "--timeout=60s");
-    await cluster.kubectl("delete", "pod", "lingers", "--now");
+    await until("it is unready", async () => !(await cluster.api.isReady(pods, "lingers")));
+    await cluster.api.delete(pods, "lingers");
   });
 
   test("restart as a whole, init containers included, and the node counts what has terminated", async () => {
@@ -175,45 +174,46 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     const spec = {
       volumes: [{ name: "v", emptyDir: {} }],
       initContainers: [shell("init", "exit 0")],
-      containers: [source, shell("other", "exec sleep 1000")],
+      containers: [source, shell("other", "", IDLE)],
     };
-    await cluster.apply(pod("again", {}, { spec }));
-    const counts = () => cluster.kubectl("get", "pod", "again", "-o", "jsonpath={..restartCount}");
+    await cluster.api.apply(pod("again", {}, { spec }));
+    const counts = async (): Promise<string> => {
+      const { initContainerStatuses = [], containerStatuses = [] } = await statusOf("again");
+      return [...initContainerStatuses, ...containerStatuses].map(({ restartCount }) => restartCount).join(" ");
+    };
     await until("each has run twice", async () => (await counts()) === "1 1 1");
-    const node = await cluster.kubectl("get", "pod", "again", "-o", "jsonpath={.spec.nodeName}");
+    const node = (await cluster.api.get(pods, "again")).spec.nodeName;
     const counted = 'kubelet_terminated_containers_total{container_type="container",exit_code="7",reason="Error"} 1';
-    await until("it is counted", async () =>
-      (await cluster.kubectl("get", "--raw", `/api/v1/nodes/${node}/proxy/metrics`)).includes(counted),
-    );
-    await cluster.kubectl("delete", "pod", "again", "--now");
+    await until("it is counted", async () => (await cluster.api.text(`/api/v1/nodes/${node}/proxy/metrics`)).includes(counted));
+    await cluster.api.delete(pods, "again");
   });
 
   test("have devices that a plugin offers", async () => {
-    const name = await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}");
+    const [name = ""] = await cluster.api.names(nodes);
     const plugin = new TestPlugin(join(cluster.directory, "data/node", name), ["a", "b"]);
     await plugin.start();
-    const count = (): Promise<string> => cluster.kubectl("get", "node", name, "-o", "jsonpath={.status.allocatable.test\\.example/thing}");
+    const count = async () => (await cluster.api.get(nodes, name)).status?.allocatable?.["test.example/thing"];
     await until("the node has them", async () => (await count()) === "2");
     const limits = { "test.example/thing": "2" };
-    await cluster.apply(pod("thing", { command: ["sleep", "1000"], resources: { limits } }));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/thing", "--timeout=30s");
+    await cluster.api.apply(pod("thing", { ...IDLE, resources: { limits } }));
+    await cluster.api.untilPodsReady("thing");
     const seen = await cluster.inPod(
       "thing",
       "echo $THINGS; test -c /dev/thing && head -c 3 /dev/thing | wc -c; test -s /thing/name && echo file",
     );
     expect(seen).toBe("b,a\n3\nfile\n");
     // A scheduler would not send it.
-    await cluster.apply(pod("late", { resources: { limits } }, { spec: { nodeName: name } }));
-    const reason = (): Promise<string> => cluster.kubectl("get", "pod", "late", "-o", "jsonpath={.status.phase} {.status.reason}");
+    await cluster.api.apply(pod("late", { resources: { limits } }, { spec: { nodeName: name } }));
+    const reason = (): Promise<string> => statusOf("late").then((status) => `${status.phase} ${status.reason}`);
     await until("the node refuses it", async () => (await reason()) === "Failed OutOftest.example/thing");
-    await cluster.kubectl("delete", "pod", "--all", "--now");
+    await cluster.api.deleteAll(pods);
     plugin.stop();
     await until("they are gone with their plugin", async () => (await count()) === "0");
   });
 
   test("have block devices, which keep what was written", async () => {
     const access = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "8Mi" } } };
-    await cluster.apply({
+    await cluster.api.apply({
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",
       metadata: { name: "disk" },
@@ -222,21 +222,21 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     const user = (name: string): object =>
       pod(
         name,
-        { command: ["sleep", "1000"], volumeDevices: [{ name: "disk", devicePath: "/dev/xvda" }] },
+        { ...IDLE, volumeDevices: [{ name: "disk", devicePath: "/dev/xvda" }] },
         { spec: { volumes: [{ name: "disk", persistentVolumeClaim: { claimName: "disk" } }] } },
       );
-    await cluster.apply(user("writer"));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/writer", "--timeout=30s");
+    await cluster.api.apply(user("writer"));
+    await cluster.api.untilPodsReady("writer");
     const size = "test -b /dev/xvda && wc -c < /dev/xvda";
     expect(await cluster.inPod("writer", `${size}; echo kept | dd of=/dev/xvda conv=fsync 2>/dev/null`)).toBe(`${8 * 1024 * 1024}\n`);
-    await cluster.kubectl("delete", "pod", "writer", "--now");
+    await cluster.api.delete(pods, "writer");
     const loops = (): string => execFileSync("losetup", ["--list", "--noheadings", "--output", "BACK-FILE"], { encoding: "utf8" });
     await until("its loop device is gone", async () => !loops().includes(cluster.directory));
-    await cluster.apply(user("reader"));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/reader", "--timeout=30s");
+    await cluster.api.apply(user("reader"));
+    await cluster.api.untilPodsReady("reader");
     expect(await cluster.inPod("reader", "head -c 5 /dev/xvda")).toBe("kept\n");
-    await cluster.kubectl("delete", "pod", "reader", "--now");
-    await cluster.kubectl("delete", "pvc", "disk");
+    await cluster.api.delete(pods, "reader");
+    await cluster.api.delete(persistentVolumeClaims, "disk");
     await until("nothing is left of it", async () => !loops().includes(cluster.directory));
   });
 
@@ -244,7 +244,7 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
     const shell = (script: string, resources = {}): object => ({ command: ["sh", "-c", script], resources });
     const missing = [{ name: "v", hostPath: { path: "/no/such/place", type: "Directory" } }];
     const once = { restartPolicy: "Never" };
-    await cluster.apply(
+    await cluster.api.apply(
       // Each process of the shell takes some of the memory.
       pod("forks", shell("f() { f | f & }; f; sleep 1000", { limits: { memory: "24Mi" } }), { spec: once }),
       pod("fills", shell("yes > /full; sleep 1000", { limits: { "ephemeral-storage": "8Mi", memory: "64Mi", cpu: "100m" } }), {
@@ -254,24 +254,24 @@ describe.skipIf(lacks(missing))("pods of a node", () => {
       pod("sourceless", { volumeMounts: [{ name: "v", mountPath: "/v" }] }, { spec: { volumes: missing } }),
       pod("writes", shell("echo first; while sleep 1; do yes 0123456789012345678901234567890123456789 | head -c 11000000; done")),
     );
-    const status = async (name: string) => JSON.parse(await cluster.kubectl("get", "pod", name, "-o", "json")).status;
-    const events = (name: string): Promise<string> =>
-      cluster.kubectl("get", "events", "--field-selector", `involvedObject.name=${name}`, "-o", "jsonpath={.items[*].message}");
-    await until("a fork bomb ends", async () => (await status("forks")).containerStatuses?.[0].state.terminated?.reason === "OOMKilled");
-    await until("who fills the disk is evicted", async () => (await status("fills")).reason === "Evicted");
+    const containerOf = async (name: string) => (await statusOf(name)).containerStatuses?.[0];
+    await until("a fork bomb ends", async () => (await containerOf("forks"))?.state?.terminated?.reason === "OOMKilled");
+    await until("who fills the disk is evicted", async () => (await statusOf("fills")).reason === "Evicted");
     await until(
       "a command that is missing crashes",
-      async () => (await status("nothing")).containerStatuses?.[0].state.waiting?.reason === "CrashLoopBackOff",
+      async () => (await containerOf("nothing"))?.state?.waiting?.reason === "CrashLoopBackOff",
     );
-    expect((await status("nothing")).containerStatuses[0].lastState.terminated).toMatchObject({ exitCode: 128, reason: "StartError" });
-    await until("a missing source is told", async () => (await events("sourceless")).includes("/no/such/place is not a directory"));
+    expect((await containerOf("nothing"))?.lastState?.terminated).toMatchObject({ exitCode: 128, reason: "StartError" });
+    await until("a missing source is told", async () =>
+      (await cluster.api.events("sourceless")).includes("/no/such/place is not a directory"),
+    );
     await until("the start of a long log is dropped", async () => {
-      const start = await cluster.kubectl("logs", "writes", "--limit-bytes=5");
+      const start = await cluster.api.log("writes", { limitBytes: "5" });
       return start !== "" && start !== "first";
     });
     expect((await cluster.kubectl("logs", "writes", "--tail=3")).length).toBeLessThan(200);
     const logs = execFileSync("find", [join(cluster.directory, "data/node"), "-path", "*writes*", "-name", "*.log*"], { encoding: "utf8" });
     expect(logs.trim().split("\n").length).toBeLessThanOrEqual(5);
-    await cluster.kubectl("delete", "pod", "--all", "--now");
+    await cluster.api.deleteAll(pods);
   });
 });

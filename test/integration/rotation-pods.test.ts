@@ -1,8 +1,9 @@
 // Pods on a node beside the master and on one that joined with a token call the API while both kinds of keys change.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { RESOURCES } from "../../src/kube/api/index.js";
 import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NODE, NodeCluster, pod } from "../kit/node-cluster.js";
+import { IDLE, missingForNodeCluster, NODE, NodeCluster, pod } from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -18,12 +19,12 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes with containers", () => {
   afterAll(() => cluster?.stop());
 
   test("follow both rotations, no pod is refused, and a node comes back with its old command", { timeout: 240_000 }, async () => {
-    const nodes = (await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
+    const nodes = await cluster.api.names(RESOURCES.nodes);
     const volumes = [{ name: "tools", hostPath: { path: join(cluster.directory, "bin") } }];
     const caller = { command: ["sh", "-c", CALLS], volumeMounts: [{ name: "tools", mountPath: "/tools" }] };
     const pods = nodes.map((_, i) => `caller-${i}`);
-    await cluster.apply(...nodes.map((nodeName, i) => pod(`caller-${i}`, caller, { spec: { nodeName, volumes } })));
-    const linesOf = async (name: string) => (await cluster.kubectl("logs", name)).trim().split("\n");
+    await cluster.api.apply(...nodes.map((nodeName, i) => pod(`caller-${i}`, caller, { spec: { nodeName, volumes } })));
+    const linesOf = async (name: string) => (await cluster.api.log(name)).trim().split("\n");
     const before = await Promise.all(
       pods.map((name) => until(`${name} is served`, async () => (await linesOf(name)).at(-1) === "served" && linesOf(name))),
     );
@@ -43,7 +44,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes with containers", () => {
 
     await cluster.lose("second");
     await cluster.recover("second");
-    await cluster.apply(pod("later", { command: ["sleep", "1000"] }, { spec: { nodeName: "second" } }));
+    await cluster.api.apply(pod("later", IDLE, { spec: { nodeName: "second" } }));
     await until("it runs a new pod", async () => (await cluster.inPod("later", "echo here")) === "here\n");
   });
 });

@@ -3,9 +3,20 @@ import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { EndpointSlice, Node } from "../../src/kube/api/index.js";
+import { type Node, RESOURCES } from "../../src/kube/api/index.js";
 import { lacks } from "../kit/needs.js";
-import { missingForNodeCluster, NO_ORDINARY_USER, NODE, NodeCluster, ordinaryUser, pod, WEB, WORLD } from "../kit/node-cluster.js";
+import {
+  IDLE,
+  missingForNodeCluster,
+  NO_ORDINARY_USER,
+  NODE,
+  NodeCluster,
+  ordinaryUser,
+  pod,
+  WEB,
+  WORLD,
+  webService,
+} from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
 
 /** Asks the name server that is its argument. */
@@ -20,21 +31,26 @@ const USERS = [
   { name: "an ordinary user", user, masters: 1, skip: missing ?? (user === undefined ? NO_ORDINARY_USER : undefined) },
 ];
 const get = (url: string): string => `wget -qO- http://${url}`;
+const { endpointSlices, ingresses, networkPolicies, nodes: NODES, pods, services } = RESOURCES;
+const GATEWAYS = "/apis/gateway.networking.k8s.io/v1";
 
 describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
   if (lacks(skip)) return test.skip("needs what this machine lacks: the run ends with the reason");
   let cluster: NodeCluster;
+  const specOf = async (service: string) => (await cluster.api.get(services, service)).spec;
+  const nodePortOf = async (service: string) => (await specOf(service)).ports?.[0]?.nodePort;
   beforeAll(async () => {
     cluster = await NodeCluster.start({ user, masters });
     const tools = { name: "tools", hostPath: { path: join(cluster.directory, "bin") } };
-    const client = { command: ["sleep", "10000"], volumeMounts: [{ name: "tools", mountPath: "/tools" }] };
-    await cluster.apply(
+    const client = { ...IDLE, volumeMounts: [{ name: "tools", mountPath: "/tools" }] };
+    await cluster.api.apply(
       pod("client", client, { spec: { volumes: [tools] } }),
-      pod("host", { command: ["sleep", "10000"] }, { spec: { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" } }),
+      pod("host", IDLE, { spec: { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" } }),
       pod("web", { ...WEB, ports: [{ containerPort: 8080, hostPort: 8088 }] }, { labels: { app: "web" } }),
     );
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
-    await cluster.kubectl("expose", "pod", "web", "--port=80", "--target-port=8080", "--type=NodePort");
+    await cluster.api.untilPodsReady("client", "host", "web");
+    await cluster.api.apply(webService("web", "web", { type: "NodePort" }));
+    await until("the service has its endpoint", async () => (await cluster.inPod("client", get("web"))) === "web\n");
   });
   afterAll(async () => {
     await cluster?.stop();
@@ -50,13 +66,13 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
   });
 
   test("gives containers the runtime's seccomp profile, unless they say otherwise", async () => {
-    const free = { securityContext: { seccompProfile: { type: "Unconfined" } }, command: ["sleep", "10000"] };
-    await cluster.apply(pod("free", free));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod/free", "--timeout=30s");
+    const free = { securityContext: { seccompProfile: { type: "Unconfined" } }, ...IDLE };
+    await cluster.api.apply(pod("free", free));
+    await cluster.api.untilPodsReady("free");
     const modeIn = async (name: string): Promise<string | undefined> =>
       /^Seccomp:\s(\d)$/m.exec(await cluster.inPod(name, "cat /proc/self/status"))?.[1];
     expect([await modeIn("client"), await modeIn("free")]).toEqual(["2", "0"]);
-    await cluster.kubectl("delete", "pod", "free", "--now");
+    await cluster.api.delete(pods, "free");
   });
 
   test("connects pods to the world, which sees the machine", async () => {
@@ -81,15 +97,17 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
 
   test("lets masters reach pods and services", async () => {
     for (const path of ["pods/web:8080", "services/web:80"])
-      expect(await cluster.kubectl("get", "--raw", `/api/v1/namespaces/default/${path}/proxy/index.html`), path).toBe("web\n");
+      expect(await cluster.api.text(`/api/v1/namespaces/default/${path}/proxy/index.html`), path).toBe("web\n");
   });
 
   test("carries out an Ingress, whose status says where", async () => {
     const backend = { service: { name: "web", port: { number: 80 } } };
     const rules = [{ host: "web.example", http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }];
-    await cluster.apply({ apiVersion: "networking.k8s.io/v1", kind: "Ingress", metadata: { name: "web" }, spec: { rules } });
-    const place = "jsonpath={.status.loadBalancer.ingress[0].ip}:{.status.loadBalancer.ingress[0].ports[0].port}";
-    const address = async (): Promise<string> => (await cluster.kubectl("get", "ingress", "web", "-o", place)).replace(/:$/, "");
+    await cluster.api.apply({ apiVersion: "networking.k8s.io/v1", kind: "Ingress", metadata: { name: "web" }, spec: { rules } });
+    const address = async (): Promise<string> => {
+      const { ip = "", ports } = (await cluster.api.get(ingresses, "web")).status?.loadBalancer?.ingress?.[0] ?? {};
+      return ports?.[0] === undefined ? ip : `${ip}:${ports[0].port}`;
+    };
     await until("it has an address", async () => (await address()) !== "");
     expect(await address()).toBe(user === 0 ? NODE : `${NODE}:8080`);
     const fetched = cluster.on("world", "busybox", "wget", "-qO-", "--header", "Host: web.example", `http://${await address()}`);
@@ -107,22 +125,23 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
         spec: { group, scope, versions, names: { kind, plural } },
       };
     };
-    await cluster.apply(
+    await cluster.api.apply(
       definition("HTTPRoute", "httproutes"),
       definition("GatewayClass", "gatewayclasses", "Cluster"),
       definition("Gateway", "gateways"),
       definition("ReferenceGrant", "referencegrants"),
     );
-    await until("the class is there", () => cluster.kubectl("get", "gatewayclass", "trimast", "-o", "name").catch(() => ""));
+    await until("the class is there", () => cluster.api.text(`${GATEWAYS}/gatewayclasses/trimast`));
     const object = (kind: string, name: string, spec: object) => ({ apiVersion: `${group}/v1`, kind, metadata: { name }, spec });
     const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
     const backendRefs = [{ name: "web", port: 80 }];
-    await cluster.apply(
+    await cluster.api.apply(
       object("Gateway", "first", { gatewayClassName: "trimast", listeners }),
       object("Gateway", "second", { gatewayClassName: "trimast", listeners }),
       object("HTTPRoute", "web", { parentRefs: [{ name: "first" }, { name: "second" }], rules: [{ backendRefs }] }),
     );
-    const address = (name: string) => cluster.kubectl("get", "gateway", name, "-o", "jsonpath={.status.addresses[0].value}");
+    const address = async (name: string): Promise<string> =>
+      JSON.parse(await cluster.api.text(`${GATEWAYS}/namespaces/default/gateways/${name}`)).status?.addresses?.[0]?.value ?? "";
     await until("both have an address", async () => (await address("first")) !== "" && (await address("second")) !== "");
     expect(await address("first")).toBe(NODE);
     const url = user === 0 ? `http://${NODE}` : `http://${NODE}:8080`;
@@ -140,9 +159,7 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
   });
 
   test("carries services and ports of the machine, from everywhere", async () => {
-    const [ip = "", port = ""] = (
-      await cluster.kubectl("get", "service", "web", "-o", "jsonpath={.spec.clusterIP} {.spec.ports[0].nodePort}")
-    ).split(" ");
+    const [ip = "", port] = [(await specOf("web")).clusterIP, await nodePortOf("web")] as const;
     await until("the service has its endpoint", async () => (await cluster.inPod("client", get(ip))) === "web\n");
     // A pod reaches itself too.
     for (const from of ["client", "host", "web"])
@@ -156,8 +173,8 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
   });
 
   test("asks a service's own address only where the machine's packet filter carries it", async () => {
-    await cluster.kubectl("expose", "pod", "web", "--name=inner", "--port=80", "--target-port=8080");
-    const ip = await cluster.kubectl("get", "service", "inner", "-o", "jsonpath={.spec.clusterIP}");
+    await cluster.api.apply(webService("inner", "web"));
+    const ip = (await specOf("inner")).clusterIP;
     const nft = (...args: readonly string[]): Promise<string> => cluster.on("node", "nft", ...args);
     await cluster.on("node", "ip", "route", "replace", "default", "via", WORLD);
     await nft("add", "table", "ip", "leaving");
@@ -168,23 +185,22 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     expect(await nft("list", "table", "ip", "leaving")).toContain("packets 0");
     await nft("delete", "table", "ip", "leaving");
     await cluster.on("node", "ip", "route", "delete", "default");
-    await cluster.kubectl("delete", "service", "inner");
+    await cluster.api.delete(services, "inner");
   });
 
   test("passes datagrams on, at node ports and balancers' addresses", async () => {
-    const slices = ["get", "endpointslices", "-n", "kube-system", "-l", "kubernetes.io/service-name=kube-dns", "-o", "json"];
-    const { items } = JSON.parse(await cluster.kubectl(...slices)) as { readonly items: readonly [EndpointSlice] };
-    const { endpoints, ports } = items[0];
+    const [slice] = await cluster.api.list(endpointSlices, { labelSelector: "kubernetes.io/service-name=kube-dns" }, "kube-system");
+    const { endpoints, ports } = slice ?? {};
     const metadata = { name: "names", labels: { "kubernetes.io/service-name": "names" } };
     const port = ports?.find(({ protocol }) => protocol === "UDP")?.port;
-    await cluster.apply(
+    await cluster.api.apply(
       { apiVersion: "v1", kind: "Service", metadata, spec: { type: "LoadBalancer", ports: [{ port: 5353, protocol: "UDP" }] } },
       {
         ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", metadata, addressType: "IPv4", endpoints },
         ports: [{ name: "", port, protocol: "UDP" }],
       },
     );
-    const nodePort = await cluster.kubectl("get", "service", "names", "-o", "jsonpath={.spec.ports[0].nodePort}");
+    const nodePort = await nodePortOf("names");
     const ask = (from: "node" | "world", server: string): Promise<string> =>
       cluster.on(from, process.execPath, "-e", ASK, server).catch(String);
     for (const [from, server] of [
@@ -194,7 +210,7 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
       ["node", `[::1]:${nodePort}`],
     ] as const)
       await until(`${from} reaches ${server}`, async () => (await ask(from, server)) === "10.96.0.1\n");
-    await cluster.kubectl("delete", "service", "names");
+    await cluster.api.delete(services, "names");
   });
 
   test("gives balancers the machine's address while they are there", async () => {
@@ -204,29 +220,29 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
       metadata: { name },
       spec: { type: "LoadBalancer", selector: { app: "web" }, ports: [{ port: 90, targetPort: 8080 }] },
     });
-    await cluster.apply(balancer("public"));
-    const address = (name: string): Promise<string> =>
-      cluster.kubectl("get", "service", name, "-o", "jsonpath={.status.loadBalancer.ingress[0].ip}");
+    await cluster.api.apply(balancer("public"));
+    const address = async (name: string): Promise<string> =>
+      (await cluster.api.get(services, name)).status?.loadBalancer?.ingress?.[0]?.ip ?? "";
     await until("it has an address", async () => (await address("public")) === NODE);
     const url = `http://${NODE}:${user === 0 ? 90 : 8090}`;
     await until("it is printed", async () => (await cluster.trimast("open", "svc/public").catch(() => "")) === `${url}\n`);
     for (const from of ["node", "world"] as const) expect(await cluster.on(from, "busybox", "wget", "-qO-", url), from).toBe("web\n");
     expect(await cluster.inPod("client", get(`${NODE}:90`))).toBe("web\n");
-    const onlyFrom = (range: string): Promise<string> =>
-      cluster.kubectl("patch", "service", "public", "-p", JSON.stringify({ spec: { loadBalancerSourceRanges: [range] } }));
+    const onlyFrom = (range: string): Promise<void> =>
+      cluster.api.patch(services, "public", { spec: { loadBalancerSourceRanges: [range] } });
     const ask = (): Promise<string> => cluster.on("world", "sh", "-c", `timeout 1 busybox wget -qO- ${url} || true`);
     await onlyFrom("192.0.2.0/24");
     await until("others are kept out", async () => (await ask()) === "");
     await onlyFrom(`${WORLD}/32`);
     await until("those in the range get in", async () => (await ask()) === "web\n");
     // The port is taken until the first one goes.
-    await cluster.apply(balancer("second"));
+    await cluster.api.apply(balancer("second"));
     const why = `something else uses ${user === 0 ? "it" : 8090}`;
     await until("it is said why", async () => (await cluster.kubectl("describe", "service", "second")).includes(why));
     expect(await address("second")).toBe("");
-    await cluster.kubectl("delete", "service", "public");
+    await cluster.api.delete(services, "public");
     await until("the second one has it", async () => (await address("second")) === NODE);
-    await cluster.kubectl("patch", "service", "second", "-p", '{"spec":{"type":"ClusterIP"}}');
+    await cluster.api.patch(services, "second", { spec: { type: "ClusterIP" } });
     await until("the address is taken back", async () => (await address("second")) === "");
     await expect(cluster.on("world", "busybox", "wget", "-qO-", url)).rejects.toThrow(/refused/);
   });
@@ -236,27 +252,26 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     expect(JSON.parse(await ask("10256/healthz"))).toMatchObject({ healthy: true, nodeEligible: true });
     const spec = { type: "LoadBalancer", loadBalancerClass: "example.com/none", externalTrafficPolicy: "Local", selector: { app: "web" } };
     const ports = [{ port: 80, targetPort: 8080 }];
-    await cluster.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "near" }, spec: { ...spec, ports } });
-    const port = await cluster.kubectl("get", "service", "near", "-o", "jsonpath={.spec.healthCheckNodePort}");
+    await cluster.api.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "near" }, spec: { ...spec, ports } });
+    const port = `${(await specOf("near")).healthCheckNodePort}`;
     await until("it has an endpoint", async () => (await ask(port)).includes('"localEndpoints": 1'));
-    await cluster.kubectl("delete", "service", "near");
+    await cluster.api.delete(services, "near");
   });
 
   test("leaves a balancer to the controller that writes another address", async () => {
     const spec = { type: "LoadBalancer", selector: { app: "web" }, ports: [{ port: 91, targetPort: 8080 }] };
-    await cluster.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "taken" }, spec });
-    const status = async () => JSON.parse(await cluster.kubectl("get", "service", "taken", "-o", "json")).status;
-    await until("it has the machine's address", async () => (await status()).loadBalancer.ingress?.[0].ip === NODE);
+    await cluster.api.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "taken" }, spec });
+    const status = async () => (await cluster.api.get(services, "taken")).status ?? {};
+    await until("it has the machine's address", async () => (await status()).loadBalancer?.ingress?.[0]?.ip === NODE);
     const elsewhere = { ingress: [{ ip: "192.0.2.80" }] };
-    const patch = JSON.stringify({ status: { loadBalancer: elsewhere } });
-    await cluster.kubectl("patch", "service", "taken", "--subresource=status", "-p", patch);
+    await cluster.api.patch(services, "taken/status", { status: { loadBalancer: elsewhere } });
     await until("the machine lets go of it", async () => (await status()).conditions === undefined);
     expect((await status()).loadBalancer).toMatchObject(elsewhere);
-    await cluster.kubectl("delete", "service", "taken");
+    await cluster.api.delete(services, "taken");
   });
 
   test("gives its nodes what a cloud would, and leaves those of a cloud alone", async () => {
-    const nodes = async (): Promise<readonly Node[]> => JSON.parse(await cluster.kubectl("get", "nodes", "-o", "json")).items;
+    const nodes = (): Promise<readonly Node[]> => cluster.api.list(NODES);
     const find = async (name: string) => (await nodes()).find(({ metadata }) => metadata.name === name);
     const own = (await nodes())[0]?.metadata.name ?? "";
     await until("it has an id", async () => (await find(own))?.spec?.providerID === `trimast://${own}`);
@@ -266,12 +281,12 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     const taints = [{ key: "node.cloudprovider.kubernetes.io/uninitialized", effect: "NoSchedule" }];
     const status = { nodeInfo: { ...(await find(own))?.status?.nodeInfo } };
     const silent = (name: string, spec: object) => ({ apiVersion: "v1", kind: "Node", metadata: { name }, spec, status });
-    await cluster.apply(silent("cloudy", { taints }), silent("former", {}));
+    await cluster.api.apply(silent("cloudy", { taints }), silent("former", {}));
     await until("the former one is deleted", async () => (await find("former")) === undefined);
     const cloudy = await find("cloudy");
     expect(cloudy?.spec?.taints).toContainEqual(taints[0]);
     expect(cloudy?.spec?.providerID).toBeUndefined();
-    await cluster.kubectl("delete", "node", "cloudy");
+    await cluster.api.delete(NODES, "cloudy");
   });
 
   test("enforces network policies while there are some", async () => {
@@ -285,17 +300,17 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     });
     const friends = { from: [{ podSelector: { matchLabels: { role: "friend" } } }], ports: [{ port: 8080 }] };
     const names = { egress: [{ to: [{ podSelector: { matchLabels: { app: "web" } } }] }], policyTypes: ["Egress"] };
-    await cluster.apply(policy("web", { podSelector: { matchLabels: { app: "web" } }, ingress: [friends] }));
+    await cluster.api.apply(policy("web", { podSelector: { matchLabels: { app: "web" } }, ingress: [friends] }));
     await until("strangers are shut out", async () => !(await reach("client", "web")));
     // The node itself, and the pod by its own service.
     for (const from of ["host", "web"]) expect(await reach(from, "web.default.svc.cluster.local"), from).toBe(true);
-    await cluster.kubectl("label", "pod", "client", "role=friend");
+    await cluster.api.patch(pods, "client", { metadata: { labels: { role: "friend" } } });
     await until("friends get in", () => reach("client", "web"));
     expect(await reach("client", `${WORLD}/hostname`)).toBe(true);
-    await cluster.apply(policy("client", { podSelector: { matchLabels: { role: "friend" } }, ...names }));
+    await cluster.api.apply(policy("client", { podSelector: { matchLabels: { role: "friend" } }, ...names }));
     await until("the world is out of reach", async () => !(await reach("client", `${WORLD}/hostname`)));
     expect(await reach("client", "web")).toBe(true);
-    await cluster.kubectl("delete", "networkpolicies", "--all");
+    await cluster.api.deleteAll(networkPolicies);
     await until("all is open again", () => reach("client", `${WORLD}/hostname`));
   });
 });
@@ -309,16 +324,16 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
   beforeAll(async () => {
     cluster = await NodeCluster.start({ up: ["--listen", NODE] });
     await cluster.join("second", second, { isBehindRouter });
+    const nodes = await cluster.api.names(NODES);
+    await cluster.api.apply(...nodes.map((nodeName, i) => pod(`web-${i}`, WEB, { labels: { app: `web-${i}` }, spec: { nodeName } })));
+    await cluster.api.untilPodsReady("web-0", "web-1");
+    await cluster.api.apply(webService("web-0", "web-0"), webService("web-1", "web-1"));
   });
   afterAll(() => cluster?.stop());
 
   test("reach each other's pods, by address, service and name, and the API", async () => {
-    const nodes = (await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
-    await cluster.apply(...nodes.map((nodeName, i) => pod(`web-${i}`, WEB, { labels: { app: `web-${i}` }, spec: { nodeName } })));
-    await cluster.kubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=30s");
     for (const i of [0, 1]) {
-      await cluster.kubectl("expose", "pod", `web-${i}`, "--port=80", "--target-port=8080");
-      const address = await cluster.kubectl("get", "pod", `web-${i}`, "-o", "jsonpath={.status.podIP}");
+      const address = (await cluster.api.get(pods, `web-${i}`)).status.podIP;
       const from = `web-${1 - i}`;
       expect(await cluster.inPod(from, get(`${address}:8080`))).toBe(`web-${i}\n`);
       await until("names are known", async () => (await cluster.inPod(from, get(`web-${i}`))) === `web-${i}\n`);
@@ -327,20 +342,20 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
     }
     // The second machine has no more rights than its token gave it.
     const spec = { podSelector: { matchLabels: { app: "web-1" } }, policyTypes: ["Ingress"] };
-    await cluster.apply({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "shut" }, spec });
+    await cluster.api.apply({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "shut" }, spec });
     const isOpen = async (): Promise<boolean> => (await cluster.inPod("web-0", "timeout 1 wget -qO- http://web-1")) === "web-1\n";
     await until("policies hold there too", async () => !(await isOpen()));
-    await cluster.kubectl("delete", "networkpolicy", "shut");
+    await cluster.api.delete(networkPolicies, "shut");
     await until("it is open again", isOpen);
   });
 
   test("carry packets of every size, whoever sends them", async () => {
-    const addresses = (await cluster.kubectl("get", "pods", "-o", "jsonpath={.items[*].status.podIP}")).split(" ");
+    const addresses = (await cluster.api.list(pods)).map(({ status }) => status.podIP);
     await cluster.inPod("web-1", "cd /tmp && yes | head -c 3000000 > large");
     expect(await cluster.inPod("web-0", `${get(`${addresses[1]}:8080/large`)} | wc -c`)).toBe("3000000\n");
     // The other node's own server of names.
-    const place = "jsonpath={.items[0].endpoints[0].addresses[0]}:{.items[0].ports[?(@.name=='dns')].port}";
-    const server = await cluster.kubectl("get", "endpointslices", "-n", "kube-system", "-o", place);
+    const [slice] = await cluster.api.list(endpointSlices, {}, "kube-system");
+    const server = `${slice?.endpoints?.[0]?.addresses[0]}:${slice?.ports?.find(({ name }) => name === "dns")?.port}`;
     const ask = `const dns = new (require("dns").Resolver)(); dns.setServers([process.argv[1]]);
       dns.resolve4("web-1.default.svc.cluster.local", (error, found) => console.log(error ?? found.length))`;
     expect(await cluster.on("second", process.execPath, "-e", ask, server)).toBe("1\n");
@@ -348,8 +363,8 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
       for (const from of ["node", "second"])
         expect(await cluster.on(from, "busybox", "wget", "-qO-", `http://${address}:8080`)).toBe(`web-${i}\n`);
     // A machine passes on what arrives for a pod of the other one.
-    await cluster.kubectl("expose", "pod", "web-1", "--name=open", "--port=80", "--target-port=8080", "--type=NodePort");
-    const port = await cluster.kubectl("get", "service", "open", "-o", "jsonpath={.spec.ports[0].nodePort}");
+    await cluster.api.apply(webService("open", "web-1", { type: "NodePort" }));
+    const port = (await cluster.api.get(services, "open")).spec.ports?.[0]?.nodePort;
     const outside = (): Promise<string> => cluster.on("world", "busybox", "wget", "-qO-", `http://${NODE}:${port}`).catch(() => "");
     await until("the port is open", async () => (await outside()) === "web-1\n");
     const tunnel = await cluster.on("second", "sh", "-c", "ip -o link show type vxlan");
@@ -358,11 +373,11 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
   });
 
   test("serve with certificates of the cluster, which the API verifies", async () => {
-    const nodes = (await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")).split(" ");
-    const marked = "jsonpath={.metadata.annotations['trimast\\.dev/serving-certificate']}";
+    const nodes = await cluster.api.names(NODES);
+    const markOf = async (name: string) => (await cluster.api.get(NODES, name)).metadata.annotations?.["trimast.dev/serving-certificate"];
     for (const name of nodes) {
-      await until(`${name} has its certificate`, async () => (await cluster.kubectl("get", "node", name, "-o", marked)) === "cluster");
-      expect(await cluster.kubectl("get", "--raw", `/api/v1/nodes/${name}/proxy/healthz`)).toBe("ok");
+      await until(`${name} has its certificate`, async () => (await markOf(name)) === "cluster");
+      expect(await cluster.api.text(`/api/v1/nodes/${name}/proxy/healthz`)).toBe("ok");
     }
     const program = `require("tls").connect({ host: "${second}", port: 10250, rejectUnauthorized: false }, function () {
       const { issuer, subjectAltName } = this.getPeerX509Certificate(); console.log(issuer, subjectAltName); this.destroy(); })`;

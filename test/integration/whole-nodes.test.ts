@@ -4,7 +4,9 @@ import { closeSync, cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmS
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
+import { RESOURCES } from "../../src/kube/api/index.js";
 import { selfSigned } from "../../src/lib/pki/index.js";
+import { MachineApi } from "../kit/machine-api.js";
 import { Lan } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { missingForNodeCluster, pod, WEB } from "../kit/node-cluster.js";
@@ -27,15 +29,17 @@ spec:
 describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
   let directory = "";
   let lan: Lan;
+  let api: MachineApi;
   const nodes = new Map<Name, ChildProcess>();
   const cwd = () => ({ cwd: directory });
   const rootOf = (name: Name): string => join(directory, name, "node");
   const kubectl = (...args: readonly string[]) => lan.run("m1", ["kubectl", "--kubeconfig", "certs/kubeconfig", ...args], cwd());
-  const apply = (...items: readonly object[]): Promise<string> => {
-    writeFileSync(join(directory, "objects.json"), JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-    return kubectl("apply", "-f", "objects.json");
+  const apply = (...objects: readonly object[]): Promise<void> => api.apply(...objects);
+  const addressesOf = async (object: string): Promise<string> => {
+    const [kind, name = ""] = object.split("/");
+    const { status } = kind === "service" ? await api.get(RESOURCES.services, name) : await api.get(RESOURCES.ingresses, name);
+    return (status?.loadBalancer?.ingress ?? []).map(({ ip }) => ip).join(" ");
   };
-  const addressesOf = (object: string) => kubectl("get", object, "-o", "jsonpath={.status.loadBalancer.ingress[*].ip}");
   const hasAddresses = (object: string, ...addresses: readonly string[]) =>
     until(`${object} has ${addresses.join()}`, async () => (await addressesOf(object)) === addresses.join(" "));
   const fetchPage = (url: string) => lan.run("desk", ["timeout", "2", "busybox", "wget", "-qO-", url], cwd());
@@ -71,6 +75,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
     lan = new Lan(directory);
     for (const name of NAMES) lan.add(name, ADDRESSES[name]);
     lan.add("desk", "10.78.0.50");
+    api = new MachineApi((command) => lan.inside("m1", command), join(directory, "certs/kubeconfig"));
     writeFileSync(join(directory, "c.yaml"), CONFIG);
     writeFileSync(join(directory, "image.tar"), testImage());
     await lan.trimast("desk", ["certs", "--config", "c.yaml", "--out", "certs"], cwd());
@@ -89,6 +94,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
   afterAll(async () => {
     await Promise.all(NAMES.map(disconnect));
     for (const name of NAMES) if (existsSync(rootOf(name))) clear(name);
+    await api.close();
     await lan.close();
     rmSync(directory, { recursive: true, force: true });
   });
@@ -103,12 +109,12 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
       return [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec }, pod(name, writer, { spec: place })];
     });
     await apply(...objects);
-    const folderOf = async (name: Name) =>
-      join(rootOf(name), name, "claims", await kubectl("get", "pvc", name, "-o", "jsonpath={.spec.volumeName}"));
+    const claimOf = (name: Name) => api.get(RESOURCES.persistentVolumeClaims, name);
+    const folderOf = async (name: Name) => join(rootOf(name), name, "claims", (await claimOf(name)).spec?.volumeName ?? "");
     for (const name of NAMES)
       await until(`${name} has written`, async () => readFileSync(join(await folderOf(name), "file"), "utf8") === `${name}\n`);
-    await kubectl("patch", "pvc", "m2", "-p", '{"spec":{"resources":{"requests":{"storage":"2Mi"}}}}');
-    await until("it has grown", async () => (await kubectl("get", "pvc", "m2", "-o", "jsonpath={.status.capacity.storage}")) === "2Mi");
+    await api.patch(RESOURCES.persistentVolumeClaims, "m2", { spec: { resources: { requests: { storage: "2Mi" } } } });
+    await until("it has grown", async () => (await claimOf("m2")).status?.capacity?.["storage"] === "2Mi");
     const folder = await folderOf("m2");
     await kubectl("delete", "pod/m2", "pvc/m2");
     await until("the folder is gone", () => !existsSync(folder));
@@ -185,14 +191,14 @@ describe.skipIf(lacks(missingForNodeCluster()))("nodes on two machines", () => {
   test("a node ends with its parent's channel and leaves its pods; a dead node's address leaves, and kubectl top goes on", async () => {
     showLogs();
     await apply(pod("stays", WEB, { spec: { nodeName: "m1" } }));
-    await kubectl("wait", "--for=condition=Ready", "pod/stays", "--timeout=30s");
-    const address = await kubectl("get", "pod", "stays", "-o", "jsonpath={.status.podIP}");
+    await api.untilPodsReady("stays");
+    const address = (await api.get(RESOURCES.pods, "stays")).status.podIP;
     expect(await disconnect("m1")).toBe(0);
     expect(await lan.run("m1", ["busybox", "wget", "-qO-", `http://${address}:8080`], cwd())).toBe("stays\n");
     // The node controller would write this after 50 s.
     await kubectl("patch", "node", "m1", "--subresource=status", "-p", '{"status":{"conditions":[{"type":"Ready","status":"Unknown"}]}}');
     await hasAddresses("service/web", B);
-    if ((await kubectl("get", "ingress", "-o", "name")) !== "") await hasAddresses("ingress/web", B);
+    if ((await api.names(RESOURCES.ingresses)).length > 0) await hasAddresses("ingress/web", B);
     await until("m2 is measured", async () => (await kubectl("top", "nodes", "m2")).includes("m2 "));
 
     expect(() => clear("m2")).toThrow(/still runs/);

@@ -3,7 +3,9 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpat
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { RESOURCES } from "../../src/kube/api/index.js";
 import { missingForContainers, testImage } from "../node/containers/machine.js";
+import { MachineApi } from "./machine-api.js";
 import { Lan, missingForMachines } from "./machines.js";
 import { missingUnless } from "./missing.js";
 import { until } from "./until.js";
@@ -67,6 +69,8 @@ function kill(pid: number): void {
 export class NodeCluster {
   readonly directory = mkdtempSync(join(tmpdir(), "trimast-cluster-"));
   readonly #lan = new Lan(this.directory);
+  /** Much cheaper than `kubectl`, where that is not the subject. */
+  readonly api = new MachineApi((command) => this.inside(...command), this.kubeconfig);
   readonly #user: number;
   #world: ChildProcess | undefined;
   /** By the name of their machine. */
@@ -103,14 +107,14 @@ export class NodeCluster {
     await cluster.trimast("up", "--detach", ...size, "--runtime", "containers", "--images", ...files, ...up);
     const [program = "", ...args] = cluster.#lan.inside("world", ["busybox", "httpd", "-f", "-p", "80", "-h", "/etc"]);
     cluster.#world = spawn(program, args, { stdio: "ignore" });
-    await until("there is an account for pods", () => cluster.kubectl("get", "serviceaccount", "default").catch(() => false));
+    await until("there is an account for pods", () => cluster.api.get(RESOURCES.serviceAccounts, "default"));
     return cluster;
   }
   async stop(): Promise<void> {
     this.#world?.kill();
     // A node that leaves keeps its containers.
     if (this.#joined.size > 0) {
-      await this.kubectl("delete", "pods", "--all", "--now");
+      await this.api.deleteAll(RESOURCES.pods);
       // Those beside the masters come later.
       const isMounted = (line: string): boolean => line.includes(`${this.directory}/`) && !line.includes(`${this.directory}/data/`);
       await until("volumes are gone", async () => !readFileSync("/proc/mounts", "utf8").split("\n").some(isMounted));
@@ -121,6 +125,7 @@ export class NodeCluster {
       child.kill();
       await gone;
     }
+    await this.api.close();
     await this.trimast("down");
     await until(
       "its processes are gone",
@@ -157,10 +162,8 @@ export class NodeCluster {
   async #startNode(name: string, command: readonly string[]): Promise<void> {
     const [program = "", ...args] = command;
     this.#joined.set(name, { command, child: spawn(program, args, { stdio: "ignore" }) });
-    const isReady = async (): Promise<boolean> =>
-      (await this.kubectl("get", "nodes", name, "--no-headers").catch(() => "")).includes(" Ready");
     const child = this.#joined.get(name)?.child as ChildProcess;
-    await until(`${name} is ready`, async () => hasEnded(child) || (await isReady()));
+    await until(`${name} is ready`, async () => hasEnded(child) || (await this.api.isReady(RESOURCES.nodes, name)));
     if (hasEnded(child)) throw new Error(`the node ${name} ended with ${child.exitCode}`);
   }
   get kubeconfig(): string {
@@ -180,8 +183,9 @@ export class NodeCluster {
   }
   /** Both outputs of a shell's command in a pod, also of one that fails. */
   inPod(pod: string, command: string): Promise<string> {
-    return this.kubectl("exec", pod, "--", "sh", "-c", `exec 2>&1; ${command}; true`);
+    return this.api.exec(pod, "sh", "-c", `exec 2>&1; ${command}; true`);
   }
+  /** Through kubectl; `api.apply` is cheaper. */
   apply(...objects: readonly object[]): Promise<string> {
     const file = join(this.directory, "objects.json");
     writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }));
@@ -205,6 +209,15 @@ export const pod = (name: string, container: object, more: { readonly labels?: o
     ...more.spec,
   },
 });
+/** A service for the pods with the label `app`, whose port 80 leads to that of `WEB`. */
+export const webService = (name: string, app: string, spec: object = {}): object => ({
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name },
+  spec: { selector: { app }, ports: [{ port: 80, targetPort: 8080 }], ...spec },
+});
+/** A container that does nothing. A bare `sleep` ignores SIGTERM as process 1, and each deletion would wait 2 s for SIGKILL. */
+export const IDLE = { command: ["sh", "-c", "trap exit TERM; sleep 10000 & wait"] };
 /** A container that serves the pod's name on port 8080. */
 export const WEB = {
   command: ["sh", "-c", "cd /tmp && hostname > index.html && exec httpd -f -p 8080"],
