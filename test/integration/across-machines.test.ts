@@ -3,13 +3,17 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { RESOURCES } from "../../src/kube/api/index.js";
+import { MachineApi } from "../kit/machine-api.js";
 import { canMakeMachines, Lan, missingForMachines } from "../kit/machines.js";
+import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 
 const SHARED = "10.77.0.100";
 const addressOf = (name: string): string => `10.77.0.${name.slice(1)}`;
 const CLIENT = "certs/etcd";
+const HANDOVER = "handing over the leadership";
 
 const configOf = (masters: readonly string[]): string => `apiVersion: trimast.dev/v1alpha1
 kind: Cluster
@@ -24,9 +28,10 @@ ${masters.map((m) => `    - { name: ${m}, client: "${addressOf(m)}:2379", peer: 
 const possible = canMakeMachines();
 if (!possible) console.warn("skipped: masters on several machines need root on Linux, and `ip`");
 
-describe.skipIf(lacks(missingForMachines()))("masters on three machines", () => {
+describe.skipIf(lacks(missingForMachines(), missingProgram("curl")))("masters on three machines", () => {
   let directory = "";
   let lan: Lan;
+  let api: MachineApi;
   const cwd = () => ({ cwd: directory });
   const write = (name: string, text: string): void => writeFileSync(join(directory, name), text);
   const kubectl = (...args: readonly string[]) => lan.run("desk", ["kubectl", "--kubeconfig", "certs/kubeconfig", ...args], cwd());
@@ -34,8 +39,8 @@ describe.skipIf(lacks(missingForMachines()))("masters on three machines", () => 
     const secure = ["--cacert", `${CLIENT}-ca.crt`, "--cert", `${CLIENT}-client.crt`, "--key", `${CLIENT}-client.key`];
     return lan.run("desk", ["etcdctl", "--endpoints", `https://${addressOf(by)}:2379`, ...secure, ...args], cwd());
   };
-  const status = async (on: string) =>
-    JSON.parse(await lan.trimast(on, ["status", "-o", "json", "--data-dir", on], cwd())) as {
+  const status = async (on: string, dataDir = on) =>
+    JSON.parse(await lan.trimast(on, ["status", "-o", "json", "--data-dir", dataDir], cwd())) as {
       readonly quorum: { readonly members: number; readonly up: number; readonly leader: string | null };
       readonly members: readonly { readonly name: string; readonly state: string; readonly role: string | null }[];
     };
@@ -46,11 +51,14 @@ describe.skipIf(lacks(missingForMachines()))("masters on three machines", () => 
   const copyCertificates = (name: string): void => cpSync(join(directory, "certs", name), join(directory, name), { recursive: true });
   const startMaster = (name: string, config: string, ...more: readonly string[]): void =>
     lan.start(name, name, ["master", "--config", config, "--name", name, "--data-dir", name, ...more], cwd());
-  const allAreUp = (on: string) =>
-    until(`${on} sees three masters`, async () => (await status(on)).quorum.up === 3 && (await status(on)).quorum.leader !== null);
+  const allAreUp = (on: string, dataDir = on): Promise<string> =>
+    until(`${on} sees three masters and a leader`, async () => {
+      const { up, leader } = (await status(on, dataDir)).quorum;
+      return up === 3 && leader !== null && leader;
+    });
   async function deploy(name: string): Promise<void> {
     await until(`${name} is created`, async () => (await kubectl("create", "deployment", name, "--image=web", "--replicas=3")) !== "");
-    await until(`${name} is ready`, async () => (await kubectl("get", "deployment", name)).includes("3/3"));
+    await until(`${name} is ready`, async () => (await api.get(RESOURCES.deployments, name)).status?.readyReplicas === 3);
   }
 
   beforeAll(() => {
@@ -58,9 +66,11 @@ describe.skipIf(lacks(missingForMachines()))("masters on three machines", () => 
     lan = new Lan(directory);
     for (const name of ["m1", "m2", "m3", "m4"]) lan.add(name, addressOf(name));
     lan.add("desk", "10.77.0.50");
+    api = new MachineApi((command) => lan.inside("desk", command), join(directory, "certs/kubeconfig"));
     write("c.yaml", configOf(["m1", "m2", "m3"]));
   });
   afterAll(async () => {
+    await api.close();
     await lan.close();
     rmSync(directory, { recursive: true, force: true });
   });
@@ -146,6 +156,45 @@ describe.skipIf(lacks(missingForMachines()))("masters on three machines", () => 
   });
 
   test("machines that shut down together do not wait for each other", async () => {
-    await Promise.all(["m1", "m2", "m4"].map((name) => lan.kill(name, "SIGTERM")));
+    const names = ["m1", "m2", "m4"];
+    const codes = await Promise.all(names.map((name) => lan.kill(name, "SIGTERM")));
+    expect(codes.filter((code) => code !== undefined && code !== 0)).toEqual([]);
+
+    // The order of such stops is a race, so the two cases for a leader are played one by one. No timeout ends a leadership meanwhile.
+    write("stores.yaml", `${configOf(names)}  store: { electionTimeout: 50s }\n`);
+    await lan.trimast("desk", ["certs", "--config", "stores.yaml", "--out", "stores"], cwd());
+    const dataDir = (name: string) => ["--data-dir", `stores/${name}`];
+    for (const name of names)
+      lan.start(`store-${name}`, name, ["master", "--config", "stores.yaml", "--name", name, "--roles", "store", ...dataDir(name)], cwd());
+    const stop = async (name: string): Promise<string> => {
+      expect(await lan.kill(`store-${name}`, "SIGTERM")).toBe(0);
+      return lan.log(`store-${name}`);
+    };
+    const first = await allAreUp("m1", "stores/m1");
+    // After a write, the leader knows a follower that keeps up.
+    await until("a write is acknowledged", () => lan.trimast(first, ["kv", "put", "a", "b", ...dataDir(first)], cwd()));
+    expect(await stop(first), "a leader whose followers still run").toContain(HANDOVER);
+
+    const [one = "", other = ""] = names.filter((name) => name !== first);
+    const leader = await until("another one leads", async () => {
+      const { leader } = (await status(one, `stores/${one}`)).quorum;
+      return (leader === one || leader === other) && leader;
+    });
+    expect(await stop(leader === one ? other : one), "a follower").not.toContain(HANDOVER);
+    const metrics = [
+      "curl",
+      "-sS",
+      "--cacert",
+      "stores/etcd-ca.crt",
+      "--cert",
+      "stores/etcd-client.crt",
+      "--key",
+      "stores/etcd-client.key",
+    ];
+    await until("it still leads, and has lost its links", async () => {
+      const page = await lan.run("desk", [...metrics, `https://${addressOf(leader)}:2379/metrics`], cwd());
+      return /^etcd_server_is_leader 1$/m.test(page) && !/^etcd_network_active_peers\S* 1$/m.test(page);
+    });
+    expect(await stop(leader), "a leader whose followers have stopped").not.toContain(HANDOVER);
   });
 });

@@ -1,4 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { has } from "./etcd.js";
@@ -112,13 +113,12 @@ export class Lan {
     closeSync(file);
     this.#running.set(what, { child, log });
   }
-  async kill(what: string, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
-    const running = this.#running.get(what);
+  /** Resolves with the exit code: null if a signal ended it, undefined if it was not started. */
+  async kill(what: string, signal: NodeJS.Signals = "SIGKILL"): Promise<number | null | undefined> {
+    const { child } = this.#running.get(what) ?? {};
     this.#running.delete(what);
-    if (running === undefined || running.child.exitCode !== null || running.child.signalCode !== null) return;
-    const gone = new Promise((done) => running.child.once("exit", done));
-    running.child.kill(signal);
-    await gone;
+    if (child?.exitCode === null && child.signalCode === null && child.kill(signal)) await once(child, "exit");
+    return child?.exitCode;
   }
   /** The end of what it said. */
   log(what: string): string {

@@ -512,6 +512,7 @@ export class StoreMember {
     if (!this.isLeader) return;
     const heir = this.#handover.heir();
     if (heir === undefined) return;
+    this.parts.host.log.info("handing over the leadership", { to: hexId(heir), why: "the member stops" });
     const done = new Promise<void>((resolve) => {
       const watch = this.observe((s) => {
         if (s.role === "leader") return;
