@@ -1,11 +1,12 @@
 // A start never founds a cluster by accident, and the command that a refusal names works.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { setImmediate } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { open } from "../../src/app/master/kv.js";
 import { Workshop } from "../kit/command-line.js";
-import { advised, MachineFolders } from "../kit/machine-folders.js";
+import { advised, askAt, MachineFolders, putKey, readKeys } from "../kit/machine-folders.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 let at: Workshop;
 let lan: MachineFolders;
@@ -23,6 +24,7 @@ afterEach(async () => {
 const wipe = (...paths: readonly string[]): void => {
   for (const path of paths) rmSync(at.path(path), { recursive: true });
 };
+const LOST = violation("the keys differ from the acknowledged writes");
 const FORCE = "--force-new-cluster";
 const EXISTING = ["--initial-cluster-state", "existing"] as const;
 
@@ -35,14 +37,14 @@ async function startThree(): Promise<void> {
 describe("a cluster of `up`", () => {
   const D = ["--data-dir", "d"] as const;
   const up = (...flags: readonly string[]) => at.run(["up", "--detach", "--no-context", ...flags, ...D]);
-  const kv = (...args: readonly string[]) => at.done("kv", ...args, "--timeout", "60s", ...D);
+  const endpoints = (): readonly string[] => at.clusterFile("d").spec.masters.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
+  const put = (n: number, key: string) => askAt(endpoints()[n - 1] ?? "", putKey(key));
   async function found(masters: number): Promise<void> {
     expect(await up("--masters", `${masters}`, "--roles", "store", "--ports", "auto")).toMatchObject({ code: 0 });
-    await kv("put", "kept", "yes");
+    await put(1, "kept");
   }
   async function expectAllHave(key: string): Promise<void> {
-    for (const { clientUrls } of at.clusterFile("d").spec.masters)
-      expect(await until(`${clientUrls} answers`, () => kv("get", key, "--endpoints", clientUrls.join()))).toContain(key);
+    for (const endpoint of endpoints()) expect(await askAt(endpoint, readKeys), LOST).toContain(key);
   }
 
   test("refuses a wiped master with no other one running, and rejoin brings it back", async () => {
@@ -62,7 +64,7 @@ describe("a cluster of `up`", () => {
     await at.done("down", ...D);
     expect(await up()).toMatchObject({ code: 0 });
     await at.done("kill", "m1", ...D);
-    await kv("put", "m2", "votes");
+    await put(2, "m2 votes");
     expect((await at.run(["rejoin", "m3", ...D])).stderr).toContain("m3 is running");
     expect(await at.done("reset", "--yes", ...D)).toContain("deleted d");
   });
@@ -77,7 +79,7 @@ describe("a cluster of `up`", () => {
     expect(stderr).toMatch(/TE0401[\s\S]*trimast master --name NAME --data-dir d --force-new-cluster/);
     await at.done("down", ...D);
     lan.run(1, ["master", "--name", "m1", ...D, FORCE]);
-    await until("m1 leads alone", () => kv("put", "alone", "yes"));
+    await put(1, "alone");
     await lan.kill(1);
     expect(await up()).toMatchObject({ code: 0 });
     expect(await at.done("status", ...D)).not.toContain("deleted");
@@ -122,8 +124,14 @@ describe("a cluster of `up`", () => {
 });
 
 describe("masters with directories of their own", () => {
-  test("a wiped one is refused by its own machine's record, and by its peers if the whole disk is new", async () => {
+  test("rejoin removes no running one; a wiped one is refused by its machine's record, and by its peers if the disk is new", async () => {
     await startThree();
+    const rejoin = (config: string) => at.run(["rejoin", "m2", "--config", config, "--data-dir", "h1"]);
+    expect((await rejoin("three.yaml")).stderr).toContain("m2 is running");
+    at.write("moved.yaml", at.read("three.yaml").replace(lan.peer(2), lan.peer(4)));
+    expect((await rejoin("moved.yaml")).stderr).toContain(`the cluster has a m2 at http://${lan.peer(2)}`);
+    expect(await lan.keys(2), LOST).toEqual(["kept"]);
+
     await lan.kill(2);
     wipe("h2/m2");
     expect(await lan.refusal(lan.start(2, "three.yaml"))).toContain("TE0119 m2 has run before");
@@ -136,28 +144,20 @@ describe("masters with directories of their own", () => {
     lan.start(2, "three.yaml");
     await lan.allStarted(2);
     await lan.kill(1);
-    expect(await lan.keys(2)).toEqual(["kept"]);
+    expect(await lan.keys(2), LOST).toEqual(["kept"]);
   });
 
   test("a first start that is killed founds when it is repeated", async () => {
     for (const written of ["m1/LOCK", "m1/wal", "m1/backend", "started"]) {
       const { child } = lan.start(1, "one.yaml");
-      while (!existsSync(at.path("h1", written)) && child.exitCode === null) await setImmediate();
+      while (!existsSync(at.path("h1", written)) && child.exitCode === null) await sleep(1);
       await lan.kill(1);
       lan.start(1, "one.yaml");
       await lan.put(1, written);
+      expect(await lan.keys(1), LOST).toEqual([written]);
       await lan.kill(1);
       wipe("h1");
     }
-  });
-
-  test("rejoin does not remove a member that runs from another directory, or under its name at another address", async () => {
-    await startThree();
-    const rejoin = (config: string) => at.run(["rejoin", "m2", "--config", config, "--data-dir", "h1"]);
-    expect((await rejoin("three.yaml")).stderr).toContain("m2 is running");
-    at.write("moved.yaml", at.read("three.yaml").replace(lan.peer(2), lan.peer(4)));
-    expect((await rejoin("moved.yaml")).stderr).toContain(`the cluster has a m2 at http://${lan.peer(2)}`);
-    expect(await lan.keys(2)).toEqual(["kept"]);
   });
 
   test("new ones do not found a second cluster, and join by the command that is named", async () => {
@@ -170,7 +170,7 @@ describe("masters with directories of their own", () => {
       // The second time finds the member added, and no quorum until it starts.
       for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");
       lan.start(i + 2, "three.yaml");
-      expect(await lan.keys(i + 2)).toEqual(["kept"]);
+      expect(await lan.keys(i + 2), LOST).toEqual(["kept"]);
     }
   });
 
@@ -183,7 +183,7 @@ describe("masters with directories of their own", () => {
     await lan.kill(2, 3);
     await at.done("rejoin", "m2", "--config", "three.yaml", "--data-dir", "h2");
     lan.start(2, "three.yaml");
-    expect(await lan.keys(2)).toEqual(["kept"]);
+    expect(await lan.keys(2), LOST).toEqual(["kept"]);
   });
 
   test("one that missed a restore is refused, at its start or when the others come", async () => {
@@ -207,7 +207,7 @@ describe("masters with directories of their own", () => {
     expect(refusal).toContain("TE0120 this master's data is from before a restore");
     await at.done(...advised(refusal, "rejoin"));
     lan.start(3, "three.yaml");
-    expect(await lan.keys(3)).toContain("new");
+    expect(await lan.keys(3), LOST).toContain("new");
   });
 
   test("a restored directory starts with `trimast etcd`, and not with another configuration or beside new founders", async () => {
@@ -220,7 +220,7 @@ describe("masters with directories of their own", () => {
     expect(await lan.refusal(master("m1"))).toContain("TE0105");
     expect(await lan.refusal(master("m2"))).toContain("TE0120");
     lan.run(1, etcdFlags(1, "r/m1"));
-    expect(await lan.keys(1)).toEqual(["kept"]);
+    expect(await lan.keys(1), LOST).toEqual(["kept"]);
   });
 });
 
@@ -231,13 +231,20 @@ const etcdFlags = (n: number, dataDir: string): readonly string[] => [
 ];
 
 describe(FORCE, () => {
-  test("is refused while a majority answers, and acts once", async () => {
+  test("is refused while a majority answers, and acts once; that of `trimast etcd` asks the stored members, and acts again", async () => {
     await startThree();
-    await lan.kill(1);
+    await lan.stop(1);
+    cpSync(at.path("h1/m1"), at.path("e1"), { recursive: true });
+    expect(await lan.refusal(lan.run(1, [...etcdFlags(1, "e1"), FORCE]))).toContain("TE0121");
     expect(await lan.refusal(lan.start(1, "three.yaml", FORCE))).toContain("TE0121");
     await lan.kill(3);
     expect(await lan.refusal(lan.start(1, "three.yaml", FORCE))).toContain("a majority can be reached (m2)");
     await lan.kill(2);
+    for (const key of ["once", "again"]) {
+      lan.run(1, [...etcdFlags(1, "e1"), FORCE]);
+      await lan.put(1, key);
+      await lan.kill(1);
+    }
     lan.start(1, "three.yaml", FORCE);
     await lan.put(1, "alone");
     expect(await lan.refusal(lan.start(2, "three.yaml"))).toContain("TE0120 m1 went on without m2");
@@ -256,19 +263,6 @@ describe(FORCE, () => {
     expect(existsSync(at.path("h1/m1/forced"))).toBe(false);
   });
 
-  test("of `trimast etcd` asks the stored members, and acts when they are gone", async () => {
-    await startThree();
-    await lan.stop(1);
-    cpSync(at.path("h1/m1"), at.path("e1"), { recursive: true });
-    expect(await lan.refusal(lan.run(1, [...etcdFlags(1, "e1"), FORCE]))).toContain("TE0121");
-    await lan.close();
-    for (const key of ["once", "again"]) {
-      lan.run(1, [...etcdFlags(1, "e1"), FORCE]);
-      await lan.put(1, key);
-      await lan.kill(1);
-    }
-  });
-
   test("on a master that was cut off does not end the majority, or bar it", async () => {
     await startThree();
     await lan.kill(1);
@@ -282,6 +276,6 @@ describe(FORCE, () => {
     await lan.put(2, "goes on");
     await lan.close();
     for (const n of [2, 3]) lan.start(n, "three.yaml");
-    expect(await lan.keys(3)).toEqual(["goes on", "kept", "majority"]);
+    expect(await lan.keys(3), LOST).toEqual(["goes on", "kept", "majority"]);
   });
 });

@@ -18,6 +18,24 @@ export interface Service {
   output(): string;
 }
 
+type Call<T> = (api: RemoteEtcd, context: { readonly deadlineMonotonicMs: number }) => Promise<T>;
+
+/** Repeats the call until the store at that address answers it. */
+export function askAt<T>(endpoint: string, call: Call<T>): Promise<T> {
+  return until(`${endpoint} answers`, async () => {
+    const api = new RemoteEtcd({ endpoints: [endpoint] });
+    return call(api, { deadlineMonotonicMs: performance.now() + CALL_MS_MAX }).finally(() => api.close());
+  });
+}
+export const putKey =
+  (key: string): Call<Awaited<ReturnType<RemoteEtcd["put"]>>> =>
+  (api, context) =>
+    api.put(context, putRequest({ key: Buffer.from(key), value: Buffer.from("x") }));
+export const readKeys: Call<readonly string[]> = async (api, context) => {
+  const { kvs } = await api.range(context, rangeRequest({ key: Buffer.from([0]), rangeEnd: Buffer.from([0]) }));
+  return kvs.map(({ key }) => Buffer.from(key).toString());
+};
+
 /** Stores as `trimast master` runs them on machines of their own, but on loopback: master mN has the data directory hN. */
 export class MachineFolders {
   readonly #at: Workshop;
@@ -74,20 +92,13 @@ export class MachineFolders {
   close = (): Promise<void> => this.kill(...this.#services.keys());
 
   /** Repeats the call until master `n` answers it. */
-  async ask<T>(n: number, call: (api: RemoteEtcd, context: { readonly deadlineMonotonicMs: number }) => Promise<T>): Promise<T> {
-    return until(`m${n} answers`, async () => {
-      const api = new RemoteEtcd({ endpoints: [`http://${this.client(n)}`] });
-      return call(api, { deadlineMonotonicMs: performance.now() + CALL_MS_MAX }).finally(() => api.close());
-    }).catch((error: Error) => {
+  async ask<T>(n: number, call: Call<T>): Promise<T> {
+    return askAt(`http://${this.client(n)}`, call).catch((error: Error) => {
       throw new Error(`${error.message}\n${this.#services.get(n)?.output()}`);
     });
   }
-  put = (n: number, key: string) =>
-    this.ask(n, (api, context) => api.put(context, putRequest({ key: Buffer.from(key), value: Buffer.from("x") })));
-  async keys(n: number): Promise<readonly string[]> {
-    const all = rangeRequest({ key: Buffer.from([0]), rangeEnd: Buffer.from([0]) });
-    return (await this.ask(n, (api, context) => api.range(context, all))).kvs.map(({ key }) => Buffer.from(key).toString());
-  }
+  put = (n: number, key: string) => this.ask(n, putKey(key));
+  keys = (n: number): Promise<readonly string[]> => this.ask(n, readKeys);
   /** Until all members have published themselves, and master `n` knows it. */
   async allStarted(n: number): Promise<void> {
     await this.ask(n, async (api, context) =>
