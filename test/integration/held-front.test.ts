@@ -9,6 +9,7 @@ import { Lan, missingForMachines } from "../kit/machines.js";
 import { missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 const FRONT = "10.77.0.100";
 const MASTERS = ["m1", "m2", "m3"] as const;
@@ -47,7 +48,7 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
   /** The client sends nothing meanwhile, so only an announcement can change its cache. */
   async function expectMoveFrom(lost: string): Promise<void> {
     const next = await until("another master holds it", () => holders().find((name) => name !== lost));
-    expect(holders()).not.toContain(lost);
+    expect(holders(), violation("two masters hold the front's address")).not.toContain(lost);
     await until("the neighbour's cache follows", () => on("desk", "ip", "neighbour", "show", FRONT).includes(macOf(holders()[0] ?? next)));
     await isServed();
   }

@@ -8,6 +8,9 @@ import { Fleet, joinLines } from "../kit/fleet.js";
 import { missingForMachines } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
+
+const LOST = violation("the keys differ from the acknowledged writes");
 
 describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => {
   let fleet: Fleet;
@@ -41,7 +44,7 @@ describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => 
     expect(await fleet.trimast("a", "init", "--no-service")).toContain("is a master already");
     expect(await fleet.refusal("a", "init", "--name", "other")).toContain("another --name");
     expect(await fleet.refusal("a", "reset", "--yes")).toContain("belongs to the service");
-    expect(await keysOn("a")).toEqual(["k/1"]);
+    expect(await keysOn("a"), LOST).toEqual(["k/1"]);
   });
 
   test("a token is refused with another CA, without its proof, and for a name that runs", async () => {
@@ -129,7 +132,7 @@ describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => 
     expect(await fleet.refusal("c", "recover")).toMatch(/are lost[\s\S]*TE0205/);
     lines = joinLines(await fleet.trimast("c", "recover", "--yes"));
     fleet.powerOn("c");
-    expect(await keysOn("c")).toEqual(["k/1", "k/2", "k/3"]);
+    expect(await keysOn("c"), LOST).toEqual(["k/1", "k/2", "k/3"]);
     for (const name of ["a", "b"]) fleet.powerOn(name);
     await until("a and b stay down", () => fleet.staysDown("a") && fleet.staysDown("b"));
     expect(fleet.log("a")).toContain("the cluster was recovered without a");
@@ -160,6 +163,6 @@ describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => 
     for (const name of ["b", "c"]) await fleet.stop(name, "SIGKILL");
     expect(await fleet.trimast("d", ...recover)).toMatch(/all writes after revision \d+ are lost/);
     fleet.powerOn("d");
-    expect(await keysOn("d")).toEqual(["k/1", "k/2", "k/3"]);
+    expect(await keysOn("d"), LOST).toEqual(["k/1", "k/2", "k/3"]);
   });
 });
