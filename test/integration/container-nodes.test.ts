@@ -16,6 +16,8 @@ const missing = missingForContainers();
 if (missing !== undefined) console.warn(`skipped: ${missing}`);
 const user = missing === undefined ? ordinaryUser() : undefined;
 const first = hostname().toLowerCase();
+/** The node controller alone waits up to 55 s for a silent node. */
+const LOST_NODE_MS_MAX = 180_000;
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-nodes-"));
 const image = join(directory, "image.tar");
@@ -82,7 +84,8 @@ async function endProcess(data: string, name: string, ...signals: readonly NodeJ
   await until("it has ended", () => pids.every((pid) => !existsSync(`/proc/${pid}/cwd`)));
 }
 
-describe.skipIf(lacks(missing))("three nodes on one machine", () => {
+// Most of this one's time is the wait for a lost node: the clusters of the ordinary user run meanwhile.
+describe.skipIf(lacks(missing)).concurrent("three nodes on one machine", () => {
   const names = [first, `${first}-2`, `${first}-3`];
   const PODS = 6;
   let api: TestApi;
@@ -95,18 +98,22 @@ describe.skipIf(lacks(missing))("three nodes on one machine", () => {
   });
   afterAll(() => api?.stop());
 
-  test("share the pods, which reach each other through a service", async () => {
+  test.sequential("share the pods, which reach each other through a service", async () => {
     await until("pods run on all of them", async () => (await nodesOfWeb(api, PODS)).join() === names.join());
     await expectToTalk(api);
   });
 
-  test("lose the pods of one that is drained, and of one that is killed, until it comes back", async () => {
+  test.sequential("lose the pods of one that is drained, and of one that is killed, until it comes back", async () => {
     const [, second = "", third = ""] = names;
     await api.trimast("kill", third);
     expect(await api.trimast("status")).toMatch(new RegExp(`${third} +down`));
     expect(execFileSync("ps", ["ax", "-o", "args"], { encoding: "utf8" })).not.toContain(join(api.directory, "node", third, "runtime"));
     await api.kubectl("drain", second, "--ignore-daemonsets");
-    await until("the cluster misses it, and its pods are replaced", async () => (await nodesOfWeb(api, PODS)).join() === first);
+    await until(
+      "the cluster misses it, and its pods are replaced",
+      async () => (await nodesOfWeb(api, PODS)).join() === first,
+      LOST_NODE_MS_MAX,
+    );
     await api.trimast("start", third);
     await until("it is ready", () => isNodeReady(third));
     await until("what had to go is gone", async () => {
@@ -116,7 +123,7 @@ describe.skipIf(lacks(missing))("three nodes on one machine", () => {
     await api.kubectl("uncordon", second);
   });
 
-  test("are as many as `up` says, and the same after `down`", async () => {
+  test.sequential("are as many as `up` says, and the same after `down`", async () => {
     const nodes = async (): Promise<string> => {
       const { items } = (await api.request("GET", "/api/v1/nodes")).json() as unknown as { readonly items: readonly Pod[] };
       return items.map(({ metadata }) => metadata.name).join();
@@ -145,9 +152,9 @@ describe.skipIf(lacks(missing))("three nodes on one machine", () => {
   });
 });
 
-test.skipIf(lacks(missing, user === undefined ? NO_ORDINARY_USER : undefined))(
-  "pods on two nodes of an ordinary user reach each other",
-  async () => {
+test
+  .skipIf(lacks(missing, user === undefined ? NO_ORDINARY_USER : undefined))
+  .concurrent("pods on two nodes of an ordinary user reach each other", async () => {
     const data = join(directory, "data");
     const trimast = trimastOf(user ?? "", directory, data);
     try {
@@ -187,8 +194,7 @@ test.skipIf(lacks(missing, user === undefined ? NO_ORDINARY_USER : undefined))(
       trimast("down");
       await until("its processes are gone", async () => !execFileSync("ps", ["ax", "-o", "args"], { encoding: "utf8" }).includes(data));
     }
-  },
-);
+  });
 
 /** A folder for the path with all that nodes use, except for those that run containers. */
 function pathWithoutRuntime(): string {
@@ -202,9 +208,9 @@ function pathWithoutRuntime(): string {
   return path;
 }
 
-test.skipIf(lacks(missing, user === undefined ? NO_ORDINARY_USER : undefined))(
-  "a node that lacked a program leaves nothing, and starts with the next `up`",
-  async () => {
+test
+  .skipIf(lacks(missing, user === undefined ? NO_ORDINARY_USER : undefined))
+  .concurrent("a node that lacked a program leaves nothing, and starts with the next `up`", async () => {
     const data = join(directory, "lacking");
     const processes = (): string => execFileSync("ps", ["ax", "-o", "args"], { encoding: "utf8" });
     const trimast = trimastOf(user ?? "", directory, data);
@@ -219,5 +225,4 @@ test.skipIf(lacks(missing, user === undefined ? NO_ORDINARY_USER : undefined))(
       trimast("down");
       await until("its processes are gone", async () => !processes().includes(data));
     }
-  },
-);
+  });

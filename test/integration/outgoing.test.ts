@@ -17,6 +17,9 @@ const PAGES = ["README.md", "docs/getting-started.md"];
 const MS_MAX = 300_000;
 const ADDRESS = "10.78.0.1";
 
+/** npx is one more start of Node.js and npm, and does the same for each: only the first command uses the real one. */
+const NPX = `npx() { program=$1; shift; "node_modules/.bin/$program" "$@"; }`;
+
 const missing = missingForMachines() ?? missingProgram("kubectl", "nft", "npx");
 
 /** What is to be pasted or stands behind a prompt, and the commands in tables, in their order. */
@@ -73,7 +76,9 @@ else {
     writeFileSync(join(directory, "package.json"), JSON.stringify({ name: "laptop", scripts: { start: "trimast up" } }));
   });
   afterAll(async () => {
-    await run("npx trimast down; npx trimast down --data-dir other; for name in blue green; do npx trimast reset --yes --name $name; done");
+    await run(
+      `${NPX}; npx trimast down; npx trimast down --data-dir other; for n in blue green; do npx trimast reset --yes --name $n; done`,
+    );
     await lan.close();
     rmSync(directory, { recursive: true, force: true });
   });
@@ -95,11 +100,11 @@ else {
       for (const command of commands) {
         const shown = has("etcdctl") ? command : command.replace(/^etcdctl/, "npx trimast kv");
         // Some wait for a key or a quorum, and some are refused in this order: what counts is what leaves.
-        await run(`export KUBECONFIG=.trimast/kubeconfig; timeout 30 sh -c "$1" </dev/null || true`, shown);
+        await run(`export KUBECONFIG=.trimast/kubeconfig; timeout 30 sh -c "$1" </dev/null || true`, `${NPX}; ${shown}`);
         done.push(shown);
         expect(left(), done.slice(-3).join("; ")).toEqual([]);
       }
-      await run("npx trimast open svc/kubernetes || true");
+      await run(`${NPX}; npx trimast open svc/kubernetes || true`);
       expect(left()).toEqual([]);
     },
     MS_MAX,

@@ -159,7 +159,7 @@ test("the key of tokens changes, and a master that is down holds the phase", { t
   const everywhere = (token: string) => Promise.all(NAMES.map((name) => get(withToken(name, token), "/api")));
   const former = keepAsking(() => everywhere(oldToken));
   const current = keepAsking(async () => everywhere(await secret("token")));
-  expect((await rotate("tokens", "--until", "sign")).stdout).toMatch(/resuming in phase trust[\s\S]*paused after sign/);
+  expect((await rotate("tokens", "--grace", "2s", "--until", "sign")).stdout).toMatch(/resuming in phase trust[\s\S]*paused after sign/);
   expect(await former()).toEqual([]);
   expect(await secret("token")).not.toBe(oldToken);
   const published = async (name: Name) =>
