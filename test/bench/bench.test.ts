@@ -32,27 +32,23 @@ describe("a bench runs and prints what it measured; how fast is no test's busine
     }
   }, 600_000);
 
-  test("puts beside a large range", async () => {
-    expect(await bench(["large-range", "--short"])).toMatch(/^- longest put beside it +[\d,.]+ +- +ms/m);
-  }, 600_000);
-
   test.skipIf(lacks(missingProgram("h2load")))(
-    "put and range as a table",
+    "puts as a table",
     async () => {
-      const table = await bench(["put", "range", "--short", ...BRIEF]);
+      const table = await bench(["put", "--short", ...BRIEF]);
       expect(table).toMatch(/^put 100 x 10 +[\d,.]+ /m);
-      expect(table).toMatch(/^serializable range 1 x 1 +[\d,.]+ /m);
     },
     600_000,
   );
 });
 
-describe("the loops", () => {
-  test("pods are bound and nodes join, on this machine alone", async () => {
-    const table = await bench(["scheduler", "hollow", "held", "reload", "--short", ...BRIEF]);
+describe("benches without a peer", () => {
+  test("pods are bound, nodes join, and puts wait beside a large range, on this machine alone", async () => {
+    const table = await bench(["scheduler", "hollow", "held", "reload", "large-range", "--short", ...BRIEF]);
     expect(table).toMatch(/^pod anti-affinity, 12 nodes +[\d,.]+ +- +pods\/s/m);
     expect(table).toMatch(/^hollow nodes registered and Ready +[\d,.]+ +- +ms/m);
-    expect(table).toMatch(/^- memory of three masters and the nodes' process +[\d,.]+ +- +MiB/m);
+    expect(table).toMatch(/^- memory of one master and the nodes' process +[\d,.]+ +- +MiB/m);
+    expect(table).toMatch(/^- longest put beside it +[\d,.]+ +- +ms/m);
   }, 600_000);
 });
 

@@ -4,7 +4,7 @@ import { RESOURCES } from "../../src/kube/api/index.js";
 import type { ApiObject, RestClient } from "../../src/kube/client/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
-import { clientOf, isShort } from "./loops.js";
+import { clientOf, isShort, mastersOf } from "./loops.js";
 import type { BenchOptions } from "./options.js";
 import { percentiles, type Row } from "./table.js";
 
@@ -30,7 +30,7 @@ const NAMESPACE = "default";
 /** A large cluster that stands still: what its processes take together, and how long they make others wait. */
 export async function heldBench(options: BenchOptions): Promise<Row[]> {
   const size = isShort(options) ? SMALL : sizeFor(options.nodes);
-  const api = await TestApi.start(3, { loops: true });
+  const api = await TestApi.start(mastersOf(options), { loops: true });
   try {
     const client = clientOf(api);
     await api.trimast("node", "add", "--hollow", String(size.nodes));
@@ -48,7 +48,7 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
       { ...lower, name: `${what}: all are ready`, unit: "ms", ours: [took] },
       {
         ...lower,
-        name: "- memory of three masters and the nodes' process",
+        name: `- memory of ${isShort(options) ? "one master" : "three masters"} and the nodes' process`,
         unit: "MiB",
         ours: [memory],
         note: "what they share counts once",

@@ -32,6 +32,8 @@ const seldom = (probe: () => Promise<boolean>) => async (): Promise<boolean> => 
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string } };
 export const isShort = (options: BenchOptions): boolean => options.keys < NODES;
+/** A short run only shows that the bench works, which one master does at a third of the cost. */
+export const mastersOf = (options: BenchOptions): 1 | 3 => (isShort(options) ? 1 : 3);
 /** Deployments behind the first: a node takes 110 pods. */
 const ROLLED_OUT_AGAIN = 5;
 const labels = { app: "bench" };
@@ -159,7 +161,7 @@ const noneLeft = async (pods: ResourceClient<Pod>): Promise<boolean> =>
 export async function schedulerBench(options: BenchOptions): Promise<Row[]> {
   const nodes = isShort(options) ? SMALL.nodes : NODES;
   const rows: Row[] = [];
-  const pace = await Pace.start(options);
+  const pace = await Pace.start(options, { looksOnce: isShort(options) });
   const base = await startCluster();
   try {
     await nodesOf(base.client, nodes);
@@ -188,13 +190,14 @@ export async function schedulerBench(options: BenchOptions): Promise<Row[]> {
 const sizeOf = (options: BenchOptions, count: number) =>
   isShort(options) ? { before: SMALL.before, count: SMALL.pods, calmMs: SHORT_CALM_MS } : { before: PODS_BEFORE, count, calmMs: CALM_MS };
 async function throughMasters(options: BenchOptions, nodes: number, pace: Pace): Promise<Row> {
-  const api = await TestApi.start(3, { loops: true });
+  const api = await TestApi.start(mastersOf(options), { loops: true });
   try {
     const client = clientOf(api);
     await nodesOf(client, nodes);
     const run = await scheduled(client, sizeOf(options, PODS), {}, pace);
-    options.progress("three masters");
-    return pacedRow({ name: `basic, ${nodes} nodes, three synced masters`, unit: "pods/s", better: "higher" }, [run]);
+    const masters = isShort(options) ? "one synced master" : "three synced masters";
+    options.progress(masters);
+    return pacedRow({ name: `basic, ${nodes} nodes, ${masters}`, unit: "pods/s", better: "higher" }, [run]);
   } finally {
     await api.stop();
   }
@@ -207,7 +210,7 @@ export function clientOf(api: TestApi): RestClient {
 /** Hollow nodes that come, and a deployment that is rolled out on ten of them. */
 export async function hollowBench(options: BenchOptions): Promise<Row[]> {
   const [registered, first, again]: [Paced[], Paced[], Paced[]] = [[], [], []];
-  const pace = await Pace.start(options);
+  const pace = await Pace.start(options, { looksOnce: isShort(options) });
   const once = async (api: TestApi): Promise<void> => {
     const client = clientOf(api);
     const replicas = isShort(options) ? SMALL.replicas : REPLICAS;
@@ -219,7 +222,7 @@ export async function hollowBench(options: BenchOptions): Promise<Row[]> {
   };
   try {
     for (let i = 0; i < options.pairs; i++) {
-      const api = await TestApi.start(isShort(options) ? 1 : 3, { loops: true });
+      const api = await TestApi.start(mastersOf(options), { loops: true });
       await once(api).finally(() => api.stop());
       options.progress(`${i + 1} of ${options.pairs}`);
     }

@@ -17,13 +17,17 @@ export interface Paced {
 export class Pace {
   readonly #peer: System | undefined;
   readonly #options: BenchOptions;
-  private constructor(peer: System | undefined, options: BenchOptions) {
+  readonly #looksOnce: boolean;
+  #last: number | undefined;
+  private constructor(peer: System | undefined, options: BenchOptions, looksOnce: boolean) {
+    this.#looksOnce = looksOnce;
     this.#peer = peer;
     this.#options = options;
   }
-  static async start(options: BenchOptions): Promise<Pace> {
+  /** `looksOnce`: for a run whose figures do not count. */
+  static async start(options: BenchOptions, { looksOnce = false } = {}): Promise<Pace> {
     const binary = options.h2load ? options.peerBinary : undefined;
-    return new Pace(binary === undefined ? undefined : await startEtcd(binary), options);
+    return new Pace(binary === undefined ? undefined : await startEtcd(binary), options, looksOnce);
   }
   async around(run: () => Promise<number>): Promise<Paced> {
     const before = await this.#look();
@@ -33,7 +37,9 @@ export class Pace {
   }
   async #look(): Promise<number | undefined> {
     if (this.#peer === undefined) return undefined;
-    return putsASecond(this.#peer, SHAPES[0], { ...this.#options, seconds: 1 });
+    if (this.#last === undefined || !this.#looksOnce)
+      this.#last = await putsASecond(this.#peer, SHAPES[0], { ...this.#options, seconds: 1 });
+    return this.#last;
   }
   async stop(): Promise<void> {
     await this.#peer?.stop();

@@ -18,6 +18,7 @@ const WRITERS = 4;
 const LATER_WRITES = 5_000;
 const BACK_MS_MAX = 300_000;
 const ASKED = 100;
+const SHORT_ASKED = 3;
 
 /** One master without loops, whose pods are copies put straight into the store: a minute, where a real rollout takes twenty. */
 export async function reloadBench(options: BenchOptions): Promise<Row[]> {
@@ -41,7 +42,7 @@ export async function reloadBench(options: BenchOptions): Promise<Row[]> {
     return [
       row(`${nodes * PODS_A_NODE} pods of ${pod.length} bytes: a killed master serves other kinds`, other),
       row("- and is ready", ready),
-      ...(await selected(api, nodes)),
+      ...(await selected(api, nodes, isShort(options) ? SHORT_ASKED : ASKED)),
     ];
   } finally {
     await api.stop();
@@ -94,7 +95,7 @@ async function fill(api: TestApi, pod: string, nodes: number): Promise<void> {
   }
 }
 
-async function selected(api: TestApi, nodes: number): Promise<Row[]> {
+async function selected(api: TestApi, nodes: number, asked: number): Promise<Row[]> {
   const client = clientOf(api);
   const pods = client.resource(RESOURCES.pods);
   const apps = Math.ceil((nodes * PODS_A_NODE) / REPLICAS);
@@ -105,7 +106,7 @@ async function selected(api: TestApi, nodes: number): Promise<Row[]> {
   const rows: Row[] = [];
   for (const [name, call] of Object.entries(calls)) {
     const times: number[] = [];
-    for (let n = 0; n <= ASKED; n++) {
+    for (let n = 0; n <= asked; n++) {
       const from = performance.now();
       await call(n);
       times.push(performance.now() - from);

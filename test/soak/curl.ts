@@ -16,20 +16,22 @@ export async function runCurl(
   plan: Plan,
   { file, count, version }: { file: string; count: number; version: "1.1" | "2" },
 ): Promise<Outcome> {
-  const bodies = plan.requests.map(({ body }, i) => {
-    if (body === "") return "";
-    writeFileSync(`${file}.${version}.${i}`, body);
-    return `data-binary = "@${file}.${version}.${i}"\n`;
-  });
+  const bodies = new Map(
+    [...new Set(plan.requests.map(({ body }) => body))].map((body, i) => {
+      if (body === "") return [body, ""];
+      writeFileSync(`${file}.${version}.${i}`, body);
+      return [body, `data-binary = "@${file}.${version}.${i}"\n`];
+    }),
+  );
   const protocol = version === "1.1" ? "http1.1" : "http2";
   const tls = plan.ca === "" ? "" : `cacert = "${plan.ca}"\ncert = "${plan.cert}"\nkey = "${plan.key}"\n`;
   const lost: string[] = [];
   for (let from = 0; from < count; from += BATCH) {
     const indexes = Array.from({ length: Math.min(BATCH, count - from) }, (_, i) => (from + i) % plan.requests.length);
     const sections = indexes.map((i) => {
-      const { method, path } = plan.requests[i] as Plan["requests"][number];
+      const { method, path, body } = plan.requests[i] as Plan["requests"][number];
       const about = `request = "${method}"\nurl = "${plan.base}${path}"\nheader = "content-type: application/json"\noutput = "/dev/null"\n`;
-      return `silent\n${protocol}\n${tls}${about}${bodies[i]}write-out = "%{http_code} %{size_download}\\n"\n`;
+      return `silent\n${protocol}\n${tls}${about}${bodies.get(body)}write-out = "%{http_code} %{size_download}\\n"\n`;
     });
     const lines = (await outputOf("curl", ["--config", "-"], { input: sections.join("next\n"), timeout: patienceMs(BATCH) })).split("\n");
     for (const [n, i] of indexes.entries()) {

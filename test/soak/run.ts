@@ -7,6 +7,12 @@ import { type Plan, writePlans } from "./plan.js";
 
 /** Bundled, this file lies elsewhere: programs are found from the project's root. */
 const CLIENTS = resolve("test/soak/clients");
+/**
+ * Go compiles its standard library first, which takes longer than the short soak. Its usual cache is in the home, which is new in each
+ * run. The client needs no optimization and no debug information.
+ */
+const GO_CACHE = resolve("node_modules/.trimast/go");
+const GO_BUILD = ["build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s -w", "-buildvcs=false"] as const;
 /** What a client has on its way at once. */
 const LANES = 4;
 /** History that nobody reads: without this a long run would fill the store's quota. */
@@ -33,7 +39,7 @@ const program =
 
 function isInstalled(command: string, ...args: readonly string[]): boolean {
   try {
-    execFileSync(command, args, { stdio: "ignore" });
+    execFileSync(command, args, { stdio: "ignore", env: { ...process.env, GOCACHE: GO_CACHE, CGO_ENABLED: "0", GOGC: "400" } });
     return true;
   } catch {
     return false;
@@ -57,7 +63,7 @@ function clientsIn(directory: string): readonly Client[] {
         run: (plan, file, count) => runCurl(plan, { file, count, version }),
       });
   const built = join(directory, "go-client");
-  if (isInstalled("go", "build", "-o", built, join(CLIENTS, "client.go"))) clients.push({ name: "go", run: program(built) });
+  if (isInstalled("go", ...GO_BUILD, "-o", built, join(CLIENTS, "client.go"))) clients.push({ name: "go", run: program(built) });
   return clients;
 }
 
