@@ -211,6 +211,9 @@ function scanSuite(make: () => Promise<BackendBed>): void {
     for (let n = 0; n < 3000; n++) backend.put(`k${n}`, utf8("x"));
     await backend.checkpoint(meta(1));
     for await (const _ of backend.scan(ALL)) break;
+    let pairs = 0;
+    for await (const slice of backend.scan(ALL)) pairs += slice.length;
+    expect(pairs).toBe(3000);
     await backend.close();
   });
 

@@ -54,6 +54,7 @@ describe("a node's folder", () => {
   test("stays the node's when people put files there later", () => {
     takeNodeFolder(join(root, "n1"));
     write("n1/notes.txt");
-    takeNodeFolder(join(root, "n1"));
+    expect(() => takeNodeFolder(join(root, "n1"))).not.toThrow();
+    expect([FOLDER_MARK, "notes.txt"].map((name) => existsSync(join(root, "n1", name)))).toEqual([true, true]);
   });
 });

@@ -236,10 +236,15 @@ test("what a driver refuses says why, and a driver that is not there is named", 
 });
 
 test("a record that a crash left unreadable does not keep a node from starting", async () => {
+  const inUseAfterStart = async (): Promise<readonly string[]> => {
+    const restarted = open();
+    await restarted.start();
+    restarted.stop();
+    return restarted.inUse();
+  };
+  const before = await inUseAfterStart();
   const folder = join(root, "pods/u/volumes/kubernetes.io~csi/v");
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, "vol_data.json"), "");
-  const restarted = open();
-  await restarted.start();
-  restarted.stop();
+  expect(await inUseAfterStart()).toEqual(before);
 });

@@ -152,7 +152,7 @@ describe("a pod", () => {
     ["in an exempt namespace", "free", "admin"],
     ["of an exempt user", "default", "builder"],
   ])("%s is not judged by Pod Security", async (_what, namespace, user) => {
-    await pod({ hostNetwork: true }, namespace, api.as(user, ["system:masters"]));
+    expect(await pod({ hostNetwork: true }, namespace, api.as(user, ["system:masters"]))).toMatchObject({ spec: { hostNetwork: true } });
   });
 });
 
