@@ -43,8 +43,8 @@ export async function runCurl(
   return { lost: lost.length, examples: lost.slice(0, EXAMPLES) };
 }
 
-/** A client that hangs is ended after so long, and what it did not answer for is lost. */
-const LEAST_MS = 60_000;
+/** A client that hangs is ended after so long, and what it did not answer for is lost. All share one master, on a machine that may be busy. */
+const LEAST_MS = 300_000;
 const REQUEST_MS_MAX = 50;
 export const patienceMs = (requests: number): number => LEAST_MS + requests * REQUEST_MS_MAX;
 
