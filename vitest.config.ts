@@ -18,7 +18,8 @@ export default defineConfig(({ mode }) => {
   const tier = mode === "quick" || mode === "rest" ? mode : "all";
   const { together, alone } = testFiles(import.meta.dirname, tier, parseShard(process.env["TRIMAST_SHARD"]));
   // Projects evaluate this file again without the mode, so they get the tier as a value.
-  const env = { TRIMAST_VERIFY: "1", TRIMAST_TEST_TIER: tier, TRIMAST_SEED: String(RUN_SEED) };
+  // GOGC: kubectl spends a quarter of its start on collecting garbage.
+  const env = { GOGC: "400", TRIMAST_VERIFY: "1", TRIMAST_TEST_TIER: tier, TRIMAST_SEED: String(RUN_SEED) };
   return {
     test: {
       pool: "forks",

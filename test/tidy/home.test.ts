@@ -13,7 +13,7 @@ test("tests have a home of their own: no kubeconfig of the person who runs them 
 
 test("so do benches and all else that starts clusters", () => {
   const mains = readdirSync(TEST).filter((folder) => existsSync(join(TEST, folder, "main.ts")));
-  // The simulator starts no process.
+  // The simulator starts no process, and the runner only Vitest, which makes its own home.
   const without = mains.filter((folder) => !readFileSync(join(TEST, folder, "main.ts"), "utf8").startsWith(FIRST));
-  expect(without).toEqual(["sim"]);
+  expect(without).toEqual(["runner", "sim"]);
 });
