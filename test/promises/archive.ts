@@ -19,12 +19,20 @@ type Packed = Readonly<Record<string, PlainFile | Entry>>;
 const MODE_BITS = 0o7777;
 
 export function packDirectory(directory: string, keep: (path: string) => boolean = () => true): Buffer {
-  const paths = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter(keep).sort();
+  const paths = pathsBelow(directory).filter(keep).sort();
   const entries = paths.flatMap((path): [string, Entry][] => {
     const entry = readEntry(join(directory, path));
     return entry === undefined ? [] : [[path, entry]];
   });
   return gzipSync(JSON.stringify(Object.fromEntries(entries)), { level: 9 });
+}
+
+/** Links are not followed: a node's lead to /var/log, where the machine's other programs write too. */
+function pathsBelow(directory: string, folder = ""): readonly string[] {
+  return readdirSync(join(directory, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    return entry.isDirectory() ? [path, ...pathsBelow(directory, path)] : [path];
+  });
 }
 
 function readEntry(path: string): Entry | undefined {
