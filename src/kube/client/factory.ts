@@ -4,6 +4,7 @@ import type { ApiObject, Resource, TypedResource } from "../api/index.js";
 import { Informer } from "./informer.js";
 import type { Selection } from "./resource-client.js";
 import type { RestClient } from "./rest.js";
+import type { Declared } from "./typed.js";
 
 export interface InformerFactoryOptions {
   readonly client: RestClient;
@@ -25,7 +26,7 @@ export class InformerFactory {
     this.#options = options;
   }
   /** Typed by the resource, unless a type argument or the declared type of the result says otherwise. */
-  of<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, scope?: InformerScope): Informer<T>;
+  of<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, scope?: InformerScope): Informer<Declared<R, T>>;
   of<T extends ApiObject>(of: Resource, scope?: InformerScope): Informer<T>;
   of<T extends ApiObject>(of: Resource, scope: InformerScope = {}): Informer<T> {
     const { namespace = "", ...selection } = scope;

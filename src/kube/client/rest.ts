@@ -9,7 +9,7 @@ import { RETRIES_MAX, RETRY_AFTER_SECONDS_MAX } from "./limits.js";
 import type { ClientMetrics } from "./loop-metrics.js";
 import { ResourceClient } from "./resource-client.js";
 import type { SharedEvent, Transport, TransportRequest, TransportResponse } from "./transport.js";
-import type { Manifest, TypedResourceClient } from "./typed.js";
+import type { Declared, Manifest, TypedResourceClient } from "./typed.js";
 import { eachAlone } from "./watch.js";
 
 /** One acquisition of a Lease: the apiserver refuses writes that carry an outdated one. */
@@ -80,7 +80,10 @@ export class RestClient {
   }
 
   /** Typed by the resource, unless a type argument or the declared type of the result says otherwise. Without a namespace, lists and watches span all of them. */
-  resource<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, namespace?: string): TypedResourceClient<T>;
+  resource<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(
+    of: R,
+    namespace?: string,
+  ): TypedResourceClient<Declared<R, T>>;
   resource<T extends ApiObject>(of: Resource, namespace?: string): ResourceClient<T>;
   resource(of: Resource, namespace = ""): ResourceClient<ApiObject> {
     return new ResourceClient(this, of, namespace);

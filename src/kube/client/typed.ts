@@ -19,7 +19,7 @@ export type Input<T> = Json extends T
 type Named = { readonly metadata: Pick<Meta, "name"> };
 /** With `Input` too: for a T that is a type parameter, the compiler cannot tell that it is the narrower one. */
 type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
-type NamedObject<T> = (Input<T> | Sendable<T>) & Named;
+type NamedObject<T> = Input<T> & Named;
 
 /** What `Given` must be to fit `Wanted`, if its parts of type `unknown` are left to the server. A field that `Wanted` lacks is `never`. */
 type Fitting<Given, Wanted> = unknown extends Given | Wanted
@@ -43,6 +43,11 @@ type FittingFields<Given, Wanted> = [Wanted] extends [never]
     };
 /** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
 type PartlyTyped<O, T> = O & NoInfer<Fitting<O, Sendable<T>>>;
+/**
+ * All that the server accepts, for a call; no more than `Input` while `O` is only its constraint. So a program that reads the parameter's type, or
+ * implements the method, does not meet `null` or numbers as quantities.
+ */
+type AtCall<O, T> = O & NoInfer<O extends unknown ? (Named extends O ? NamedObject<T> : Fitting<O, Sendable<T>>) : never>;
 
 /** The verbs of a resource whose type is known: the compiler checks what is written, too. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {
@@ -51,11 +56,12 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
   create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
   /** A type argument admits another shape, such as fields of a later Kubernetes. */
   create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
-  update<O extends Named>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
-  update(object: T | NamedObject<T>, options?: WriteOptions): Promise<T>;
-  updateStatus<O extends Named>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
-  updateStatus(object: T | NamedObject<T>, options?: WriteOptions): Promise<T>;
+  update<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
+  updateStatus<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
 }
+
+/** The type that a program declared for a result, unless the resource's own is more exact. */
+export type Declared<R extends TypedResource<ApiObject>, T extends ApiObject> = R["~type"] extends T ? R["~type"] : T;
 
 export interface CustomObject<Spec, Status> extends ApiObject {
   readonly spec: Spec;

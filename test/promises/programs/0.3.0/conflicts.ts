@@ -27,3 +27,13 @@ declare const other: ApiObject;
 // 0.4.0 wins: a result has its kind's type.
 last = other;
 export const name: string = last.metadata.name;
+
+type Own = ApiObject & { readonly spec: { containers: { name: string }[] } };
+// 0.4.0 wins: a result has its kind's type, whose lists are read-only.
+export const own = (await pods.get("a")) as Own;
+
+// 0.4.0 wins: the compiler cannot tell that any `S` is a pod's spec.
+export const make = <S>(spec: S) => pods.create({ metadata: { name: "a" }, spec });
+
+// 0.4.0 wins: a resource carries the type of its objects.
+export const things: typeof RESOURCES.pods = { group: "example.com", version: "v1", resource: "things", kind: "Thing", namespaced: true };

@@ -11,6 +11,7 @@ import {
   type ObjectToSend,
   type Pod,
   RESOURCES,
+  type ResourceClient,
   type Service,
   type TypedResource,
   type TypedResourceClient,
@@ -35,7 +36,17 @@ for (const of of [RESOURCES.pods, RESOURCES.services]) typeOf(await client.resou
 declare const informers: InformerFactory;
 typeOf(informers.of(RESOURCES.pods)).is<Informer<Pod>>(true);
 
+// A wider type around a call does not widen its result.
+const clients = { pods: client.resource(RESOURCES.pods) } satisfies Record<string, ResourceClient<ApiObject>>;
+typeOf(await clients.pods.get("a")).is<Pod>(true);
+const caches = { pods: informers.of(RESOURCES.pods) } satisfies Record<string, Pick<Informer<ApiObject>, "lister">>;
+typeOf(caches.pods).is<Informer<Pod>>(true);
+
 // An input is read too.
+export const nodeOf = (object: Parameters<typeof pods.update>[0]): string | undefined => object.spec?.nodeName;
+export const fake: Pick<TypedResourceClient<Pod>, "updateStatus"> = {
+  updateStatus: (object) => pods.get(object.spec?.nodeName satisfies string | undefined as string),
+};
 const web: Input<Deployment> = { metadata, spec: { replicas: 2 } };
 export const replicas: number | undefined = web.spec?.replicas;
 export const cpu: string | undefined = web.spec?.template?.spec?.containers?.[0]?.resources?.limits?.["cpu"];
@@ -70,6 +81,12 @@ await pods.create({ metadata, spec: { nodeName: new Date() } });
 await pods.create({ metadata, spec: { volumes: untyped, contaners: [] } });
 // @ts-expect-error: a misspelt field without a type
 await pods.create({ metadata, spek: untyped });
+// @ts-expect-error: a misspelt field in an update
+await pods.update({ metadata, spec: { contaners: [] } });
+// @ts-expect-error: the same at the top
+await pods.update({ metadata, spek: {} });
+// @ts-expect-error: a wrong type in an update
+await pods.update({ metadata, spec: { nodeName: 1 } });
 // @ts-expect-error: an update needs a name
 await pods.update({ metadata: {}, spec: {} });
 // @ts-expect-error: a custom resource has its type too

@@ -1,4 +1,4 @@
-// Why the lines of 0.3.0/conflicts.ts cannot compile again, in their order.
+// Why the lines of 0.3.0/conflicts.ts cannot compile again.
 import { RESOURCES, type RestClient } from "trimast/client";
 import type { connect } from "trimast/kv";
 import type { TestCluster } from "trimast/testing";
