@@ -4,16 +4,27 @@ import { CLUSTER_LIMITS, type ClusterSpec, replaceFile, schedulerCopyPath } from
 import { CliError } from "./errors.js";
 
 /** Keeps a copy of the scheduler's configuration in the data directory. It is used when the original file is missing, as after a move. */
-export function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): ClusterSpec {
+export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): Promise<ClusterSpec> {
   const { schedulerConfig: file } = spec;
   const copy = schedulerCopyPath(dataDir);
   if (file === undefined || file === copy) return spec;
   if (existsSync(file)) {
-    placeSchedulerConfig(dataDir, readText(file));
+    // Copies are read leniently, so a file with a mistake must not become one. The master that reads the file reports the mistake.
+    if (await isValid(file)) placeSchedulerConfig(dataDir, readText(file));
     return spec;
   }
   if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
   throw new CliError("TE0101", `the scheduler's configuration ${file} is gone`, { fix: "trimast up --scheduler-config FILE" });
+}
+
+async function isValid(file: string): Promise<boolean> {
+  const { readSchedulerConfig } = await import("../master/loops/index.js");
+  try {
+    readSchedulerConfig(file);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 export function placeSchedulerConfig(dataDir: string, text: string): string {

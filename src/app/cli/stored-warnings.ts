@@ -8,7 +8,9 @@ type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Names what an earlier release stored and this one would refuse as new input. The processes log it too, where few people look. */
 export async function warnOfStored(cluster: Cluster, out: Out): Promise<void> {
   const { store, schedulerConfig } = cluster.spec;
-  const ofScheduler = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig) ? await schedulerNotes(schedulerConfig) : [];
+  const isCopy = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig);
+  // A master that cannot read it fails with the same error; one that runs is not affected.
+  const ofScheduler = isCopy ? await schedulerNotes(schedulerConfig).catch((error: Error) => [error.message]) : [];
   for (const warning of [requestLimitWarning(store), ...ofScheduler, ...(await stagesWarnings(cluster))])
     if (warning !== undefined) out.complain(warn(out.errorStyle, warning));
 }

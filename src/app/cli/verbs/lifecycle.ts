@@ -90,7 +90,7 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   const missing = membersAmong(dataDir, file, wanted, { named: !flags.all }).filter((n) => !alive.has(n));
   const began = performance.now();
   const whole = missing.filter((name) => !hasLostData(dataDir, name));
-  const from = withConfig(dataDir, file);
+  const from = await withConfig(dataDir, file);
   await warnOfStored({ ...file, spec: from.spec }, out);
   const started = new Started(dataDir);
   await explaining(dataDir, startMasters(dataDir, from, whole));
@@ -157,7 +157,7 @@ const explaining = (dataDir: string, work: Promise<void>): Promise<void> =>
   work.catch((error: unknown) => {
     throw explained(dataDir, error);
   });
-const withConfig = (dataDir: string, file: ClusterFile) => ({ file, spec: keepSchedulerConfig(dataDir, file.spec) });
+const withConfig = async (dataDir: string, file: ClusterFile) => ({ file, spec: await keepSchedulerConfig(dataDir, file.spec) });
 
 // ---------------------------------------------------------------- stop
 
@@ -308,7 +308,7 @@ export async function restart(names: readonly string[], flags: LifeFlags, out: O
   const chosen = names.length > 0 ? masterNames(file.spec, masters) : file.spec.masters.map((m) => m.name);
   const wanted = membersAmong(dataDir, file, chosen, { named: names.length > 0 });
   const groups = flags.rolling ? rollingOrder(wanted, (await observe(dataDir)).quorum.leader) : [wanted];
-  await warnOfStored({ ...file, spec: withConfig(dataDir, file).spec }, out);
+  await warnOfStored({ ...file, spec: (await withConfig(dataDir, file)).spec }, out);
   const started = new Started(dataDir);
   for (const group of groups.filter(({ length }) => length > 0)) {
     await restartTogether(dataDir, group, out);
@@ -340,7 +340,7 @@ function rollingOrder(names: readonly string[], leader: string | null): readonly
 async function restartTogether(dataDir: string, names: readonly string[], out: Out): Promise<void> {
   const began = performance.now();
   const file = clusterIn(dataDir);
-  await explaining(dataDir, restartMasters(dataDir, withConfig(dataDir, file), names));
+  await explaining(dataDir, restartMasters(dataDir, await withConfig(dataDir, file), names));
   out.print(ok(out.style, `${names.join(",")} restarted   ${Math.round(performance.now() - began)} ms`));
   const supervisor = livingSupervisor(clusterIn(dataDir));
   if (supervisor !== undefined) await refuseOtherRelease(dataDir, names, supervisor.pid);

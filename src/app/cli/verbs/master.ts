@@ -54,7 +54,7 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   refuseForeignFiles(dataDir, planned.spec);
   refuseForeignMember(masterDirectory(dataDir, name), planned.spec);
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
-  const spec = keepSchedulerConfig(dataDir, planned.spec);
+  const spec = await keepSchedulerConfig(dataDir, planned.spec);
   const { runMaster } = await import("../../master/index.js");
   prepareCertificates(resolve(dataDir), spec, [planned.mine]);
   const controlSocket = controlSocketPath(dataDir, name);

@@ -119,7 +119,7 @@ async function startOthers({ dataDir, spec, master }: Target, started: Started, 
     if (name === master.name || !isDown || isRemovedMaster(dataDir, name) || !holdsOurLog(masterDirectory(dataDir, name))) continue;
     started.add(name);
     try {
-      await startMasters(dataDir, { file, spec: keepSchedulerConfig(dataDir, file.spec) }, [name]);
+      await startMasters(dataDir, { file, spec: await keepSchedulerConfig(dataDir, file.spec) }, [name]);
       out.print(ok(out.style, `${name} started`));
     } catch (error) {
       if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;

@@ -68,7 +68,7 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
     planned.spec.masters.map((m) => m.name),
   );
   await refuseTakenPorts(planned, before);
-  const plan = { ...planned, spec: keepSchedulerConfig(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }) };
+  const plan = { ...planned, spec: await keepSchedulerConfig(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }) };
   if (nodesOf(flags) !== undefined) onlyThese(plan, out);
   if (before !== undefined && keepsPorts(before, plan, flags))
     out.complain(warn(out.errorStyle, "--ports auto: the directory remembers its ports, and they are free; they stay"));
