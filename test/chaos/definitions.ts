@@ -15,7 +15,7 @@ import { seededRandom } from "../../src/lib/base/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
-import { violation } from "../kit/violation.js";
+import { violation, withFindings } from "../kit/violation.js";
 import { insistOn } from "./attack.js";
 
 /** What was done, and what was found wrong: nothing, if all is well. */
@@ -61,6 +61,8 @@ export async function soakDefinitions({ durationMs, workers, seed }: Options): P
     await insistOn(api, "start", "--all");
     await nothingLeft(client, report.wrong);
     return report;
+  } catch (error) {
+    throw withFindings(error, report.wrong);
   } finally {
     transport.close();
     await api.stop();

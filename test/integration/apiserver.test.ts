@@ -3,6 +3,7 @@ import { TestApi } from "../kit/api.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 
 /** The Kubernetes API of real masters: raw requests, and kubectl where it is installed. */
 
@@ -148,10 +149,13 @@ describe("three masters with the role apiserver", () => {
       const answer = await api.request("POST", MAPS, named(`ha${i}`)).catch(() => undefined);
       if (answer?.code === 201) made.push(`ha${i}`);
     }
-    await until("the watch has seen all", () => made.every((name) => seen.has(name)));
     const listed = (await api.request("GET", MAPS)).json()["items"] as { metadata: { name: string } }[];
     const names = new Set(listed.map((o) => o.metadata.name));
-    expect(made.filter((name) => !names.has(name))).toEqual([]);
+    expect(
+      made.filter((name) => !names.has(name)),
+      violation("acknowledged writes are lost"),
+    ).toEqual([]);
+    await until("the watch has seen all", () => made.every((name) => seen.has(name)));
     stopped = true;
     await api.request("POST", MAPS, named("last"));
     await watching;

@@ -108,7 +108,9 @@ describe("auth on three masters", () => {
       await root.auth.roleGrantPermission({}, { role: "writer", permission: { type: "write", ...range } });
       expect(await codeOf(put(elsewhere, `x${i}`))).toBe("ok");
       await root.auth.roleRevokePermission({}, { role: "writer", ...range });
-      expect(await codeOf(put(elsewhere, `x${i}`))).toBe("permissionDenied");
+      const code = await codeOf(put(elsewhere, `x${i}`));
+      expect(code, violation("a revoked permission still holds")).not.toBe("ok");
+      expect(code).toBe("permissionDenied");
     }
   });
 

@@ -9,6 +9,7 @@ const VERSION_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   etcdctl: ["version"],
   kubectl: ["version", "--client"],
   openssl: ["version"],
+  go: ["version"],
   busybox: ["true"],
   coredns: ["-version"],
 };

@@ -1,3 +1,5 @@
+import { isViolation } from "./violation.js";
+
 /** Long enough for a machine that has little time for each of many processes. */
 const UNTIL_MS_MAX = 60_000;
 const TURN_MS = 50;
@@ -28,6 +30,8 @@ export async function until<T>(
       const value = await probe();
       if (value !== undefined && value !== false) return value;
     } catch (error) {
+      // A later probe may succeed, and that would hide a finding.
+      if (isViolation(String(error))) throw error;
       last = error;
     }
     if (awakeMs() > deadline) throw new Error(`not in ${timeoutMs} ms: ${what}${last === undefined ? "" : ` (last: ${String(last)})`}`);

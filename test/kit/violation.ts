@@ -8,4 +8,8 @@ export const violation = (what: string): string => `${MARK} (${what})`;
 
 /** Whether an error's message and stack report a broken invariant: by the mark, as a counterexample of fast-check, or as an assertion
  *  of the product that failed. */
-export const isViolation = (error: string): boolean => error.includes(MARK) || /Property failed after \d+ tests|^Bug: /m.test(error);
+export const isViolation = (error: string): boolean => error.includes(MARK) || /Property failed after \d+ tests|\bBug: /.test(error);
+
+/** For a run that has thrown: `found` may already have violations, which its error must not hide. */
+export const withFindings = (error: unknown, found: Iterable<string>): Error =>
+  new Error([String(error), ...found].join("\n"), { cause: error });

@@ -7,7 +7,11 @@ import { skipsText } from "./skips.js";
 /** Files that take longer are named at the end: the next to look at. */
 const LONG_SECONDS = 20;
 
-const textOf = (error: { readonly message: string; readonly stack?: string }): string => `${error.message}\n${error.stack ?? ""}`;
+/** Errors arrive from the workers as plain objects. */
+function textOf(error: unknown): string {
+  const { message, stack = "", cause } = error as Partial<Error>;
+  return `${message ?? String(error)}\n${stack}${cause === undefined || cause === null ? "" : `\ncaused by: ${textOf(cause)}`}`;
+}
 
 function resultOf(module: TestModule): FileResult {
   const tests = [...module.children.allTests()];

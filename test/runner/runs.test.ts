@@ -16,6 +16,7 @@ export default { cacheDir: "cache", test: { maxWorkers: 1, reporters: [countRepo
 const IMPORTS = `import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { Bug } from ${from("src/lib/base/assert.ts")};
+import { until } from ${from("test/kit/until.ts")};
 import { violation } from ${from("test/kit/violation.ts")};
 `;
 const LOST = `expect(["k"], violation("a write is lost")).toEqual([])`;
@@ -29,6 +30,12 @@ const PLANTED = [
   { name: "loses-it-in-a-hook", body: `describe("d", () => { afterAll(() => ${LOST}); test("t", () => {}); });`, is: "violation" },
   { name: "breaks-a-property", body: `test("t", () => fc.assert(fc.property(fc.nat(), (n) => n < 5)));`, is: "violation" },
   { name: "breaks-an-invariant", body: `test("t", () => { throw new Bug("commit beyond the log"); });`, is: "violation" },
+  { name: "wraps-a-bug", body: `test("t", () => { throw new Error("no start", { cause: new Bug("x") }); });`, is: "violation" },
+  {
+    name: "meets-a-bug-once",
+    body: `let n = 0; test("t", () => until("u", () => n++ > 0 || Promise.reject(new Bug("x"))));`,
+    is: "violation",
+  },
   { name: "skips", body: `test("s", () => {}); test.skip("t", () => {});`, is: "skipped" },
   { name: "is-to-do", body: `test("s", () => {}); test.todo("t");`, is: "skipped" },
 ];

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { TestApi } from "../kit/api.js";
+import { has } from "../kit/etcd.js";
 import { type Outcome, outputOf, patienceMs, runCurl } from "./curl.js";
 import { type Plan, writePlans } from "./plan.js";
 
@@ -37,13 +38,11 @@ const program =
     return output === "" ? { lost: count, examples: [`${command} ended without a result`] } : JSON.parse(output);
   };
 
-function isInstalled(command: string, ...args: readonly string[]): boolean {
-  try {
-    execFileSync(command, args, { stdio: "ignore", env: { ...process.env, GOCACHE: GO_CACHE, CGO_ENABLED: "0", GOGC: "400" } });
-    return true;
-  } catch {
-    return false;
-  }
+function buildGoClient(directory: string): string {
+  const built = join(directory, "go-client");
+  const env = { ...process.env, GOCACHE: GO_CACHE, CGO_ENABLED: "0" };
+  execFileSync("go", [...GO_BUILD, "-o", built, join(CLIENTS, "client.go")], { env });
+  return built;
 }
 
 /** Clients whose languages this machine has. */
@@ -53,8 +52,8 @@ function clientsIn(directory: string): readonly Client[] {
     { name: "node, HTTP/1.1", run: program(process.execPath, node, "1.1") },
     { name: "node, HTTP/2", run: program(process.execPath, node, "2") },
   ];
-  if (isInstalled("python3", "--version")) clients.push({ name: "python, HTTP/1.1", run: program("python3", join(CLIENTS, "client.py")) });
-  if (isInstalled("curl", "--version"))
+  if (has("python3")) clients.push({ name: "python, HTTP/1.1", run: program("python3", join(CLIENTS, "client.py")) });
+  if (has("curl"))
     for (const version of ["1.1", "2"] as const)
       clients.push({
         name: `curl, HTTP/${version}`,
@@ -62,8 +61,7 @@ function clientsIn(directory: string): readonly Client[] {
         needsTls: version === "2",
         run: (plan, file, count) => runCurl(plan, { file, count, version }),
       });
-  const built = join(directory, "go-client");
-  if (isInstalled("go", ...GO_BUILD, "-o", built, join(CLIENTS, "client.go"))) clients.push({ name: "go", run: program(built) });
+  if (has("go", ["version"])) clients.push({ name: "go", run: program(buildGoClient(directory)) });
   return clients;
 }
 

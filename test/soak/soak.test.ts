@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { missingProgram } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
 import { runSoak, soakText } from "./run.js";
 
 test("ordinary clients of several languages lose none of their requests, whatever their size", async () => {
@@ -9,3 +11,6 @@ test("ordinary clients of several languages lose none of their requests, whateve
   ).toEqual([]);
   expect(results.length).toBeGreaterThanOrEqual(4);
 }, 600_000);
+
+// The soak plays the clients whose languages the machine has. The others are named among the run's skips.
+for (const program of ["python3", "curl", "go"]) if (lacks(missingProgram(program))) test.skip(`the client of ${program}`);

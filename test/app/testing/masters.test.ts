@@ -14,6 +14,7 @@ import {
   type TestCluster,
 } from "../../../src/app/testing/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
+import { violation } from "../../kit/violation.js";
 
 const named = (name: string) => ({ metadata: { name } });
 const mapsOf = ({ client }: Pick<TestCluster, "client">) => client.resource(RESOURCES.configMaps, "default");
@@ -21,6 +22,8 @@ const namesIn = async (cluster: TestCluster) => (await mapsOf(cluster).list()).i
 const labels = { app: "web" };
 const POD = { metadata: { labels }, spec: { containers: [{ name: "c", image: "nginx" }] } };
 const WEB = { ...named("web"), spec: { replicas: 2, selector: { matchLabels: labels }, template: POD } };
+
+const LOST = violation("an acknowledged write is lost");
 
 describe.each(["real", "virtual"])("in %s time", (time) => {
   const start = (options: ClusterOptions): Promise<TestCluster> =>
@@ -46,7 +49,7 @@ describe.each(["real", "virtual"])("in %s time", (time) => {
       if (dead.length === (masters - 1) / 2) for (const name of dead.splice(0)) await cluster.start(name);
     }
     expect(acknowledged.length).toBeGreaterThanOrEqual(4);
-    expect(await namesIn(cluster)).toEqual(expect.arrayContaining(acknowledged));
+    expect(await namesIn(cluster), LOST).toEqual(expect.arrayContaining(acknowledged));
   });
 
   test.each([1, 3])("%i masters that were all killed come back with their data", async (masters) => {
@@ -56,7 +59,7 @@ describe.each(["real", "virtual"])("in %s time", (time) => {
     for (const name of names) await cluster.kill(name);
     await expect(namesIn(cluster)).rejects.toMatchObject({ code: "ECONNRESET" });
     for (const name of names) await cluster.start(name);
-    expect(await namesIn(cluster)).toEqual(["a"]);
+    expect(await namesIn(cluster), LOST).toEqual(["a"]);
   });
 
   test("a leader that is cut off is replaced, and clients move on", async () => {
@@ -66,7 +69,7 @@ describe.each(["real", "virtual"])("in %s time", (time) => {
     await cluster.eventually(() => cluster.client.apply({ apiVersion: "v1", kind: "ConfigMap", ...named("a") }), "1m");
     await cluster.heal();
     await cluster.kill("leader");
-    expect(await namesIn(cluster)).toEqual(["a"]);
+    expect(await namesIn(cluster), LOST).toEqual(["a"]);
   });
 
   test("a clone of three masters has three, their data and a life of its own", async () => {
@@ -100,7 +103,7 @@ test("without a quorum no write succeeds; with it the cluster goes on", async ()
   expect(cluster.leader()).toBeUndefined();
   await cluster.advance("20s");
   await mapsOf(cluster).create(named("a"));
-  expect(await namesIn(cluster)).toEqual(["a"]);
+  expect(await namesIn(cluster), LOST).toEqual(["a"]);
 });
 
 async function playFailover(seed: number): Promise<string> {

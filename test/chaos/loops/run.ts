@@ -5,6 +5,7 @@ import { seededRandom } from "../../../src/lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
+import { violation, withFindings } from "../../kit/violation.js";
 import { attackMasters } from "../attack.js";
 import { wait } from "../clients.js";
 import { awayForLong } from "./away.js";
@@ -80,6 +81,8 @@ async function attackAndCheck(api: TestApi, options: LoopsChaosOptions): Promise
     const warnings = warningsOf(events);
     const never = [...broken(wanted, witness, events), ...away];
     return { seed: options.seed, faults, counts, podsSeen: witness.pods.size, settledMs, unsettled: open, broken: never, warnings };
+  } catch (error) {
+    throw withFindings(error, broken(workload.wanted, witness, []).map(violation));
   } finally {
     workload.stop();
     nodes.end();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { NodeCluster } from "../../kit/node-cluster.js";
 import { until } from "../../kit/until.js";
-import { violation } from "../../kit/violation.js";
+import { violation, withFindings } from "../../kit/violation.js";
 import { wait } from "../clients.js";
 import { MARK, podProcesses } from "./processes.js";
 
@@ -45,12 +45,16 @@ export async function runNodesChaos(options: NodesChaosOptions): Promise<NodesCh
     const from = performance.now();
     broken.push(...(await unsettled(cluster, options)));
     settledMs = performance.now() - from;
-  } finally {
     await cluster.trimast("down");
-    watch.stop();
     broken.push(...[...watch.doubles].map(violation), ...leftBehind(cluster));
-    await cluster.stop();
+  } catch (error) {
+    // The cluster's stop may fail too, and must not replace this error.
+    watch.stop();
+    await cluster.stop().catch(() => {});
+    throw withFindings(error, [...watch.doubles].map(violation));
   }
+  watch.stop();
+  await cluster.stop().catch((error: unknown) => Promise.reject(withFindings(error, broken)));
   return { seed: options.seed, faults, podsSeen: watch.seen.size, settledMs, broken };
 }
 

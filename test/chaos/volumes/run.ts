@@ -3,6 +3,7 @@ import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/cl
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { TestApi } from "../../kit/api.js";
+import { violation, withFindings } from "../../kit/violation.js";
 import { attackMasters } from "../attack.js";
 import { wait } from "../clients.js";
 import { insist } from "../loops/workload.js";
@@ -66,6 +67,8 @@ export async function runVolumesChaos(options: VolumesChaosOptions): Promise<Vol
       unsettled,
       broken: witness.faults,
     };
+  } catch (error) {
+    throw withFindings(error, witness?.faults.map(violation) ?? []);
   } finally {
     await witness?.stop();
     await api.stop();

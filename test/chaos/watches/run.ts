@@ -14,6 +14,7 @@ import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
+import { violation, withFindings } from "../../kit/violation.js";
 import { type ApiFault, attackMasters } from "../attack.js";
 import { wait } from "../clients.js";
 import { insist, NAMESPACE, THINGS, THINGS_DEFINITION } from "../loops/workload.js";
@@ -94,6 +95,8 @@ async function watchAndAttack(api: TestApi, client: RestClient, options: Watches
         follower.listener.open(lives.names[kind] ?? []).map((name) => `${follower.listener.who}: was never told the end of ${name}`),
       ),
     };
+  } catch (error) {
+    throw withFindings(error, followers.flatMap(({ follower }) => follower.listener.wrong).map(violation));
   } finally {
     lives.stop();
     await Promise.all(followers.map(({ follower }) => follower.stop()));

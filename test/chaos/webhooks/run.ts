@@ -1,6 +1,7 @@
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { type Answer, TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
+import { violation, withFindings } from "../../kit/violation.js";
 import { type ApiFault, attackMasters } from "../attack.js";
 import { wait } from "../clients.js";
 import { configurationOf, type Data, isRefused, isRefusedLater, isSlow, NAMESPACE, serveGuard } from "./guard.js";
@@ -36,8 +37,8 @@ const SLOW_EVERY = 10;
 export async function runWebhooksChaos(options: WebhooksChaosOptions): Promise<WebhooksChaosReport> {
   const [first, second] = [await serveGuard(isRefused), await serveGuard(isRefusedLater)];
   const api = await TestApi.start(3);
+  const load = new Load(api, options);
   try {
-    const load = new Load(api, options);
     await made(api, "/api/v1/namespaces", { metadata: { name: NAMESPACE } });
     await guardWith(api, "first", first, { verdict: "bad" });
     const random = seededRandom(options.seed);
@@ -49,6 +50,8 @@ export async function runWebhooksChaos(options: WebhooksChaosOptions): Promise<W
     await Promise.all([...writing, guarding]);
     await load.checkStored();
     return { seed: options.seed, faults, ...load.report };
+  } catch (error) {
+    throw withFindings(error, load.report.wrong.map(violation));
   } finally {
     await api.stop();
     await Promise.all([first.stop(), second.stop()]);

@@ -25,6 +25,8 @@ export interface Seen {
   readonly objects: number;
   /** Must be empty. */
   readonly wrong: readonly string[];
+  /** What watchers had not received when the time was up. */
+  readonly late: readonly string[];
 }
 
 const POD = {
@@ -91,8 +93,11 @@ class Clients {
       ...{ puts: puts.acknowledged.length, failed: puts.failed, pauseMs: Math.round(puts.pauseMs), objects: names.length },
       wrong: [
         ...lost.map((key) => `the store lost ${key}`),
-        ...(heard().join() === stored.join() ? [] : [`the store's watch told ${heard().join()} of ${stored.join()}`]),
+        ...(heard().every((key, i) => key === stored[i]) ? [] : [`the store's watch told ${heard().join()} of ${stored.join()}`]),
         ...follower.listener.wrong,
+      ],
+      late: [
+        ...stored.slice(heard().length).map((key) => `the store's watch never told ${key}`),
         ...follower.listener.open(names).map((name) => `the API's watch never told the end of ${name}`),
       ],
     };

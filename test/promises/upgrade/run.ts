@@ -58,11 +58,12 @@ function nodeFlags({ directory }: Place, release: Release | undefined): readonly
   return ["--runtime", "containers", "--images", image];
 }
 
-export const isGoodUpgrade = ({ wrong, pod }: UpgradeReport): boolean => wrong.length === 0 && new Set(pod).size === 1;
+export const isGoodUpgrade = ({ wrong, late, pod }: UpgradeReport): boolean => wrong.length + late.length === 0 && new Set(pod).size === 1;
 
-export const upgradeText = ({ puts, failed, pauseMs, objects, pod, wrong }: UpgradeReport): string =>
+export const upgradeText = ({ puts, failed, pauseMs, objects, pod, wrong, late }: UpgradeReport): string =>
   [
     `${puts} puts, ${failed.length} failed (${[...new Set(failed)].join("; ")}), longest pause ${pauseMs} ms; ${objects} objects of the API lived`,
     ...(new Set(pod).size === 1 ? [] : [`WRONG  the pod did not go on: ${pod.join(" ")}`]),
     ...wrong.map((why) => `WRONG  ${why}`),
+    ...late.map((why) => `LATE   ${why}`),
   ].join("\n");

@@ -58,7 +58,8 @@ function shake(field: Field, options: ConnectionOptions = {}): Promise<string> {
     });
     // Only the server's first bytes say that we are in: TLS 1.3 clients are done before they are judged.
     socket.on("data", () => resolve(shaken));
-    socket.on("error", (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
+    // OpenSSL 3.2 renamed the alerts that TLS took over from SSL.
+    socket.on("error", (error: NodeJS.ErrnoException) => resolve(error.code?.replace("SSL/TLS_ALERT", "SSLV3_ALERT") ?? error.message));
     socket.on("close", () => resolve("closed"));
   });
 }
