@@ -47,7 +47,9 @@ type PartlyTyped<O, T> = O & NoInfer<Fitting<O, Sendable<T>>>;
  * All that the server accepts, for a call; no more than `Input` while `O` is only its constraint. So a program that reads the parameter's type, or
  * implements the method, does not meet `null` or numbers as quantities.
  */
-type AtCall<O, T> = O & NoInfer<O extends unknown ? (Named extends O ? NamedObject<T> : Fitting<O, Sendable<T>>) : never>;
+type AtCall<O extends Named, T> = O &
+  NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : Fitting<O, Sendable<T>>) : never>;
+type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
 
 /** The verbs of a resource whose type is known: the compiler checks what is written, too. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {

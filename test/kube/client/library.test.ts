@@ -71,6 +71,8 @@ describe("against a cluster", () => {
       volumes: null,
     };
     const typed = await templates.create({ metadata: { name: "a" }, template: { metadata: { creationTimestamp: null }, spec: pod } });
+    const again: Sendable<typeof typed> & { metadata: { name: string } } = { metadata: { name: "a" }, template: { spec: pod } };
+    expect((await templates.update(again)).template.spec).toEqual(typed.template.spec);
     expect(typed.template.spec).toMatchObject({
       containers: [{ resources: { requests: { cpu: "500m" } } }],
       securityContext: { runAsUser: 1000 },
