@@ -80,6 +80,9 @@ export class Stuck extends Error {
   constructor(field: Field, options: ChaosOptions, { error, alarms }: { readonly error: unknown; readonly alarms: string }) {
     const what = error instanceof Error ? error.message.split("\n")[0] : String(error);
     const told = [`${what} (${options.masters} masters, seed ${options.seed})`, ...field.crashes.map(violation), alarms, field.lastWords()];
+    // No fault here harms a file, so members that differ have applied the log differently.
+    const differing = field.masters.filter((m) => field.cluster.log(m).includes("why=dataDiffers"));
+    told.push(...differing.map(({ name }) => violation(`${name}'s data differs from the majority's`)));
     super([...told, `data and logs are kept in ${field.cluster.directory}`].join("\n"), { cause: error });
   }
 }
@@ -97,16 +100,26 @@ async function attackAndCheck(field: Field, options: ChaosOptions): Promise<Chao
   const running = clients.map((c) => c.run());
   const nemesis = new Nemesis({ field, random: seededRandom(options.seed), nowMs, harmMs: options.harmMs, writes: () => acks.length });
   const attacking = nemesis.run(options.calmMs);
-  await Promise.race([passed(options, nemesis, acks), attacking]);
+  const ended = attacking.then(
+    () => undefined,
+    (error: unknown) => ({ error }),
+  );
+  await passed(options, nemesis, acks, ended);
   nemesis.stop();
-  await attacking;
+  const stuck = await ended;
   await wait(500);
   for (const c of clients) c.stop();
   await Promise.all(running);
-  const settled = await settle(field, watchers);
-  for (const w of watchers) w.stop();
+  // The history is judged after a missed time limit too: a lost write may be its cause, and must not get a second try.
+  const settled = await settle(field, watchers)
+    .catch((error: unknown) => Promise.reject(stuck?.error ?? error))
+    .finally(() => {
+      for (const w of watchers) w.stop();
+    });
   history.watches.push(...watchers.map((w) => w.record));
-  return judge({ field, options, history, acks, faults: nemesis.done, watchers, settled });
+  const report = judge({ field, options, history, acks, faults: nemesis.done, watchers, settled });
+  if (stuck !== undefined && isSafe(report)) throw stuck.error;
+  return report;
 }
 
 function load(
@@ -124,10 +137,14 @@ function load(
   return { clients, watchers };
 }
 
-async function passed(options: ChaosOptions, nemesis: Nemesis, acks: readonly number[]): Promise<void> {
+async function passed(options: ChaosOptions, nemesis: Nemesis, acks: readonly number[], ended: Promise<unknown>): Promise<void> {
+  let hasEnded = false;
+  void ended.then(() => {
+    hasEnded = true;
+  });
   const end = performance.now() + options.durationMs;
   const { faultsMin = 0, writesMin = 0 } = options;
-  for (let told = 0; performance.now() < end || nemesis.done.length < faultsMin || acks.length < writesMin; ) {
+  for (let told = 0; !hasEnded && (performance.now() < end || nemesis.done.length < faultsMin || acks.length < writesMin); ) {
     await wait(200);
     for (; told < nemesis.done.length; told++) options.progress(`${nemesis.done[told]?.name}`);
   }

@@ -1,5 +1,5 @@
 // The same questions about the same cluster, asked of our name server and of a real CoreDNS (`coredns` on the path, root).
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -11,6 +11,7 @@ import { until } from "../../kit/until.js";
 
 const missing = missingForNodeCluster() ?? missingProgram("coredns");
 const PORT = 5_353;
+const NO_SUCH_NAME = "code 3";
 const ZONE = "cluster.local";
 const TYPES = ["A", "AAAA", "SRV", "TXT", "CNAME", "NS", "SOA", "PTR"] as const;
 /** Questions that the specification leaves open. */
@@ -139,9 +140,13 @@ describe.skipIf(lacks(missing))("answers beside CoreDNS", () => {
       string,
       string,
     ][];
+    // CoreDNS 1.8 lets every name exist for TXT. Its answer for the name's address tells whether it does.
+    const isOld = /CoreDNS-1\.8\./.test(execFileSync("coredns", ["-version"], { encoding: "utf8" }));
+    const forAddress = (name: string): string => said(answers[questions.findIndex((q) => q.name === name && q.type === "A")]?.[1] ?? "");
     const different = answers.flatMap(([own, other], i) => {
       const { name, type } = questions[i] as (typeof questions)[number];
-      const [a, b] = [said(own), said(other)];
+      const isInvented = isOld && type === "TXT" && said(other) === "code 0" && forAddress(name) === NO_SUCH_NAME;
+      const [a, b] = [said(own), isInvented ? NO_SUCH_NAME : said(other)];
       const isKnown = DIFFERS.some(({ question }) => question.test(`${name} ${type}`));
       return a === b || isKnown ? [] : [`${name} ${type}: ${a}; CoreDNS: ${b}`];
     });
