@@ -27,6 +27,22 @@ export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
       "test/control-plane/apiserver/printers/tables.test.ts": ANY,
     },
   },
+  {
+    reason: "no unprivileged user can make user namespaces and read this checkout",
+    why: "The checkout may lie in a private home, which a test run must not open to others.",
+    files: {
+      "test/integration/container-nodes.test.ts": 2,
+      "test/integration/containers.test.ts": 1,
+      "test/integration/dual-stack.test.ts": 1,
+      "test/integration/images.test.ts": 2,
+      "test/integration/services.test.ts": 1,
+    },
+  },
+  {
+    reason: "TRIMAST_NODE_PROGRAMS does not name a folder",
+    why: "Kubernetes' own kubelet is tried with containerd 2, and Debian 12 has 1.6.",
+    files: { "test/integration/real-node.test.ts": 1 },
+  },
   { reason: "needs cgroup v1", why: "A kernel runs one version.", files: { "test/integration/node-pods.test.ts": 1 } },
   { reason: "needs a kernel with XFS", why: "The kernel is the machine's.", files: { "test/node/kubelet/disks.test.ts": 1 } },
 ];
