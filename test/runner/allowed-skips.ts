@@ -13,7 +13,7 @@ export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
   {
     reason: "holds since etcd",
     why: "The same: the real etcd that checks our cases is older than some of them. Trimast itself runs every case.",
-    files: { "test/integration/conformance.test.ts": 14 },
+    files: { "test/integration/conformance.test.ts": 44 },
   },
   {
     reason: "needs files of Kubernetes' repository",
