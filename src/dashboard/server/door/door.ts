@@ -41,7 +41,7 @@ export class Door {
     const asked = await wantedBy(request);
     if (asked === undefined) return refusal(400, 'POST {"link": "..."} or {"token": "..."}');
     const holder = "link" in asked ? await this.#ofLink(asked.link) : await this.#ofToken(request, asked.token);
-    if ("why" in holder) return refusal(401, holder.why);
+    if ("why" in holder) return refusal(holder.code ?? 401, holder.why);
     const { cookie, page } = this.#seal.session(holder, this.#parts.nowMs());
     if (cookie.length > COOKIE_BYTES_MAX) return refusal(400, "this token is too long for a browser's cookie: use a service account's");
     return jsonAnswer(200, { page }, [["set-cookie", setCookie(port, cookie, SESSION_MS)]]);
@@ -68,6 +68,7 @@ export class Door {
     const header = (name: string): string | undefined => (name === "content-type" ? "application/json" : asked.header(name));
     const review = requestWith(asked, { method: "POST", url, header, body: async () => body });
     const { code } = await this.#parts.ask(review);
+    if (code === 429 || code >= 500) return { code: 503, why: `the API cannot check this token now (status ${code}): try again` };
     return code === 201 ? holder : { why: "the API does not accept this token. One for a service account: kubectl create token NAME" };
   }
 }
@@ -76,6 +77,8 @@ const OWNER: Holder = { kind: "user", name: "kubernetes-admin", groups: ["system
 
 interface Refused {
   readonly why: string;
+  /** Default: 401. */
+  readonly code?: number;
 }
 
 async function wantedBy(request: IncomingRequest): Promise<{ readonly link: string } | { readonly token: string } | undefined> {
