@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeAfterRun } from "./home.js";
 
-/** For a group of tests: it is gone with the process, also where all of them are skipped and nothing is cleaned up after them. */
+/** For a group of tests: it is gone after the run, also if all of them are skipped and nothing is cleaned up after them. */
 export function folderFor(prefix: string): string {
   const made = mkdtempSync(join(tmpdir(), prefix));
-  process.once("exit", () => rmSync(made, { recursive: true, force: true }));
+  removeAfterRun(made);
   return made;
 }

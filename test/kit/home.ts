@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -8,6 +8,10 @@ import { join } from "node:path";
 export const HOME = process.platform === "win32" ? "USERPROFILE" : "HOME";
 /** Set by the process that made the home, for those that it starts. */
 export const MADE = "TEST_HOME_MADE";
+const LEFTOVERS = "folders-to-remove";
+
+/** Vitest kills its workers, so their own handlers of `exit` do not run. */
+export const removeAfterRun = (folder: string): void => appendFileSync(join(process.env[MADE] as string, LEFTOVERS), `${folder}\n`);
 
 if (process.env[MADE] === undefined) {
   const real = homedir();
@@ -20,5 +24,9 @@ if (process.env[MADE] === undefined) {
     [HOME]: home,
     [MADE]: home,
   });
-  process.on("exit", () => rmSync(home, { recursive: true, force: true }));
+  removeAfterRun(home);
+  process.on("exit", () => {
+    for (const folder of readFileSync(join(home, LEFTOVERS), "utf8").trimEnd().split("\n"))
+      rmSync(folder, { recursive: true, force: true });
+  });
 }
