@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Bundles one TypeScript file and runs it with the remaining arguments: `node scripts/run-ts.mjs test/sim/main.ts --seeds 300`. The bundle is
-// kept, and used again while none of its sources is newer.
+// kept, and used again while none of its sources is newer. With `--print-bundle` as the only argument, it prints the bundle's path instead.
 import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -49,6 +49,10 @@ async function make() {
 }
 
 if (!isFresh()) await make();
+if (args.join() === "--print-bundle") {
+  writeFileSync(1, bundle);
+  process.exit();
+}
 const child = spawn(process.execPath, ["--enable-source-maps", bundle, ...args], { stdio: "inherit" });
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => child.kill(signal));
 child.on("exit", (code, signal) => {

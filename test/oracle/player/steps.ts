@@ -4,7 +4,15 @@ import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatJson, type Json, parseJson, valueAt } from "./json.js";
-import { EVENTS_MS_MAX, EVENTS_POLL_MS, EVENTS_SURPLUS_MS, EVENTS_UNCOUNTED_MS, RETRY_MS_MAX, RETRY_PAUSE_MS } from "./limits.js";
+import {
+  EVENTS_MS_MAX,
+  EVENTS_POLL_MS,
+  EVENTS_SURPLUS_MS,
+  EVENTS_UNCOUNTED_MS,
+  RETRY_MS_MAX,
+  RETRY_PAUSE_MS,
+  RETRY_PAUSE_MS_MAX,
+} from "./limits.js";
 import { EtcdMasks } from "./mask-etcd.js";
 import { maskJson } from "./mask-json.js";
 import { dropDescriptions, maskText } from "./mask-text.js";
@@ -116,10 +124,10 @@ export class StepRunner {
 
   async #retry(command: string): Promise<Answers> {
     const deadlineMs = performance.now() + RETRY_MS_MAX;
-    for (;;) {
+    for (let pauseMs = RETRY_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS_MAX)) {
       const { stdout, stderr, exit } = await this.#workspace.run(command);
       if (exit === 0) return [];
-      await sleep(RETRY_PAUSE_MS);
+      await sleep(pauseMs);
       if (performance.now() >= deadlineMs) return [`? never: ${firstLine(stderr || stdout)}`];
     }
   }
