@@ -19,7 +19,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Whose folder it is.
   "lib/host/folders": { may: [], node: true },
   "lib/host/node": { may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/wire"], node: true },
-  "lib/host/node/tls": { may: ["lib/base", "lib/host"], node: true },
+  "lib/host/node/tls": { may: ["lib/pki", "lib/base", "lib/host"], node: true },
   "lib/host/sim": { may: ["lib/base", "lib/host"] },
   // Certificates, their requests, JSON web tokens. The sub-room has their formats, which the pure validation reads too.
   "lib/pki": { may: ["lib/base", "lib/pki/codec"], node: true },
@@ -340,6 +340,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // Who a request is from, where the cluster itself does not know.
   "control-plane/apiserver/authentication": {
     may: [
+      "lib/pki",
       "lib/base",
       "lib/host",
       "lib/http",
@@ -648,6 +649,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/kubelet/config": { may: ["lib/base", "kube/api", "kube/meta", "node/cri/api"], pure: true },
   "node/kubelet": {
     may: [
+      "lib/pki",
       "lib/base/yaml",
       "node/kubelet/log-folders",
       "lib/host/programs",

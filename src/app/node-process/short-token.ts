@@ -1,10 +1,10 @@
 import { createHash, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { connect, type DetailedPeerCertificate } from "node:tls";
+import { connect } from "node:tls";
 import { fromKubeconfig } from "../../kube/client/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
-import { publicKeyHash } from "../../lib/pki/index.js";
+import { presentedChain, publicKeyHash, verifyChain } from "../../lib/pki/index.js";
 import { replaceFile } from "../cluster/index.js";
 import { kubeconfigText } from "./token.js";
 
@@ -33,7 +33,9 @@ export async function kubeconfigFor(at: { readonly server: string; readonly toke
   if (hash === "") throw new Error("the token is not whole: trimast node token --command prints it");
   const path = join(at.root, FILE);
   if (existsSync(path) && [at.server, bearer].every((part) => readFileSync(path, "utf8").includes(`: ${part}\n`))) return path;
-  const authority = (await certificatesOf(new URL(at.server))).find((one) => isPinned(one, hash));
+  const presented = await certificatesOf(new URL(at.server));
+  const pinned = presented.filter((one) => isPinned(one, hash));
+  const authority = verifyChain(presented, pinned).at(-1);
   if (authority === undefined) throw new Error(`${at.server} is not the server of this token: its certificate has another authority`);
   mkdirSync(at.root, { recursive: true });
   replaceFile(path, kubeconfigText(at.server, authority.toString(), bearer));
@@ -47,11 +49,7 @@ function certificatesOf(url: URL): Promise<readonly X509Certificate[]> {
     socket.setTimeout(CONNECT_MS_MAX, () => socket.destroy(new Error(`${url.host} does not answer`)));
     socket.once("error", reject);
     socket.once("secureConnect", () => {
-      const chain: X509Certificate[] = [];
-      for (let one: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true); one !== undefined; ) {
-        chain.push(new X509Certificate(one.raw));
-        one = one.issuerCertificate === one ? undefined : one.issuerCertificate;
-      }
+      const chain = presentedChain(socket);
       socket.destroy();
       resolve(chain);
     });

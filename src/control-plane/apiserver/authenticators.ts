@@ -82,14 +82,11 @@ export function authenticating(
     terms.audiences,
   );
   let proxies = trustProxies({ ...choices, caPem, frontProxy }, nowMs);
-  /** Open connections keep the root of their handshake, also after that CA was renewed. */
-  const formerProxies: ((root: string) => boolean)[] = [];
-  const ofProxy = (root: string): boolean => proxies.isRoot(root) || formerProxies.some((isRoot) => isRoot(root));
   const authenticators: readonly Authenticator[] = [
     loopback,
     { authenticate: (request) => proxies.headers?.authenticate(request) ?? NONE },
     // TLS accepts both authorities. A proxy's certificate alone stands for no user.
-    except(certificates(nowMs), (request) => request.certificate !== undefined && ofProxy(request.certificate.rootFingerprint)),
+    except(certificates(nowMs), (request) => proxies.isProxyOnly(request)),
     tokens,
   ];
   return {
@@ -105,7 +102,6 @@ export function authenticating(
     sign: (claims: object) => key.sign(claims),
     useKeys: (next: Pick<AuthenticationParts, "caPem" | "tokenKey" | "frontProxy">): void => {
       key = new TokenKey(next.tokenKey, terms.publicKeys);
-      formerProxies.push(proxies.isRoot);
       proxies = trustProxies({ ...choices, ...next }, nowMs);
     },
     keys: {
@@ -127,7 +123,7 @@ function trustProxies(
   const [isOfProxies, isOfUsers] = [issuedBy(proxies?.ca ?? ""), issuedBy(requestHeader === undefined ? "" : caPem)];
   return {
     headers: proxies && frontProxyHeaders(proxies, nowMs),
-    isRoot: (root: string): boolean => isOfProxies(root) && !isOfUsers(root),
+    isProxyOnly: (request: ApiRequest): boolean => isOfProxies(request) && !isOfUsers(request),
   };
 }
 

@@ -1,47 +1,93 @@
-import { createHash } from "node:crypto";
-import type { TLSSocket } from "node:tls";
-import { publicKeyHash, readBundle } from "../pki/index.js";
-import { certificateOf } from "./certificate.js";
+import { createHash, type X509Certificate } from "node:crypto";
+import type { Socket } from "node:net";
+import type { PeerCertificate, TLSSocket } from "node:tls";
+import { authorityId, presentedChain, publicKeyHash, readBundle, verifyChain } from "../pki/index.js";
+import type { ShownCertificate } from "./types.js";
 
 type Pems = string | readonly string[];
 
-/** Hashes of the CAs' keys, by the fingerprints of their certificates. */
-function keysOf(pems: Pems): ReadonlyMap<string, string> {
-  const all = readBundle(typeof pems === "string" ? pems : pems.join("\n"));
-  return new Map(all.map((one) => [createHash("sha256").update(one.raw).digest("hex"), publicKeyHash(one)]));
-}
+/** Verified certificates that are cached: a chain takes longer than the handshake, and most clients connect again. */
+const CERTIFICATES_KEPT = 1_000;
+const INTERMEDIATES_KEPT = 32;
 
-/** A handshake's verdict lasts as long as its connection, so a listener must close the connections of a CA that it no longer trusts. */
+const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
+/** The client's certificate, if it presented one. Its period must be checked with each request. */
+export const certificateOf = (socket: Socket): ShownCertificate | undefined => CERTIFICATES.get(socket);
+
+/** The CAs of a listener's clients. A verdict lasts as long as its connection, so the connections of a CA that is dropped are closed. */
 export class ClientAuthorities {
   readonly #sockets = new Set<TLSSocket>();
-  /** Of all CAs that were ever trusted. A renewed CA has several fingerprints. */
-  readonly #everTrusted = new Map<string, string>();
-  #pems: Pems;
-  #dropped: ReadonlySet<string> = new Set();
+  readonly #verified = new Map<string, ShownCertificate>();
+  /** From verified chains: a resumed session has the client's own certificate alone. */
+  readonly #intermediates = new Map<string, X509Certificate>();
+  #trusted: readonly X509Certificate[] = [];
 
   constructor(pems: Pems) {
-    this.#pems = pems;
+    this.use(pems);
   }
 
-  /** Returns false, and closes the socket, if its handshake began before its CA was dropped. */
-  admit(socket: TLSSocket): boolean {
-    if (!socket.authorized) return true;
-    if (this.#closeIfDropped(socket)) return false;
+  use(pems: Pems): void {
+    this.#trusted = readBundle([pems].flat().join("\n"));
+    this.#verified.clear();
+    const ids = new Set(this.#trusted.map(authorityId));
+    for (const socket of this.#sockets) if (!certificateOf(socket)?.authorities.every((id) => ids.has(id))) socket.destroy();
+  }
+
+  /** Call it after the handshake, which may have begun with other CAs than the current ones. */
+  identify(socket: TLSSocket): void {
+    const peer: PeerCertificate | null = socket.getPeerCertificate();
+    // `authorized` does not show that there is a certificate: Node sets it for each resumed TLS 1.3 session.
+    if (peer?.raw === undefined) return;
+    const verified = socket.authorized ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
+    CERTIFICATES.set(socket, verified ?? describeUntrusted(peer));
+    if (verified === undefined) return;
     this.#sockets.add(socket);
     socket.once("close", () => this.#sockets.delete(socket));
-    return true;
   }
-  use(pems: Pems): void {
-    const trusted = keysOf(pems);
-    for (const [fingerprint, key] of keysOf(this.#pems)) this.#everTrusted.set(fingerprint, key);
-    this.#pems = pems;
-    const keys = new Set(trusted.values());
-    this.#dropped = new Set([...this.#everTrusted].flatMap(([fingerprint, key]) => (keys.has(key) ? [] : [fingerprint])));
-    for (const socket of this.#sockets) this.#closeIfDropped(socket);
+
+  #cached({ fingerprint256 }: PeerCertificate): ShownCertificate | undefined {
+    const cached = this.#verified.get(fingerprint256);
+    // After its end, the client may have a renewed intermediate.
+    return cached !== undefined && Date.now() <= cached.untilMs ? cached : undefined;
   }
-  #closeIfDropped(socket: TLSSocket): boolean {
-    const isDropped = this.#dropped.size > 0 && this.#dropped.has(certificateOf(socket)?.rootFingerprint ?? "");
-    if (isDropped) socket.destroy();
-    return isDropped;
+
+  #verify(socket: TLSSocket, peer: PeerCertificate): ShownCertificate | undefined {
+    const remembered = socket.isSessionReused() ? this.#intermediates.values() : [];
+    const chain = verifyChain([...presentedChain(socket), ...remembered], this.#trusted);
+    const [leaf, ...issuers] = chain;
+    if (leaf === undefined) return undefined;
+    const certificate = {
+      ...describeUntrusted(peer),
+      isTrusted: true,
+      keyHash: publicKeyHash(leaf),
+      authorities: chain.filter((one) => this.#trusted.includes(one)).map(authorityId),
+      fromMs: Math.max(...chain.map(({ validFrom }) => Date.parse(validFrom))),
+      untilMs: Math.min(...chain.map(({ validTo }) => Date.parse(validTo))),
+    };
+    for (const one of issuers)
+      if (!this.#trusted.includes(one)) remember(this.#intermediates, [one.fingerprint256, one], INTERMEDIATES_KEPT);
+    remember(this.#verified, [peer.fingerprint256, certificate], CERTIFICATES_KEPT);
+    return certificate;
   }
+}
+
+function remember<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {
+  map.delete(key);
+  map.set(key, value);
+  const [oldest] = map.keys();
+  if (map.size > sizeMax && oldest !== undefined) map.delete(oldest);
+}
+
+function describeUntrusted(peer: PeerCertificate): ShownCertificate {
+  const subject = peer.subject as unknown as Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
+  return {
+    commonName: [subject?.["CN"] ?? []].flat().at(-1) ?? "",
+    organizations: [subject?.["O"] ?? []].flat(),
+    fingerprint: createHash("sha256").update(peer.raw).digest("hex"),
+    isTrusted: false,
+    keyHash: "",
+    authorities: [],
+    fromMs: Date.parse(peer.valid_from),
+    untilMs: Date.parse(peer.valid_to),
+  };
 }

@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { type Bytes, concatBytes } from "../base/index.js";
 import { countHeads, hasUnanswered, holdUntilSent, noteHead, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
-import { certificateOf } from "./certificate.js";
+import { certificateOf } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
 import { type Field, fieldsOf, GZIP_FIELDS, gzipped, lengthOf, wantsGzip } from "./response.js";

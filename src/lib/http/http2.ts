@@ -2,8 +2,8 @@ import type { TLSSocket } from "node:tls";
 import type { Bytes } from "../base/index.js";
 import type { Clock } from "../host/index.js";
 import { type HttpExchange, type HttpHandler, type HttpHead, HttpServerSession } from "../wire/http/index.js";
-import type { Drained, Http2Socket, Session, SessionEvents, ShownCertificate } from "../wire/socket/index.js";
-import { certificateOf } from "./certificate.js";
+import type { Drained, Http2Socket, Session, SessionEvents } from "../wire/socket/index.js";
+import { certificateOf } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import type { Leaving } from "./leaving.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
@@ -18,6 +18,7 @@ import type {
   ListenerLimits,
   Pieces,
   RawRequest,
+  ShownCertificate,
   StreamHandlers,
 } from "./types.js";
 

@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
+import { trustWholeBundle } from "../base/index.js";
 import { type Clock, descriptorOf } from "../host/index.js";
-import { countHttp1, Http2Sockets, KnownCertificates, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
+import { countHttp1, Http2Sockets, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { ClientAuthorities } from "./authorities.js";
-import { withKnown } from "./certificate.js";
 import { http1Server } from "./http1.js";
 import { http2Session } from "./http2.js";
 import { Leaving, setAccepting } from "./leaving.js";
@@ -51,8 +51,6 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
   leaving.followHttp1(http1);
   const sockets = new OpenSockets(limits.connectionsMax);
   const authorities = new ClientAuthorities(options.tls.ca);
-  let known = new KnownCertificates();
-  let knownFromMs = 0;
   const server = tls.createServer({
     ...contextOf(options.tls),
     ALPNProtocols: ["h2", "http/1.1"],
@@ -65,11 +63,11 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
     keepAlive: true,
     keepAliveInitialDelay: limits.silenceMs,
   });
+  trustWholeBundle(server);
   server.on("connection", (socket: Socket) => sockets.admit(socket, descriptorOf(socket)));
   server.on("secureConnection", (socket: TLSSocket) => {
     socket.on("error", () => socket.destroy());
-    if (clock.monotonicMs() >= knownFromMs) withKnown(socket, known);
-    if (!authorities.admit(socket)) return;
+    authorities.identify(socket);
     if (socket.alpnProtocol === "h2") return http2.take(socket, http2Session({ ...options, socket, leaving }));
     countHttp1(socket, sharedMemory(limits.connectionsBytesMax));
     serveHttp1(http1, socket);
@@ -92,17 +90,13 @@ function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener
       };
       const setTls = (tls: ListenerTls): void => {
         server.setSecureContext(contextOf(tls));
+        trustWholeBundle(server);
         authorities.use(tls.ca);
-        // Handshakes that have begun go on with the former authorities.
-        [known, knownFromMs] = [new KnownCertificates(), clock.monotonicMs() + limits.handshakeMs];
       };
       resolve({ port, fd: descriptorOf(server), setTls, leaving, setAccepting: (is) => setAccepting(server, is), close });
     });
   });
 }
 
-/**
- * Node wants an array that it may change. Unlike other CA files, these need their roots (no `trustWholeBundle`): authentication tells a front
- * proxy from a user by the root of the chain.
- */
+/** Node wants an array that it may change. */
 const contextOf = ({ key, cert, ca, protocol }: ListenerTls) => ({ ...protocol, key, cert, ca: typeof ca === "string" ? ca : [...ca] });

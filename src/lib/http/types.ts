@@ -1,6 +1,23 @@
 import type { Duplex, Readable } from "node:stream";
 import type { Bytes } from "../base/index.js";
-import type { ShownCertificate } from "../wire/socket/index.js";
+
+/** The certificate that a client presented, with the fields that Kubernetes uses. */
+export interface ShownCertificate {
+  /** The last common name, as in Go: another choice could log in a different user than the one that was approved. */
+  readonly commonName: string;
+  readonly organizations: readonly string[];
+  /** SHA-256 of the certificate, in hexadecimal digits. */
+  readonly fingerprint: string;
+  /** It is for clients, and each link of its chain up to one of the listener's CAs is verified. */
+  readonly isTrusted: boolean;
+  /** Its `publicKeyHash`. Empty unless it is trusted. */
+  readonly keyHash: string;
+  /** The `authorityId` of each of the listener's CAs in its chain. Empty unless it is trusted. */
+  readonly authorities: readonly string[];
+  /** Period in which the whole chain is valid, both ends included; milliseconds since 1970. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
 
 /** A request that a listener received, over HTTP/1.1 or HTTP/2. */
 export interface IncomingRequest {

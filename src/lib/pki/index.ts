@@ -12,6 +12,7 @@ export {
 } from "./authority.js";
 export { findIssuer, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "./bundle.js";
 export type { Subject } from "./certificate.js";
+export { authorityId, authorityIds, presentedChain, verifyChain } from "./chain.js";
 export { detachedSignature } from "./detached.js";
 export { createJwtSigner, JwtKeyError, type JwtKeyFault, type JwtKeys, type JwtSigner, jwtSignerOf } from "./jwt-signer.js";
 export { type SignatureFault, signatureFault } from "./request-signature.js";

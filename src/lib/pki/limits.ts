@@ -7,3 +7,5 @@ export const CA_DAYS = 3_650;
 export const LEAF_DAYS = 365;
 /** Random bytes of a serial number: at most 20 are allowed (RFC 5280 4.1.2.2). */
 export const SERIAL_BYTES = 16;
+/** Certificates in a peer's chain. Real ones have up to four; each link costs a signature check. */
+export const CHAIN_LENGTH_MAX = 10;

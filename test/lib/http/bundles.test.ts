@@ -5,15 +5,17 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { tlsOf } from "../../../src/kube/client/https-options.js";
 import type { Log } from "../../../src/lib/host/index.js";
 import { Credentials, secureAcceptor } from "../../../src/lib/host/node/tls/index.js";
 import { connect as connectTo, dialTcp } from "../../../src/lib/http/connect.js";
 import { subjectOf, writeCertificate, writeName } from "../../../src/lib/pki/certificate.js";
 import { basicConstraints, subjectKeyId, usageExtensions } from "../../../src/lib/pki/extensions.js";
-import { type Issued, issue, keyPemOf, type LeafRequest, newKeyPair, selfSigned } from "../../../src/lib/pki/index.js";
+import { authorityIds, type Issued, issue, keyPemOf, type LeafRequest, newKeyPair, selfSigned } from "../../../src/lib/pki/index.js";
 import { clientOf } from "../../../src/store/etcd/rpc/client/channel.js";
+import { ask, client } from "./clients.js";
+import { Field, textResponse } from "./field.js";
 
 const DAY_MS = 86_400_000;
 const HOST = "127.0.0.1";
@@ -134,7 +136,7 @@ describe("the store's ports", () => {
       socket.on("close", () => resolve(false));
     });
 
-  test.each(casesFor("server"))("with a CA file of $name: $isTrusted, also after a reload", async ({ shown, bundle, isTrusted }) => {
+  async function openPort(bundle: Issued, revoked?: Issued) {
     const folder = mkdtempSync(join(tmpdir(), "trimast-bundles-"));
     cleanUps.push(() => rmSync(folder, { recursive: true }));
     const write = (name: string, text: string): string => {
@@ -142,11 +144,73 @@ describe("the store's ports", () => {
       return join(folder, name);
     };
     const files = { certFile: write("crt", leaf.certPem), keyFile: write("key", leaf.keyPem), trustedCaFile: write("ca", bundle.certPem) };
-    const credentials = new Credentials({ files: { kind: "files", ...files }, versions: {}, log, readRevoked: () => undefined });
+    const list = revoked && { crlFile: write("crl", new X509Certificate(revoked.certPem).serialNumber.replace(/^0+/, "")) };
+    const readRevoked = (file: Uint8Array) => new Set([file.toString()]);
+    const credentials = new Credentials({ files: { kind: "files", ...files, ...list }, versions: {}, log, readRevoked });
     const acceptor = secureAcceptor({ credentials, log, protocols: ["h2"] }, (socket) => socket.end("in"));
-    const port = await listening(createServer((socket) => acceptor.take(socket)));
+    return { write, port: await listening(createServer((socket) => acceptor.take(socket))) };
+  }
+
+  test.each(casesFor("server"))("with a CA file of $name: $isTrusted, also after a reload", async ({ shown, bundle, isTrusted }) => {
+    const { port, write } = await openPort(bundle);
     expect(await admits(port, shown)).toBe(isTrusted);
     write("ca", `${bundle.certPem}\n`);
     expect(await admits(port, shown)).toBe(isTrusted);
+  });
+
+  test("a revoked intermediate cannot hide behind a forged one", async () => {
+    const { port } = await openPort(root, middle);
+    const other = authority("other", root);
+    expect(await admits(port, chain(leafOf(other), other))).toBe(true);
+    expect(await admits(port, chain(leaf, middle))).toBe(false);
+    // OpenSSL skips an expired candidate, and Node does not.
+    expect(await admits(port, chain(leaf, forge(middle, root, -DAY_MS), middle))).toBe(false);
+  });
+});
+
+/** The name and key of `subject` under the name of `issuer`, which has not signed it. */
+function forge(subject: Issued, issuer: Issued, leftMs = DAY_MS): Issued {
+  const real = new X509Certificate(subject.certPem);
+  const certPem = writeCertificate({
+    subject: subjectOf(real),
+    issuer: subjectOf(new X509Certificate(issuer.certPem)),
+    key: real.publicKey,
+    signer: newKeyPair().privateKey,
+    validity: { from: PAST.notBefore, to: new Date(Date.now() + leftMs) },
+    extensions: [basicConstraints("any"), ...usageExtensions(["cert sign"])],
+  });
+  return { certPem, keyPem: "" };
+}
+
+describe("the ports of the API and of nodes", () => {
+  let field: Field;
+  beforeAll(async () => {
+    field = await Field.open();
+    field.on("/who", ({ certificate }) => textResponse(200, JSON.stringify(certificate)));
+  });
+  afterAll(() => field.close());
+  const trust = (...bundle: readonly Issued[]) =>
+    field.listeners[0]?.setTls({ key: leaf.keyPem, cert: leaf.certPem, ca: bundle.map(({ certPem }) => certPem) });
+  const identify = async ({ keyPem: key, certPem: cert }: Issued) => {
+    const node = client("HTTP/1.1", { ...field.trust, ca: undefined, rejectUnauthorized: false, key, cert });
+    return JSON.parse((await ask(node, { path: "/who" }).finally(() => node.close())).body.toString());
+  };
+
+  test.each(casesFor("server"))("with a CA file of $name: $isTrusted", async ({ shown, bundle, isTrusted }) => {
+    trust(bundle);
+    expect(await identify(shown)).toMatchObject({ isTrusted, authorities: isTrusted ? [...authorityIds(bundle.certPem)] : [] });
+  });
+
+  const proxies = authority("proxies");
+  test.each([
+    { name: "a user's CA under the proxies'", shown: chain(leafOf(root), forge(root, proxies)), of: [root] },
+    { name: "the same, with the proxies' CA", shown: chain(leafOf(root), forge(root, proxies), proxies), of: [root] },
+    { name: "the proxies' CA under the users'", shown: chain(leafOf(proxies), forge(proxies, root)), of: [proxies] },
+    { name: "a copy of the proxies' CA", shown: chain(leafOf(proxies), forge(proxies, proxies)), of: [proxies] },
+    { name: "a link above a real intermediate", shown: chain(leaf, middle, forge(root, proxies)), of: [root] },
+    { name: "an intermediate before the real one", shown: chain(leaf, forge(middle, proxies, -DAY_MS), middle), of: [] },
+  ])("a forged certificate leads to no other CA: $name", async ({ shown, of }) => {
+    trust(root, proxies);
+    expect((await identify(shown)).authorities).toEqual(of.flatMap(({ certPem }) => [...authorityIds(certPem)]));
   });
 });

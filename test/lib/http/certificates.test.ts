@@ -1,11 +1,10 @@
 import { X509Certificate } from "node:crypto";
 import tls, { type ConnectionOptions } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createNodeClock } from "../../../src/lib/host/node/index.js";
-import { renewCa } from "../../../src/lib/pki/index.js";
+import { authorityIds, publicKeyHash, renewCa } from "../../../src/lib/pki/index.js";
 import { TestCa } from "../../kit/certificates.js";
 import { ask, client, PROTOCOLS } from "./clients.js";
-import { Field, LIMITS, textResponse } from "./field.js";
+import { Field, textResponse } from "./field.js";
 
 /** What a client's certificate says, and whether it is trusted. */
 
@@ -63,7 +62,8 @@ const expected = (is: Case["is"], certPem: string | undefined): unknown =>
     : {
         ...is,
         fingerprint: fingerprintOf(certPem),
-        rootFingerprint: expect.any(String),
+        keyHash: is === stranger ? "" : publicKeyHash(new X509Certificate(certPem)),
+        authorities: is === stranger ? [] : [...authorityIds(field.ca.ca.certPem)],
         fromMs: expect.any(Number),
         untilMs: Date.parse(new X509Certificate(certPem).validTo),
       };
@@ -81,11 +81,9 @@ for (const protocol of PROTOCOLS)
   });
 
 test("a client that comes again is known by its authority, also when that has a new certificate", async () => {
-  let nowMs = 1_000_000;
-  const clock = { ...createNodeClock(), monotonicMs: () => nowMs };
-  const own = await Field.open({ clock });
+  const own = await Field.open();
   try {
-    own.on("/who", ({ certificate }) => textResponse(200, certificate?.rootFingerprint ?? "nobody"));
+    own.on("/who", ({ certificate }) => textResponse(200, certificate?.authorities.join() || "nobody"));
     const ann = own.ca.issue("ann");
     // A client of Node's that trusts an authority sends it too.
     const root = async (): Promise<string> => {
@@ -94,15 +92,14 @@ test("a client that comes again is known by its authority, also when that has a 
       node.close();
       return body.toString();
     };
-    const first = fingerprintOf(own.ca.ca.certPem);
+    const [first] = authorityIds(own.ca.ca.certPem);
     expect([await root(), await root()]).toEqual([first, first]);
     const again = renewCa(own.ca.ca.keyPem, { old: new X509Certificate(own.ca.ca.certPem) });
     const { keyPem: key, certPem: cert } = own.ca.issue("server");
     own.listeners[0]?.setTls({ key, cert, ca: again.certPem });
-    const now = fingerprintOf(again.certPem);
-    expect(await root()).toBe(now);
-    nowMs += LIMITS.handshakeMs;
-    expect([await root(), await root()]).toEqual([now, now]);
+    expect([await root(), await root()]).toEqual([first, first]);
+    own.listeners[0]?.setTls({ key, cert, ca: strange.ca.certPem });
+    expect(await root()).toBe("nobody");
   } finally {
     await own.close();
   }

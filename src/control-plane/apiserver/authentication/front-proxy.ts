@@ -1,8 +1,5 @@
+import { authorityIds } from "../../../lib/pki/index.js";
 import { type ApiRequest, type Authenticated, type Authenticator, headerLines, keyInHeader, userOf } from "../chain/index.js";
-import { certificatesIn } from "./pem.js";
-
-const fingerprintsOf = (pem: string): ReadonlySet<string> =>
-  new Set(certificatesIn(pem).map(({ fingerprint256 }) => fingerprint256.replaceAll(":", "").toLowerCase()));
 
 /** Whose clients may name another user in headers. Source: kubeadm's --requestheader-* flags. */
 export interface FrontProxyTrust {
@@ -17,13 +14,13 @@ const [USER, UID, GROUP, EXTRA] = ["x-remote-user", "x-remote-uid", "x-remote-gr
 
 /** A proxy in front of the API that has authenticated a user, and names it. */
 export function frontProxyHeaders({ ca, names, ignored = [] }: FrontProxyTrust, nowMs: () => number): Authenticator {
-  const roots = fingerprintsOf(ca);
+  const isOfProxy = issuedBy(ca);
   return {
     authenticate: (request): Authenticated => {
       const { certificate } = request;
-      if (certificate === undefined || !roots.has(certificate.rootFingerprint)) return { kind: "none" };
+      if (certificate === undefined || !isOfProxy(request)) return { kind: "none" };
       const now = nowMs();
-      if (!certificate.isTrusted || !(certificate.fromMs <= now && now <= certificate.untilMs))
+      if (!(certificate.fromMs <= now && now <= certificate.untilMs))
         return { kind: "refused", why: "x509: the front proxy's certificate has expired or is not yet valid" };
       if (names.length > 0 && !names.includes(certificate.commonName))
         return { kind: "refused", why: `x509: subject with cn=${certificate.commonName} is not in the allowed list` };
@@ -36,10 +33,10 @@ export function frontProxyHeaders({ ca, names, ignored = [] }: FrontProxyTrust, 
     },
   };
 }
-/** Whether a certificate comes from one of these authorities: the front proxy's must not count as a user's own. */
-export function issuedBy(ca: string): (rootFingerprint: string) => boolean {
-  const roots = fingerprintsOf(ca);
-  return (root) => roots.has(root);
+/** Whether the verified chain of a request's certificate has a CA of this bundle. */
+export function issuedBy(ca: string): (request: ApiRequest) => boolean {
+  const ids = authorityIds(ca);
+  return ({ certificate }) => certificate?.authorities.some((id) => ids.has(id)) === true;
 }
 
 function extraOf(request: ApiRequest): ReadonlyMap<string, readonly string[]> {

@@ -3,7 +3,6 @@ export { countHeads, countHttp1, holdUntilSent, noteHead, noteUnsent, untilDrain
 export { CONNECTIONS_BYTES_MAX } from "./limits.js";
 export { SharedMemory, sharedMemory } from "./memory.js";
 export { OpenSockets } from "./open-sockets.js";
-export { KnownCertificates, type ShownCertificate, shownCertificate } from "./peer-certificate.js";
 export { ResponseQueue } from "./response-queue.js";
 export { type Drained, Http2Socket, Http2Sockets, type Http2SocketsOptions, type Session, type SessionEvents } from "./sockets.js";
 export { ThreadTotals } from "./thread-totals.js";

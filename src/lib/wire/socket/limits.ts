@@ -12,8 +12,6 @@ export const KEEPALIVE_LOOKS = 4;
 export const LATE_PERIODS_MAX = 2;
 /** Output of this size is written before the loop turn ends. */
 export const MUCH_BYTES = 4 * 1024;
-/** Clients' certificates whose chains are remembered. */
-export const CERTIFICATES_KEPT = 1_000;
 /** Descriptors below RLIMIT_NOFILE that clients never get: for the log, the database and other members. etcd reserves as many. */
 export const DESCRIPTORS_RESERVED = 150;
 /** An upload begins when this many times its size is free, or half of the limit. */

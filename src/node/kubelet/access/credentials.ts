@@ -5,8 +5,8 @@ const AUTHENTICATED = "system:authenticated";
 
 /** An apiserver that forwards requests, and is trusted to name their user in headers. */
 export interface FrontProxy {
-  /** SHA-256 of its authorities' certificates, in hexadecimal digits. */
-  readonly rootFingerprints: readonly string[];
+  /** The `authorityId` of each of its CAs. */
+  readonly authorities: ReadonlySet<string>;
   /** Common names of its certificates; none: any. */
   readonly allowedNames: readonly string[];
   /** The first header present of each kind counts. Lower case. */
@@ -21,9 +21,9 @@ export function callerByCertificate(request: IncomingRequest, nowMs: number, pro
   const { certificate } = request;
   if (certificate === undefined || !certificate.isTrusted) return undefined;
   if (!(certificate.fromMs <= nowMs && nowMs <= certificate.untilMs)) return undefined;
-  const { commonName: name, organizations, rootFingerprint } = certificate;
+  const { commonName: name, organizations, authorities } = certificate;
   // This CA only signs proxies' certificates, so they identify no user.
-  if (proxy?.rootFingerprints.includes(rootFingerprint))
+  if (proxy !== undefined && authorities.some((id) => proxy.authorities.has(id)))
     return proxy.allowedNames.length === 0 || proxy.allowedNames.includes(name) ? callerByHeaders(request, proxy) : undefined;
   return name === "" ? undefined : { name, uid: "", groups: withAuthenticated(organizations), extra: {} };
 }

@@ -1,7 +1,7 @@
-import { X509Certificate } from "node:crypto";
 import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
 import { isNotFound, type RestClient } from "../../../kube/client/index.js";
 import { certificatePems } from "../../../lib/pki/codec/index.js";
+import { authorityIds } from "../../../lib/pki/index.js";
 import type { FrontProxy } from "./credentials.js";
 
 const NAMESPACE = "kube-system";
@@ -35,7 +35,7 @@ export function trustOf(data: Readonly<Record<string, string>>): ReadTrust | und
   return {
     authorities,
     proxy: {
-      rootFingerprints: authorities.map((pem) => new X509Certificate(pem).fingerprint256.replaceAll(":", "").toLowerCase()),
+      authorities: authorityIds(authorities.join("\n")),
       allowedNames: list("requestheader-allowed-names"),
       userHeaders: headers("requestheader-username-headers"),
       uidHeaders: headers("requestheader-uid-headers"),

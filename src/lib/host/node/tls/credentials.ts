@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
 import { type Bytes, trustIn } from "../../../base/index.js";
+import { readBundle } from "../../../pki/index.js";
 import { type Log, opensslCiphers, type TlsFiles, type TlsSettings } from "../../index.js";
 
 /** Certificates as last read from the disk. */
@@ -9,6 +10,8 @@ export interface Loaded {
   readonly server: SecureContextOptions;
   readonly client: SecureContextOptions;
   readonly revoked: ReadonlySet<string>;
+  /** Undefined without a CA file. */
+  readonly authorities: readonly X509Certificate[] | undefined;
 }
 
 export interface CredentialOptions {
@@ -67,13 +70,14 @@ export class Credentials {
 
   #load(): Loaded {
     const { files, versions, readRevoked } = this.#options;
+    const ca = files.trustedCaFile === undefined ? undefined : read(files.trustedCaFile);
     const common: SecureContextOptions = {
       minVersion: versions.minVersion ?? "TLSv1.2",
       ...(versions.maxVersion === undefined ? {} : { maxVersion: versions.maxVersion }),
       ...(versions.cipherSuites === undefined || versions.cipherSuites.length === 0
         ? {}
         : { ciphers: opensslCiphers(versions.cipherSuites) }),
-      ...trustIn(files.trustedCaFile === undefined ? undefined : read(files.trustedCaFile)),
+      ...trustIn(ca),
     };
     const server = { ...common, cert: read(files.certFile), key: read(files.keyFile) };
     const client =
@@ -84,7 +88,7 @@ export class Credentials {
     if (client !== server) tryOut(client, files.clientCertFile, files.clientKeyFile);
     const revoked = files.crlFile === undefined ? new Set<string>() : readRevoked(read(files.crlFile));
     if (revoked === undefined) throw new BrokenCertificate(`${files.crlFile} is no certificate revocation list`);
-    return { server, client, revoked };
+    return { server, client, revoked, authorities: ca && readBundle(ca.toString()) };
   }
 }
 

@@ -84,7 +84,7 @@ async function admit(socket: TLSSocket, at: { readonly options: SecureOptions; r
   // Without an error listener a reset connection would be an uncaught exception.
   socket.on("error", () => socket.destroy());
   const { credentials, checkAddress } = at.options;
-  const why = refuseCertificate(socket, credentials.files, at.loaded.revoked);
+  const why = refuseCertificate(socket, credentials.files, at.loaded);
   if (why !== undefined || checkAddress !== true || credentials.files.skipClientSanCheck === true) return why;
   const certificate = certificateOf(socket);
   return certificate === undefined ? undefined : refuseStranger(certificate, socket.remoteAddress ?? "");
@@ -131,7 +131,7 @@ export function connectSecurely(endpoint: Endpoint, options: Pick<SecureOptions,
   socket.setTimeout(HANDSHAKE_TIMEOUT_MS, () => socket.destroy(new Error("TLS handshake timeout")));
   socket.once("secureConnect", () => {
     socket.setTimeout(0);
-    const why = refuseCertificate(socket, files, loaded.revoked);
+    const why = refuseCertificate(socket, files, loaded);
     if (why !== undefined) socket.destroy(new Error(why));
   });
   return socket;

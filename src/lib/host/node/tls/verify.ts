@@ -2,7 +2,9 @@ import { X509Certificate } from "node:crypto";
 import { lookup, reverse } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
+import { presentedChain, verifyChain } from "../../../pki/index.js";
 import type { TlsFiles } from "../../index.js";
+import type { Loaded } from "./credentials.js";
 import { NAME_LOOKUP_TIMEOUT_MS } from "./limits.js";
 
 /** Checks of a certificate beyond its signatures. Each returns the reason for a refusal, or undefined. */
@@ -19,20 +21,20 @@ export function certificateOf(socket: TLSSocket): X509Certificate | undefined {
   return raw === undefined ? undefined : new X509Certificate(raw);
 }
 
-export function refuseCertificate(socket: TLSSocket, files: TlsFiles, revoked: ReadonlySet<string>): string | undefined {
+export function refuseCertificate(socket: TLSSocket, files: TlsFiles, loaded: Loaded): string | undefined {
   const certificate = certificateOf(socket);
   if (certificate === undefined) return undefined;
-  return (revoked.size === 0 ? undefined : refuseRevoked(socket, revoked)) ?? refuseOthers(socket, certificate, files);
+  return (loaded.revoked.size === 0 ? undefined : refuseRevoked(socket, loaded)) ?? refuseOthers(socket, certificate, files);
 }
 
-function refuseRevoked(socket: TLSSocket, revoked: ReadonlySet<string>): string | undefined {
-  let at = socket.getPeerCertificate(true);
-  for (const seen = new Set<object>(); at !== undefined && !seen.has(at); at = at.issuerCertificate) {
-    seen.add(at);
-    const serial = (at.serialNumber ?? "").toUpperCase().replace(/^0+(?=.)/, "");
-    if (revoked.has(serial)) return `certificate serial ${serial.toLowerCase()} revoked`;
-  }
-  return undefined;
+function refuseRevoked(socket: TLSSocket, { revoked, authorities }: Loaded): string | undefined {
+  const presented = presentedChain(socket);
+  // A forged certificate with the name of a revoked intermediate would hide it.
+  const verified = authorities === undefined ? presented : verifyChain(presented, authorities);
+  if (verified.length === 0) return "tls: failed to verify certificate: a certificate of the chain is not signed by the next one";
+  const serials = [...presented, ...verified].map(({ serialNumber }) => serialNumber.toUpperCase().replace(/^0+(?=.)/, ""));
+  const serial = serials.find((one) => revoked.has(one));
+  return serial === undefined ? undefined : `certificate serial ${serial.toLowerCase()} revoked`;
 }
 
 function refuseOthers(socket: TLSSocket, certificate: X509Certificate, files: TlsFiles): string | undefined {
