@@ -1,7 +1,7 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { kubeconfigFor, nodeCredentials, renewIfDue } from "../../src/app/node-process/index.js";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
@@ -91,6 +91,62 @@ test("a node buys its certificate with a token once, and comes back with it when
   await clientOf(running).json({ method: "GET", path: "/api/v1/nodes/machine-8" });
   // Another name is another node, which the token no longer pays for.
   await expect(nodeCredentials({ ...options, name: "machine-9" })).rejects.toThrow("Unauthorized");
+});
+
+describe("a node's name", () => {
+  const TAKEN = /belongs to another machine.*trimast remove/;
+  const machine = (folder: string, name: string) => ({
+    kubeconfig: join(api.directory, "names.kubeconfig"),
+    name,
+    directory: join(api.directory, folder),
+  });
+  const register = (as, name: string) =>
+    clientOf(as).json({
+      method: "POST",
+      path: "/api/v1/nodes",
+      body: { metadata: { name }, status: { nodeInfo: { kubeletVersion: "v1.36.0" } } },
+    });
+  beforeAll(async () => writeFileSync(machine("", "").kubeconfig, await api.trimast("node", "token")));
+
+  test("goes to one of two machines that join at the same time, and outlives its Node and its certificate", async () => {
+    const twins = [machine("twin-1", "pi"), machine("twin-2", "pi")];
+    const outcomes = await Promise.allSettled(twins.map(nodeCredentials));
+    expect(outcomes.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
+    const [owner, other] = outcomes[0].status === "fulfilled" ? twins : twins.reverse();
+    await register(await nodeCredentials(owner), "pi");
+    await api.request("DELETE", "/api/v1/nodes/pi");
+    await expect(nodeCredentials(other)).rejects.toThrow(TAKEN);
+    rmSync(join(owner.directory, "pki/node.crt"));
+    await register(await nodeCredentials(owner), "pi");
+  });
+
+  test("is freed by remove, after which the old machine is refused until it is joined again", async () => {
+    const [old, next] = [machine("old", "w"), machine("next", "w")];
+    const before = await nodeCredentials(old);
+    await register(before, "w");
+    await api.trimast("remove", "w");
+    await expect(renewIfDue(before, old, 1)).rejects.toThrow("Unauthorized");
+    await expect(register(await nodeCredentials(old), "w")).rejects.toThrow("Unauthorized");
+    const after = await nodeCredentials(next);
+    await renewIfDue(after, next, 1);
+    await expect(renewIfDue(before, old, 1)).rejects.toThrow("Unauthorized");
+    await expect(nodeCredentials({ ...old, isJoining: true })).rejects.toThrow(TAKEN);
+    // It has no Node yet.
+    await api.trimast("remove", "w");
+    await register(await nodeCredentials({ ...old, isJoining: true }), "w");
+    await expect(renewIfDue(after, next, 1)).rejects.toThrow("Unauthorized");
+  });
+
+  test("of an earlier release is bound at its first renewal, and no token takes it before", async () => {
+    const forget = () => api.request("DELETE", "/api/v1/namespaces/kube-system/configmaps/trimast-node.early");
+    const [first, clone] = [machine("early-1", "early"), machine("early-2", "early")];
+    const asFirst = await nodeCredentials(first).finally(forget);
+    const asClone = await nodeCredentials(clone).finally(forget);
+    await register(asFirst, "early");
+    await expect(nodeCredentials(machine("early-3", "early"))).rejects.toThrow(TAKEN);
+    await renewIfDue(asFirst, first, 1);
+    await expect(renewIfDue(asClone, clone, 1)).rejects.toThrow(TAKEN);
+  });
 });
 
 test("a server and a short token are as good as a file, if they belong together", async () => {

@@ -9,6 +9,7 @@ import {
   type Lifetime,
   makeCa,
   newKeyPair,
+  publicKeyHash,
   type ReadRequest,
   readRequest,
   signRequest,
@@ -97,7 +98,10 @@ export function signerOf(keys: Pick<Pki, "ca" | "caKey">) {
   if (keys.caKey === undefined) return undefined;
   const read = (request: string): ReadRequest | undefined => readRequest(Buffer.from(request, "base64").toString("latin1"));
   return {
-    read: (request: string) => read(request)?.asked,
+    read: (request: string) => {
+      const parsed = read(request);
+      return parsed && { ...parsed.asked, keyHash: publicKeyHash(parsed.key) };
+    },
     sign: (request: string, terms: { readonly usages: readonly string[]; readonly fromMs: number; readonly toMs: number }): string => {
       const { usages, fromMs, toMs } = terms;
       // Read for each request: the CA may have been renewed or rotated.

@@ -5,6 +5,7 @@ export { answerJoin, type JoinParts } from "./join-route.js";
 export { isHealthy, MembershipKeeper } from "./keeper.js";
 export * as MACHINE_LIMITS from "./limits.js";
 export { joinKubeconfigPath, keepNode, nodeArguments, nodeRoot } from "./node-child.js";
+export { freeName, isNameBound } from "./node-names.js";
 export { recordProcess, serviceProcesses, stopService } from "./processes.js";
 export { askForMembers, refuseRecovery } from "./recovery.js";
 export { hostOf, type ListedMaster, listedIn, masterAt, settingsOf, settingsPath, specOf, withSettingsFile } from "./settings.js";

@@ -10,6 +10,7 @@ import { urlAt } from "./address.js";
 import { admit } from "./admission.js";
 import { untilAccepted } from "./changes.js";
 import { type JoinRequest, type MasterAnswer, type MasterRequest, readJoinRequest, type WorkerAnswer } from "./join-protocol.js";
+import { isNameBound } from "./node-names.js";
 import { settingsOf, settingsText } from "./settings.js";
 import { isMasterProof, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";
 
@@ -73,6 +74,13 @@ async function refuseRunningNode({ client }: JoinParts, { name, address }: JoinR
   if (isReady && !at.includes(address)) throw failure("Conflict", `a node named ${name} is running at ${at.join()}: choose another --name`);
 }
 
+async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Promise<void> {
+  const { name } = request;
+  if (await isNameBound(parts.client, name))
+    throw failure("Conflict", `${name} is a worker: choose another --name, or trimast remove ${name} first`);
+  await refuseRunningNode(parts, request);
+}
+
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
 /** The Secret can be read by more users than may join. */
 const hashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
@@ -110,7 +118,7 @@ async function enter(parts: JoinParts, { request, secret, peerUrl }: Entering): 
     const admission = admit({ ...request, peerUrl }, members, (name) => links.isDown(name));
     if (admission.kind === "refuse") throw failure("Conflict", admission.why);
     hasReplaced ||= admission.kind === "add" && admission.replaced.some(({ name }) => name === request.name);
-    if (admission.kind === "add" && !hasReplaced) await refuseRunningNode(parts, request);
+    if (admission.kind === "add" && !hasReplaced) await refuseWorkersName(parts, request);
     if (!isUsed) await useToken(parts, secret, request);
     isUsed = true;
     const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));

@@ -27,6 +27,7 @@ import { serveDashboard } from "./dashboard/index.js";
 import { Front } from "./front.js";
 import { serveJoin } from "./join-page.js";
 import { type LoopsOptions, type RunningLoops, releaseLeases, startLoops } from "./loops/index.js";
+import { masterNames } from "./master-names.js";
 import { OtherMasters } from "./other-masters.js";
 import { dialPods } from "./pods-door.js";
 import { followCertificates, UsedKeys } from "./renewed.js";
@@ -159,14 +160,15 @@ export async function serveApi({
     isSick: health && (() => health.sickness !== undefined),
     dualStack,
     tls,
-    pages: { ...pages, hosts: [...pages.hosts, ...[spec.url, spec.front ?? spec.url].map((url) => addressOf(url).host)] },
+    pages: { ...pages, hosts: [...pages.hosts, ...[spec.url, spec.front ?? spec.url].map(hostIn)] },
     listen: [apiFd === undefined ? own : { fd: apiFd }, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])],
   });
   if (auditor !== undefined) api.measure(() => auditor.families());
   const followed = followFiles(files, { api, identity, host, followsEncryption: encryptionReload });
   const renewal = followCertificates({ read: () => readPki(clusterDir), used: pki, api, host });
   const registry = loops && { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, loops.name, "images"), tls: nodeClient };
-  const running = loops && registry && startLoopsWith(pki, { ...loops, api, addons: api, host, registry });
+  const masters = () => masterNames(clusterDir, tls.cert, (spec.others ?? []).map(hostIn));
+  const running = loops && registry && startLoopsWith(pki, { ...loops, api, addons: api, host, registry, masters });
   if (links !== undefined) serveJoin(api, { etcd, links, dataDir: clusterDir, host });
   const page =
     dashboard && serveDashboard({ ...dashboard, api, etcd, host, version: VERSION, dataDir: clusterDir, key: () => pki.serviceAccountKey });
@@ -258,6 +260,7 @@ export const addressOf = (url: string): Address => {
   if (!("port" in endpoint)) throw new Error(`${url}: the apiserver listens on host and port`);
   return { host: endpoint.host, port: endpoint.port };
 };
+const hostIn = (url: string): string => addressOf(url).host;
 
 /** Where pods find the API: at the shared address if that is one, or else at each master's own. */
 export function advertisedBy(own: Address, front: string | undefined): Advertised {

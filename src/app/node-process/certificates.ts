@@ -3,8 +3,9 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CertificateSigningRequest } from "../../kube/api/index.js";
 import { pause, type RestClient } from "../../kube/client/index.js";
+import { KEEPS_KEY_ANNOTATION } from "../../kube/meta/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
-import { makeRequest } from "../../lib/pki/index.js";
+import { keyPemOf, makeRequest, newKeyPair } from "../../lib/pki/index.js";
 import { CLUSTER_LIMITS, replaceFile } from "../cluster/index.js";
 
 /** PEMs of a certificate and its key. */
@@ -35,6 +36,13 @@ export function keptPair(file: string) {
         certificate.subject.split("\n").includes(`CN=system:node:${name}`) && certificate.checkPrivateKey(createPrivateKey(key));
       return isOurs ? { cert, key } : undefined;
     },
+    /** The key in its file, which is created if there is none. */
+    ensureKey: (directory: string): string => {
+      const { key } = filesIn(directory);
+      mkdirSync(join(directory, "pki"), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+      if (!existsSync(key)) replaceFile(key, keyPemOf(newKeyPair()));
+      return readFileSync(key, "utf8");
+    },
     write: (directory: string, { cert, key }: Pair): void => {
       mkdirSync(join(directory, "pki"), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
       const files = filesIn(directory);
@@ -54,6 +62,8 @@ export interface Wanted {
   readonly signerName: string;
   readonly names: Parameters<typeof makeRequest>[0];
   readonly purpose: "client auth" | "server auth";
+  /** Default: a new one. */
+  readonly key?: string;
   readonly waitMs: number;
   /** Called once with the request as it is in the API. */
   readonly requested?: (request: CertificateSigningRequest) => Promise<void>;
@@ -61,16 +71,16 @@ export interface Wanted {
 }
 /** Resolves when the cluster has issued the certificate. */
 export async function requestCertificate(client: RestClient, wanted: Wanted): Promise<Pair> {
-  const { signerName, names, purpose, waitMs, requested, signal } = wanted;
+  const { signerName, names, purpose, key, waitMs, requested, signal } = wanted;
   const clock = createNodeClock();
-  const { requestPem, keyPem } = makeRequest(names);
+  const { requestPem, keyPem } = makeRequest(names, key);
   const made = await client.json<CertificateSigningRequest>({
     method: "POST",
     path: REQUESTS,
     body: {
       apiVersion: "certificates.k8s.io/v1",
       kind: "CertificateSigningRequest",
-      metadata: { generateName: "node-csr-" },
+      metadata: { generateName: "node-csr-", ...(key && { annotations: { [KEEPS_KEY_ANNOTATION]: "true" } }) },
       spec: { request: Buffer.from(requestPem).toString("base64"), signerName, usages: ["digital signature", purpose] },
     },
   });

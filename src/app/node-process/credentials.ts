@@ -1,7 +1,7 @@
 import { createHash, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type ApiServers, type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
+import { type ApiServers, type HttpsOptions, readKubeconfig, StatusError } from "../../kube/client/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { findIssuer, readBundle } from "../../lib/pki/index.js";
 import { CLUSTER_LIMITS, replaceFile } from "../cluster/index.js";
@@ -21,12 +21,15 @@ export interface NodeCredentialsOptions {
   readonly directory: string;
   /** Absent: the kubeconfig's server alone. */
   readonly servers?: ApiServers;
+  /** An operator joins the machine, so the token replaces a certificate that is refused. A restart must not undo `trimast remove`. */
+  readonly isJoining?: boolean;
 }
 
 const CLIENT = keptPair("node");
 
 /** How a node reaches the API: as the kubeconfig says, or, with a token, by a certificate of its own that the token buys. */
-export async function nodeCredentials({ kubeconfig, name, directory, servers }: NodeCredentialsOptions): Promise<HttpsOptions> {
+export async function nodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
+  const { kubeconfig, name, directory, servers } = options;
   const given = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readKeptBundle({ kubeconfig, directory }));
   if (!TOKEN.test(given.token?.() ?? "")) return given;
   const { token: _token, ...server } = given;
@@ -34,17 +37,18 @@ export async function nodeCredentials({ kubeconfig, name, directory, servers }: 
   const left = kept === undefined ? 0 : shareLeft(kept.cert);
   const isOfOtherCa = kept !== undefined && findIssuer(new X509Certificate(kept.cert), readBundle(given.ca ?? "")) === undefined;
   // The node has missed a rotation and got a new token, or the cluster has a separate CA for clients and the token may have ended.
-  const replaced = isOfOtherCa ? await requestPair(given, name).catch(() => undefined) : undefined;
-  if (replaced !== undefined) {
-    CLIENT.write(directory, replaced);
-    return { ...server, ...replaced };
-  }
-  if (kept !== undefined && left > RENEW_SHARE) return { ...server, ...kept };
+  const replaced = isOfOtherCa ? await requestPair(given, options).catch(() => undefined) : undefined;
+  if (replaced !== undefined) return { ...server, ...replaced };
+  const asNode = kept !== undefined && left > 0 ? { ...server, ...kept } : undefined;
+  if (asNode === undefined || (options.isJoining && (await isRefused(asNode))))
+    return { ...server, ...(await requestPair(given, options)) };
   // A node renews in its own name: the token may have ended long ago.
-  const fresh = await requestPair(left > 0 && kept !== undefined ? { ...server, ...kept } : given, name);
-  CLIENT.write(directory, fresh);
-  return { ...server, ...fresh };
+  return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options)) };
 }
+
+const isRefused = (as: HttpsOptions): Promise<boolean> =>
+  withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
+const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
 
 type BundlePlace = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
 const bundleFile = (directory: string): string => join(directory, "pki", "ca.crt");
@@ -127,9 +131,7 @@ export async function renewIfDue(
   share: number,
 ): Promise<void> {
   if (credentials.cert === undefined || shareLeft(credentials.cert) > share) return;
-  const fresh = await requestPair(credentials, name);
-  CLIENT.write(directory, fresh);
-  Object.assign(credentials, fresh);
+  Object.assign(credentials, await requestPair(credentials, { name, directory }));
 }
 /** The certificate is the node's own, and not a kubeconfig's. */
 export const isKept = ({ cert }: HttpsOptions, { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">): boolean =>
@@ -137,12 +139,26 @@ export const isKept = ({ cert }: HttpsOptions, { directory, name }: Pick<NodeCre
 
 /** Approval takes a moment where controllers do it; a person may be slower, and the node asks again when it is started again. */
 const ISSUED_MS_MAX = 120_000;
-const requestPair = (as: HttpsOptions, name: string): Promise<Pair> =>
-  withClient(as, "kubelet", (client) =>
+/** The cluster binds the node's name to its key, so the key is saved before the first request and never changes. */
+async function requestPair(as: HttpsOptions, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): Promise<Pair> {
+  const pair = await withClient(as, "kubelet", (client) =>
     requestCertificate(client, {
       signerName: "kubernetes.io/kube-apiserver-client-kubelet",
       names: nodeSubject(name),
       purpose: "client auth",
+      key: CLIENT.ensureKey(directory),
       waitMs: ISSUED_MS_MAX,
     }),
   );
+  CLIENT.write(directory, pair);
+  return pair;
+}
+
+/** Adds the cause and the fix to the 401 that a removed node gets at its start. */
+export function explainRefusal(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
+  if (!isUnauthorized(error) || CLIENT.read(directory, name) === undefined) return error;
+  const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.crt")} and start it with one`;
+  return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To come back, ${fix}`, {
+    cause: error,
+  });
+}

@@ -7,5 +7,5 @@ import { takeNodeFolder } from "./node-folder.js";
 export function enrollNode({ kubeconfig, root, name }: Readonly<Record<"kubeconfig" | "root" | "name", string>>): Promise<HttpsOptions> {
   const directory = resolve(root, name);
   takeNodeFolder(directory);
-  return nodeCredentials({ kubeconfig, name, directory });
+  return nodeCredentials({ kubeconfig, name, directory, isJoining: true });
 }

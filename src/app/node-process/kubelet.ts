@@ -24,7 +24,7 @@ import { NodeAddons } from "./addons.js";
 import { untilApiIsReady, untilReachable } from "./api-wait.js";
 import { CertificateMetrics } from "./certificate-metrics.js";
 import { clusterMirrors } from "./cluster-images.js";
-import { keepRenewed, nodeCredentials } from "./credentials.js";
+import { explainRefusal, keepRenewed, nodeCredentials } from "./credentials.js";
 import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
 import { Masters } from "./masters.js";
 import { takeNodeFolder } from "./node-folder.js";
@@ -152,9 +152,10 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const clock = createNodeClock();
   const log = createNodeLog({});
   const wait = { clock, log, server: masters.servers.current, msMax: args.apiMsMax, signal: args.signal };
+  const refuse = (error: unknown): Promise<never> => Promise.reject(explainRefusal(error, { name, directory: root }));
   const credentials = await untilReachable(wait, () =>
     nodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root, servers: masters.servers }),
-  );
+  ).catch(refuse);
   if (credentials.ca === undefined) throw new Error(`${args.kubeconfig} names no authority, which the node's clients need`);
   const transport = httpsTransport(credentials);
   const requests = new ClientMetrics(new URL(credentials.server).host);
@@ -166,7 +167,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const { runtime } = args;
   const pull = { mirrors: clusterMirrors(credentials) };
   const own = { directory: join(root, "runtime"), clock, log, pull, reservedPorts: mastersPorts(args) };
-  const cri = await openCri(runtime, untilApiIsReady({ ...wait, client }), own);
+  const cri = await openCri(runtime, untilApiIsReady({ ...wait, client }).catch(refuse), own);
   const parts = { client, clock, random: createNodeRandom(), log };
   const informers = new InformerFactory(parts);
   let traffic: Traffic | undefined;

@@ -343,7 +343,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const { asked, useAuthorization, measures } = orderedAuthorizers(options, { node: nodes.authorizer, rbac });
   const authorizers = [healthAuthorizer, ...asked];
   const send = (request: ApiRequest) => server.handle(request);
-  const authentication = authenticating(options, reader, send);
+  const authentication = authenticating(options, { reader, cacher }, send);
   const { authenticators, anonymous, useAuthentication, tokens, sign, keys, terms } = authentication;
   const shared = { reader, table, authorizers, clock, webhooks, credentials: options.admission?.webhooks };
   const configured = configuredAdmission({ ...shared, versionOf: (of) => versionOf(cacher, of) });

@@ -9,3 +9,4 @@ export { STANDALONE_CONTROLLERS } from "./standalone/table.js";
 /** Stands for election and runs all controllers while it leads. */
 export const startControllers = (options: ControllersOptions): RunningControllers =>
   runControllers(options.controllers?.signContent === undefined ? CONTROLLERS : [...CONTROLLERS, bootstrapSignerRow], options);
+export type { MasterNames } from "./framework/types.js";

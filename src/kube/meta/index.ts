@@ -11,6 +11,7 @@ export * from "./hollow.js";
 export * from "./json.js";
 export * from "./label-selector.js";
 export * from "./names.js";
+export * from "./node-binding.js";
 export * from "./node-features.js";
 export * from "./object.js";
 export * from "./quantity.js";

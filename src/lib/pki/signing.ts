@@ -76,14 +76,15 @@ export function signRequest(ca: Issued, request: ReadRequest, terms: Terms): str
   });
 }
 
-/** A request for a certificate, as PEM, and the new key that it is for. */
+/** A request for a certificate, as PEM, and the key that it is for. */
 export interface MadeRequest {
   readonly requestPem: string;
   /** PKCS #8. */
   readonly keyPem: string;
 }
-export function makeRequest(names: Subject & AlternativeNames): MadeRequest {
-  const pair = newKeyPair();
+/** `keyPem`: an ECDSA key. Default: a new one. */
+export function makeRequest(names: Subject & AlternativeNames, keyPem?: string): MadeRequest {
+  const pair = keyPem === undefined ? newKeyPair() : { privateKey: createPrivateKey(keyPem), publicKey: createPublicKey(keyPem) };
   const extensions = alternativeNames(writeAlternativeNames(names), { critical: false });
   const attributes = extensions.length === 0 ? [] : [sequence(oid(OBJECT_IDS.extensionRequest), set(sequence(...extensions)))];
   const body = sequence(

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
+import { judgeClaim } from "../../../src/control-plane/controllers/certificateapproving/binding.js";
 import { isOpen, permissionsOf, servingApproval } from "../../../src/control-plane/controllers/certificateapproving/plan.js";
 import type { CertificateSigningRequest, Draft, Node, Service } from "../../../src/kube/api/index.js";
 import { KUBELETS_REQUEST } from "../../kit/certificates.js";
@@ -61,7 +62,11 @@ describe("what a node asks for to serve with", () => {
     return servingApproval(
       request,
       { ...SERVING, ...asked },
-      { nodes: [node, nodeAt("n2", "192.0.2.8")], services, masters: ["192.0.2.1"] },
+      {
+        nodes: [node, nodeAt("n2", "192.0.2.8")],
+        services,
+        masters: ["192.0.2.1", "2001:DB8:0:0:0:0:0:1", "API.example.com.", "*.front.example"],
+      },
     );
   };
   const SERVING = { ...ASKED, dnsNames: ["n1"], ips: ["192.0.2.7"] };
@@ -74,14 +79,48 @@ describe("what a node asks for to serve with", () => {
     expect(approval({ ips: ["192.0.2.7", "192.0.2.9"] })).toBeUndefined();
     expect(approval({ dnsNames: ["n1", "example.com"] })).toBeUndefined();
   });
-  test.each(["192.0.2.1", "192.0.2.8", "10.96.0.9", "127.0.0.1", "::1"])(
-    "is left to a person for %s, which is not the node's alone",
-    (ip) => expect(approval({ ips: [ip] }, { node: nodeAt("n1", ip) })).toBeUndefined(),
+  test.each([
+    "192.0.2.1",
+    "192.0.2.8",
+    "10.96.0.9",
+    "127.0.0.1",
+    "::1",
+    "::ffff:c000:201",
+    "::ffff:a60:9",
+    "::ffff:7f00:1",
+    "::ffff:192.0.2.8",
+    "2001:db8::1",
+    "0:0:0:0:0:0:0:1",
+  ])("is left to a person for %s, which is not the node's alone", (ip) =>
+    expect(approval({ ips: [ip] }, { node: nodeAt("n1", ip) })).toBeUndefined(),
   );
-  test.each(["kubernetes", "hook.default.svc", "localhost"])("is left to a person for a node that calls itself %s", (name) => {
-    const commonName = `system:node:${name}`;
-    expect(approval({ commonName, dnsNames: [name] }, { username: commonName, node: nodeAt(name, "192.0.2.7") })).toBeUndefined();
-  });
+  test.each(["kubernetes", "hook.default.svc", "localhost", "a.localhost", "api.example.com", "a.front.example", "192.0.2.1", "127.0.0.1"])(
+    "is left to a person for a node that calls itself %s",
+    (name) => {
+      const commonName = `system:node:${name}`;
+      expect(approval({ commonName, dnsNames: [name] }, { username: commonName, node: nodeAt(name, "192.0.2.7") })).toBeUndefined();
+    },
+  );
+});
+
+test.each([
+  // by, bound keys, was removed, in use, the keys afterwards
+  ["token", "", false, false, "k"],
+  ["token", "", true, false, "k"],
+  ["token", "", false, true, "denied"],
+  ["token", "a", false, false, "denied"],
+  ["token", "ak", false, true, "ak"],
+  ["node", "", false, true, "k"],
+  ["node", "k", true, false, "k"],
+  ["node", "a", false, true, "denied"],
+  ["node", "", true, false, "denied"],
+  ["kubelet", "", false, true, "k"],
+  ["kubelet", "", true, true, "denied"],
+  ["kubelet", "abcdefgh", false, true, "kabcdefg"],
+  ["administrator", "a", true, true, "ka"],
+])("the key k of a %s, for a name with the keys '%s' (removed: %s, in use: %s): %s", (by, keys, wasRemoved, isInUse, expected) => {
+  const verdict = judgeClaim({ node: "n1", keyHash: "k", by }, { keys: [...keys], wasRemoved }, isInUse);
+  expect(verdict).toMatchObject(expected === "denied" ? { kind: "deny" } : { kind: "bind", binding: { keys: [...expected], wasRemoved } });
 });
 
 describe("a machine that joins with a token", () => {

@@ -4,9 +4,9 @@ import { filled, nearest } from "../../../lib/base/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import type { CallContext, Member } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../../store/etcd/rpc/client/index.js";
-import { isOnNetwork, readMachineFile } from "../../cluster/index.js";
+import { containerNodes, isOnNetwork, nodeGroupsOf, readMachineFile } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cluster/members/index.js";
-import { hostOf, isHealthy, untilAccepted } from "../../machine/index.js";
+import { freeName, hostOf, isHealthy, isNameBound, untilAccepted } from "../../machine/index.js";
 import { releaseLeases } from "../../master/loops/index.js";
 import { drainNode, withClient } from "../../node-process/index.js";
 import { Catalog } from "../../registry/catalog/index.js";
@@ -29,7 +29,7 @@ export interface RemoveFlags {
 export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const view = await observeEverywhere(dataDir);
-  refuseCluster(dataDir, view);
+  refuseCluster(dataDir, view, name);
   // A member that never started has no name, and is shown with its address.
   const master = view.members.find(
     (m) => m.state !== "removed" && (m.name === name || (m.name === m.peerUrl && hostOf(m.peerUrl) === name)),
@@ -40,7 +40,8 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
     view.members.filter((m) => m !== master),
   );
   const nodes = await nodeNames(admin);
-  if (master === undefined && !nodes.includes(name)) throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
+  const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
+  if (master === undefined && !nodes.includes(name) && !isBound) throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
   const isRunning = master?.status !== undefined || (master === undefined && (await isNodeReady(admin, name)));
   if (isRunning && nodes.includes(name)) await drain(admin, name, flags, out);
   await withStoreOf(dataDir, view, async (clientOf) => {
@@ -51,17 +52,28 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
   });
   // A removed master can no longer give up the scheduler and controllers itself.
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
-  if (nodes.includes(name)) await deleteNode(admin, name, out);
+  // First, or a running node would register again.
+  await withClient(admin, "trimast", (client) => freeName(client, name));
+  if (nodes.includes(name) || isBound) await deleteNode(admin, name, out);
   const isOwn = readMachineFile(dataDir)?.name === name;
   if (master !== undefined && !isOwn) await printSettled(dataDir, out);
   const next = isOwn ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
-  out.print(`    next: ${next}. If that machine is not to be trusted: trimast rotate authority, and trimast rotate tokens`);
+  out.print(
+    `    next: ${next}. If that machine is not to be trusted: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
+  );
   return EXIT.done;
 }
 
-function refuseCluster(dataDir: string, view: ClusterView): void {
-  if (!isOnNetwork(view.file.spec))
-    throw new CliError("TE1001", `the masters of ${dataDir} are all on this machine`, { fix: "for a node: kubectl delete node NAME" });
+const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
+  ...[...members, ...containerNodes(dataDir, file.spec)].map(({ name }) => name),
+  ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
+];
+
+function refuseCluster(dataDir: string, view: ClusterView, name: string): void {
+  if (!isOnNetwork(view.file.spec) && startedByUp(dataDir, view).includes(name))
+    throw new CliError("TE1001", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
+      fix: "for a node: kubectl delete node NAME",
+    });
   if (!hasQuorum(view.quorum))
     throw new CliError("TE0401", `a removal needs a quorum: ${view.quorum.up} of ${view.quorum.members} masters are known to be up`, {
       fix: "start the others; if a majority is lost for good: trimast recover",

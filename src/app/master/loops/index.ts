@@ -1,5 +1,5 @@
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import { type CertificateSigner, startControllers } from "../../../control-plane/controllers/index.js";
+import { type CertificateSigner, type MasterNames, startControllers } from "../../../control-plane/controllers/index.js";
 import { type Profiles, startScheduler } from "../../../control-plane/scheduler/index.js";
 import {
   type ElectionOptions,
@@ -32,6 +32,7 @@ export interface LoopsOptions {
   /** Calls `run` when `caPem` has changed. Returns what ends that. */
   readonly onCaPem?: (run: () => void) => () => void;
   readonly signer: CertificateSigner | undefined;
+  readonly masters?: () => MasterNames;
   /** Absent: bootstrap tokens do not sign the ConfigMap cluster-info. */
   readonly signContent?: NonNullable<Parameters<typeof startControllers>[0]["controllers"]>["signContent"];
   /** File of a KubeSchedulerConfiguration. */
@@ -75,7 +76,7 @@ const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
     return scheduler;
   },
   controllers: ({ options, client, ...common }) => {
-    const { api, onCaPem, signer, signContent } = options;
+    const { api, onCaPem, signer, signContent, masters } = options;
     return startControllers({
       ...common,
       controllers: {
@@ -84,6 +85,8 @@ const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
         },
         ...(onCaPem && { onRootCa: onCaPem }),
         signToken: api.signToken,
+        bindingClient: client(loopbackUser("system:trimast-node-bindings", ["system:masters"]), "kube-controller-manager"),
+        ...(masters && { masters }),
         ...(signer && { signer }),
         ...(signContent && { signContent }),
       },

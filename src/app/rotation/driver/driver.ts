@@ -221,8 +221,10 @@ class Driver {
     }
     this.#noteConfirmed(rotation.phase, decision);
     if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
-    if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.SETTLE_MS : 0))
+    if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.SETTLE_MS : 0)) {
+      if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
       await record.advance(seen, { ...rotation, phase: decision.phase });
+    }
     if (decision.kind !== "finish") return { kind: "going", rotation };
     if (rotation.kind === "authority") await this.#withApi(deleteJoinTokens);
     await this.#withApi(withdrawRequest);

@@ -79,6 +79,6 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   return outdated.filter((secret) => secret.immutable && lacksNew(secret)).map(toImmutable);
 }
 
-/** A former master knows them from its copy of the store, and could buy a node's certificate from the new CA. */
+/** A removed worker has one, and a former master all of them. They would buy a node's certificate from the new CA. */
 export const deleteJoinTokens = (client: RestClient): Promise<void> =>
   secretsIn(client, SYSTEM).deleteCollection({ fieldSelector: "type=bootstrap.kubernetes.io/token" });

@@ -1,4 +1,5 @@
 import type { CertificateSigningRequest, Node, Service } from "../../../kube/api/index.js";
+import { formatIp, parseIp, plainBytes } from "../../../lib/base/ip/index.js";
 import { whyNotSigned } from "../certificatesigning/plan.js";
 import type { CertificateAsk } from "../framework/types.js";
 
@@ -35,13 +36,20 @@ export const isServing = ({ spec }: Pick<CertificateSigningRequest, "spec">): bo
 export interface Addresses {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
-  /** Addresses of the API's masters. */
+  /** DNS names and addresses of the API and its masters. */
   readonly masters: readonly string[];
 }
 const SERVING_MESSAGE = "Auto approving kubelet serving certificate for the addresses of the requesting node.";
 /** Names by which clients verify the API and services. */
-const RESERVED_NAME = /^(localhost|kubernetes|kubernetes\.default)$|(^|\.)svc(\.|$)/;
+const RESERVED_NAME = /^(kubernetes|kubernetes\.default)$|(^|\.)localhost$|(^|\.)svc(\.|$)/;
+/** For canonical addresses. */
 const LOOPBACK = /^(127\.|0\.|::1?$)/;
+
+/** One spelling for the same bytes: clients take ::ffff:10.96.0.1 for 10.96.0.1. */
+function canonicalHost(host: string): string {
+  const ip = parseIp(host);
+  return ip === undefined ? host.toLowerCase().replace(/\.$/, "") : formatIp(plainBytes(ip));
+}
 
 /**
  * The message of the approval, if a node asks in its own name for addresses of its own alone. A node writes its addresses itself, so one that belongs to
@@ -52,13 +60,17 @@ export function servingApproval(request: CertificateSigningRequest, asked: Certi
   if (whyNotSigned(request, asked) !== undefined || username !== asked.commonName) return undefined;
   const own = known.nodes.find(({ metadata }) => `system:node:${metadata.name}` === username);
   if (own === undefined || RESERVED_NAME.test(own.metadata.name)) return undefined;
-  const ips = addressesOf(own).filter((address) => address !== own.metadata.name);
-  if (asked.dnsNames.some((name) => name !== own.metadata.name) || asked.ips.some((ip) => !ips.includes(ip))) return undefined;
-  const others = new Set([
+  const ownIps = addressesOf(own).map(canonicalHost);
+  const isOwnIp = (ip: string): boolean => parseIp(ip) !== undefined && ownIps.includes(canonicalHost(ip));
+  if (asked.dnsNames.some((name) => name !== own.metadata.name) || !asked.ips.every(isOwnIp)) return undefined;
+  const ofOthers = [
     ...known.nodes.filter((node) => node !== own).flatMap(addressesOf),
     ...known.services.flatMap(({ spec }) => spec.clusterIPs ?? []),
-    ...known.masters,
-  ]);
-  return asked.ips.some((ip) => LOOPBACK.test(ip) || others.has(ip)) ? undefined : SERVING_MESSAGE;
+  ].filter((address) => parseIp(address) !== undefined);
+  const taken = new Set([...ofOthers, ...known.masters].map(canonicalHost));
+  // Some clients match an address against DNS names too.
+  const isTaken = (host: string): boolean =>
+    taken.has(host) || (parseIp(host) === undefined ? taken.has(host.replace(/^[^.]+/, "*")) : LOOPBACK.test(host));
+  return [...asked.ips, ...asked.dnsNames].map(canonicalHost).some(isTaken) ? undefined : SERVING_MESSAGE;
 }
 const addressesOf = ({ status }: Node): readonly string[] => (status?.addresses ?? []).map(({ address }) => address);

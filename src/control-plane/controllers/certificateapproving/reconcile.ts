@@ -1,6 +1,7 @@
 import { type CertificateSigningRequest, type EndpointSlice, type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
 import { isForbidden } from "../../../kube/client/index.js";
 import { type CertificateAsk, type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
+import { bindName, claimOf } from "./binding.js";
 import { isOpen, isServing, type Permission, permissionsOf, servingApproval } from "./plan.js";
 
 /** The permission may be granted after the request was created. Kubernetes asks again after 0.2 s, with growing pauses of up to 1,000 s. */
@@ -9,7 +10,11 @@ const ASK_AGAIN_MS = 30_000;
 const LOOK_AGAIN_MS = 5_000;
 const REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
 
-/** Approves kubelets' requests for certificates: as clients if the requesting user has the permission, as servers for a node's own addresses. */
+type Decision = Readonly<Record<"type" | "reason" | "message", string>>;
+const approval = (message: string): Decision => ({ type: "Approved", reason: "AutoApproved", message });
+const denial = (message: string): Decision => ({ type: "Denied", reason: "NodeNameNotOwned", message });
+
+/** Approves kubelets' requests for certificates: as clients if the user has the permission and the name, as servers for a node's own addresses. */
 export const certificateApprovingRow: ControllerRow = {
   name: "certificatesigningrequest-approving",
   account: "certificate-controller",
@@ -28,21 +33,22 @@ function create({ informers, client, options }: ControllerContext): RunningContr
     const { status } = await client.json<{ status: { allowed: boolean } }>({ method: "POST", path: REVIEWS, body: review });
     return status.allowed;
   };
-  const approve = async (request: CertificateSigningRequest, message: string): Promise<void> => {
-    const approval = { type: "Approved", status: "True", reason: "AutoApproved", message };
-    const status = { ...request.status, conditions: [...(request.status?.conditions ?? []), approval] };
+  const decide = async (request: CertificateSigningRequest, decision: Decision): Promise<undefined> => {
+    const status = { ...request.status, conditions: [...(request.status?.conditions ?? []), { ...decision, status: "True" }] };
     await target.subresource("PUT", request.metadata.name, "approval", { ...request, status });
   };
   const nodes = informers.of<Node>(RESOURCES.nodes).lister;
   const services = informers.of<Service>(RESOURCES.services).lister;
   const slices = informers.of<EndpointSlice>(RESOURCES.endpointSlices).lister;
-  const masters = (): readonly string[] => (slices.get("default/kubernetes")?.endpoints ?? []).flatMap(({ addresses }) => addresses);
+  const masters = (): readonly string[] => [
+    ...(slices.get("default/kubernetes")?.endpoints ?? []).flatMap(({ addresses }) => addresses),
+    ...(options.masters?.().hosts ?? []),
+  ];
   const approveServing = async (request: CertificateSigningRequest, asked: CertificateAsk): Promise<number | undefined> => {
     const message = servingApproval(request, asked, { nodes: nodes.list(), services: services.list(), masters: masters() });
     if (message === undefined) return LOOK_AGAIN_MS;
     try {
-      await approve(request, message);
-      return undefined;
+      return await decide(request, approval(message));
     } catch (error) {
       // Clusters without the binding leave these requests to a person, as Kubernetes does.
       if (isForbidden(error)) return ASK_AGAIN_MS;
@@ -55,10 +61,14 @@ function create({ informers, client, options }: ControllerContext): RunningContr
       const request = requests.lister.get(key);
       if (request === undefined || !isOpen(request)) return undefined;
       const asked = options.signer?.read(request.spec.request);
-      if (asked !== undefined && isServing(request)) return approveServing(request, asked);
-      const permissions = asked === undefined ? [] : permissionsOf(request, asked);
-      for (const permission of permissions)
-        if (await mayHave(request, permission)) return void (await approve(request, permission.message));
+      if (asked === undefined) return undefined;
+      if (isServing(request)) return approveServing(request, asked);
+      const permissions = permissionsOf(request, asked);
+      for (const permission of permissions) {
+        if (!(await mayHave(request, permission))) continue;
+        const verdict = await bindName(options.bindingClient ?? client, claimOf(request, asked), options.masters?.().nodes ?? []);
+        return decide(request, verdict.kind === "bind" ? approval(permission.message) : denial(verdict.why));
+      }
       return permissions.length === 0 ? undefined : ASK_AGAIN_MS;
     },
   };

@@ -27,16 +27,27 @@ export interface ControllerOptions {
   readonly signContent?: (content: string, token: { readonly id: string; readonly secret: string }) => string;
   /** The cluster's authority; absent where its key is not. */
   readonly signer?: CertificateSigner;
+  /** Writes the bindings of nodes' names, for which Kubernetes' role of the approver has no rule. Absent: the approver's own client. */
+  readonly bindingClient?: RestClient;
+  /** What belongs to the masters, including those that are down. Throws if it cannot tell. */
+  readonly masters?: () => MasterNames;
   readonly nodeMonitorGraceMs?: number;
   readonly terminatedPodsMax?: number;
   /** Between two looks at a horizontal pod autoscaler. */
   readonly autoscalerSyncMs?: number;
 }
 
+export interface MasterNames {
+  /** DNS names and addresses at which clients expect the API. A name may begin with `*.`. */
+  readonly hosts: readonly string[];
+  /** Their Nodes, which need no certificates of their own. */
+  readonly nodes: readonly string[];
+}
+
 /** `request`: PEM in base64, as the API has it. */
 export interface CertificateSigner {
   /** What it asks to be vouched for; undefined when it cannot be read. */
-  read(request: string): CertificateAsk | undefined;
+  read(request: string): (CertificateAsk & { readonly keyHash: string }) | undefined;
   /** The certificate, PEM in base64 as well. */
   sign(request: string, terms: { readonly usages: readonly string[]; readonly fromMs: number; readonly toMs: number }): string;
 }

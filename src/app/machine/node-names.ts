@@ -1,0 +1,22 @@
+import { type CertificateSigningRequest, RESOURCES } from "../../kube/api/index.js";
+import { isNotFound, type RestClient } from "../../kube/client/index.js";
+import { bindingName, bindingObject, canBind, NODE_BINDINGS, readBinding } from "../../kube/meta/index.js";
+
+const unlessMissing = (error: unknown): Promise<undefined> => (isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error));
+const bindingsOf = (client: RestClient) => client.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace);
+
+/** Whether a machine has joined under this name with a token. Its Node may not exist. */
+export async function isNameBound(client: RestClient, node: string): Promise<boolean> {
+  return canBind(node) && readBinding(await bindingsOf(client).get(bindingName(node)).catch(unlessMissing)).keys.length > 0;
+}
+
+/** Revokes all client certificates of this node, and lets another machine take its name. */
+export async function freeName(client: RestClient, node: string): Promise<void> {
+  if (!canBind(node)) return;
+  const freed = bindingObject(node, { keys: [], wasRemoved: true });
+  await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
+  // A pending request would be taken for one of the name's next owner.
+  const requests = client.resource<CertificateSigningRequest>(RESOURCES.certificateSigningRequests);
+  for (const { metadata, spec, status } of (await requests.listAll()).items)
+    if (spec.username === `system:node:${node}` && !status?.certificate) await requests.delete(metadata.name).catch(unlessMissing);
+}
