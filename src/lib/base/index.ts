@@ -1,6 +1,7 @@
 export { Bug, check, present, unreachable, verify } from "./assert.js";
 export type { Brand, ClusterId, Index, LeaseId, MemberId, Revision, Term } from "./brand.js";
 export { clusterId, hexId, index, leaseId, memberId, NO_LEASE, NO_MEMBER, revision, term } from "./brand.js";
+export { ByteCollector } from "./byte-collector.js";
 export type { Bytes } from "./bytes.js";
 export {
   asBuffer,

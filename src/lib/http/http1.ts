@@ -2,8 +2,8 @@ import http from "node:http";
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { type Bytes, concatBytes } from "../base/index.js";
-import { countHeads, hasUnanswered, holdUntilSent, noteHead, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
+import { ByteCollector, type Bytes } from "../base/index.js";
+import { countRequests, hasUnanswered, holdUntilSent, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
 import { certificateOf } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
@@ -35,22 +35,22 @@ export function http1Server(serving: Serving): http.Server {
   const { handshakeMs: headersTimeout, idleMs: keepAliveTimeout, headBytesMax: maxHeaderSize = http.maxHeaderSize } = serving.limits;
   const connectionsCheckingInterval = headersTimeout / HEAD_LOOKS;
   const server = http.createServer({ headersTimeout, connectionsCheckingInterval, keepAliveTimeout, maxHeaderSize });
-  server.on("connection", (socket: Duplex) => countHeads(socket));
   // node:http only enforces its timeouts for headers and bodies after it listens; this server gets its sockets from another one.
   server.emit("listening");
-  /** The latest answer on each connection. */
+  /** The latest response of each connection, until it is sent: it keeps its request and that one's body alive. */
   const answers = new WeakMap<Duplex, http.ServerResponse>();
   server.on("request", (request, response) => {
-    noteHead(request, "request");
-    answers.set(request.socket, response);
+    const { socket } = request;
+    answers.set(socket, response);
+    response.on("close", () => answers.get(socket) === response && answers.delete(socket));
     serve(serving, request, response);
   });
   server.on("clientError", (error: ParseError, socket) => refuse(error, socket, answers.get(socket)));
   server.on("upgrade", (request: http.IncomingMessage, socket: Socket, head: Buffer) => {
-    noteHead(request, "upgrade");
     if (hasUnanswered(request, socket)) socket.destroy();
     else serveUpgrade(serving, request, { socket, head });
   });
+  countRequests(server);
   return server;
 }
 
@@ -99,7 +99,7 @@ function serveUpgrade(serving: Serving, request: http.IncomingMessage, upgrade: 
       const response = new http.ServerResponse(request);
       response.shouldKeepAlive = false;
       response.assignSocket(socket as TLSSocket);
-      response.on("finish", () => socket.end());
+      response.on("finish", () => (socket as Socket).destroySoon());
       send(request, response, answer, serving.limits.gzipBytesMin).catch(() => socket.destroy());
     },
     () => socket.destroy(),
@@ -156,14 +156,15 @@ function bodyOf(request: http.IncomingMessage, response: http.ServerResponse | u
     const read = (): void => {
       // The error was reported already, and there will be no other event.
       if (request.destroyed) return reject(errors.wentAway());
-      const chunks: Bytes[] = [];
+      const chunks = new ByteCollector();
       let length = 0;
       request.on("data", (chunk: Buffer) => {
         length += chunk.length;
-        if (length > limits.bodyBytesMax) reject(errors.tooLarge());
-        else chunks.push(chunk);
+        if (length <= limits.bodyBytesMax) return chunks.append(chunk);
+        chunks.take();
+        reject(errors.tooLarge());
       });
-      request.on("end", () => resolve(chunks.length === 1 ? (chunks[0] as Bytes) : concatBytes(chunks)));
+      request.on("end", () => resolve(chunks.take()));
       for (const event of ["error", "close"]) request.on(event, () => reject(errors.wentAway()));
     };
     if (response === undefined) read();

@@ -5,8 +5,8 @@ import type { HttpServerSession } from "../wire/http/index.js";
 /** Asks the clients of one listener to connect again, so that they may reach another server. Requests in progress are answered. */
 export class Leaving {
   readonly #http2 = new Set<HttpServerSession>();
-  /** The latest response of each HTTP/1.1 connection. */
-  readonly #http1 = new Map<Socket, ServerResponse>();
+  /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
+  readonly #http1 = new Map<Socket, ServerResponse | undefined>();
   /** While it is set, a connection ends after its next request. */
   isLasting = false;
 
@@ -15,6 +15,7 @@ export class Leaving {
     server.prependListener("request", ({ socket }: IncomingMessage, response: ServerResponse) => {
       if (this.isLasting) response.shouldKeepAlive = false;
       if (!socket.destroyed) this.#http1.set(socket, response);
+      response.on("close", () => this.#http1.get(socket) === response && this.#http1.set(socket, undefined));
     });
     server.prependListener("upgrade", ({ socket }: IncomingMessage) => this.#http1.delete(socket));
   }
@@ -31,8 +32,8 @@ export class Leaving {
   sendAway(): void {
     for (const session of this.#http2) session.connection.drain();
     for (const [socket, response] of this.#http1) {
-      if (!response.headersSent) response.shouldKeepAlive = false;
-      else if (response.writableFinished) socket.destroySoon();
+      if (response === undefined || response.writableFinished) socket.destroySoon();
+      else if (!response.headersSent) response.shouldKeepAlive = false;
       else response.once("finish", () => socket.destroySoon());
     }
     this.#http2.clear();

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { type Bytes, concatBytes } from "../base/index.js";
+import { ByteCollector, type Bytes } from "../base/index.js";
 import type { HttpExchange } from "../wire/http/index.js";
 import type { BodyRules } from "./types.js";
 
@@ -15,7 +15,7 @@ export class RequestBody {
   readonly #rules: BodyRules;
   readonly #announced: number;
   #taker: Taker = { kind: "none" };
-  #parts: Bytes[] = [];
+  readonly #parts = new ByteCollector();
   #bytes = 0;
   /** Bytes that wait here and are counted against the connection. */
   #heldBytes = 0;
@@ -25,6 +25,8 @@ export class RequestBody {
   /** The body exceeded the limit and is discarded. */
   #refused = false;
   #gone = false;
+  /** The reader of the stream waits for data. Until then pieces are collected here, and not one by one in the stream. */
+  #isWanted = false;
 
   constructor(exchange: HttpExchange, rules: BodyRules, facts: { readonly announced: number; readonly awaited: boolean }) {
     this.#exchange = exchange;
@@ -38,7 +40,7 @@ export class RequestBody {
     const { bodyBytesMax } = this.#rules.limits;
     if (this.#announced > bodyBytesMax || this.#bytes > bodyBytesMax || this.#refused) return Promise.reject(this.#rules.errors.tooLarge());
     if (this.#gone) return Promise.reject(this.#rules.errors.wentAway());
-    if (this.#ended) return Promise.resolve(this.#joined());
+    if (this.#ended) return Promise.resolve(this.#parts.take());
     return new Promise((resolve, reject) => {
       this.#taker = { kind: "whole", resolve, reject };
       this.#want();
@@ -49,17 +51,15 @@ export class RequestBody {
     if (this.#taker.kind === "stream") return this.#taker.to;
     const to: Readable = new Readable({
       read: () => {
-        this.#hold(to.readableLength);
-        this.#want();
+        this.#isWanted = true;
+        this.#pass(to);
+        if (this.#isWanted) this.#want();
       },
     });
     // The reader learns of the error in another way; without a listener it would be uncaught.
     to.on("error", () => {});
     this.#taker = { kind: "stream", to };
-    const parts = this.#parts;
-    this.#parts = [];
-    for (const part of parts) to.push(part);
-    if (this.#ended) to.push(null);
+    this.#pass(to);
     if (this.#gone) to.destroy(this.#rules.errors.wentAway());
     if (this.#refused) to.destroy(this.#rules.errors.tooLarge());
     return to;
@@ -70,30 +70,33 @@ export class RequestBody {
     this.#bytes += bytes.length;
     if (this.#refused) return;
     const taker = this.#taker;
-    if (taker.kind === "stream") return this.#pass(taker.to, bytes, last);
+    this.#parts.append(bytes);
+    if (taker.kind === "stream") return this.#pass(taker.to);
     if (this.#bytes > this.#rules.limits.bodyBytesMax || !this.#hold(this.#bytes)) {
       this.#refuse();
       if (taker.kind === "whole") taker.reject(this.#rules.errors.tooLarge());
       return;
     }
-    // A copy: a view would keep the socket's whole chunk alive.
-    if (bytes.length > 0) this.#parts.push(Buffer.from(bytes));
     if (taker.kind === "none" && this.#bytes > this.#rules.limits.bodyAheadBytes) this.#exchange.pause();
-    if (last && taker.kind === "whole") taker.resolve(this.#joined());
+    if (last && taker.kind === "whole") taker.resolve(this.#parts.take());
   }
 
   gone(): void {
     this.#gone = true;
-    this.#parts = [];
+    this.#parts.take();
     if (this.#taker.kind === "whole") this.#taker.reject(this.#rules.errors.wentAway());
     if (this.#taker.kind === "stream" && !this.#ended) this.#taker.to.destroy(this.#rules.errors.wentAway());
   }
 
-  #pass(to: Readable, bytes: Bytes, last: boolean): void {
-    const wantsMore = bytes.length === 0 || to.push(Buffer.from(bytes));
-    if (last) to.push(null);
-    if (this.#hold(to.readableLength)) {
-      if (!wantsMore) this.#exchange.pause();
+  #pass(to: Readable): void {
+    if ((this.#isWanted || this.#ended) && this.#parts.length > 0) {
+      this.#isWanted = false;
+      to.push(this.#parts.take());
+    }
+    if (this.#ended) to.push(null);
+    const waitingBytes = to.readableLength + this.#parts.length;
+    if (this.#hold(waitingBytes)) {
+      if (!this.#isWanted && waitingBytes >= to.readableHighWaterMark) this.#exchange.pause();
       return;
     }
     this.#refuse();
@@ -107,7 +110,7 @@ export class RequestBody {
   }
   #refuse(): void {
     this.#refused = true;
-    this.#parts = [];
+    this.#parts.take();
     this.#hold(0);
   }
   /** False: its connection keeps too much. */
@@ -115,11 +118,5 @@ export class RequestBody {
     const by = bytes - this.#heldBytes;
     this.#heldBytes = bytes;
     return this.#exchange.hold(by);
-  }
-
-  #joined(): Bytes {
-    const parts = this.#parts;
-    this.#parts = [];
-    return parts.length === 1 ? (parts[0] as Bytes) : concatBytes(parts);
   }
 }

@@ -153,8 +153,10 @@ test("long heads are accepted up to their limit, and incomplete ones count again
   };
   const line = `GET /echo?${"a".repeat(MB / 2)}`;
   const whole = say(`${line} HTTP/1.1\r\nhost: x\r\n\r\n`);
-  expect(String(await once(whole, "data"))).toContain("200 OK");
+  expect(String(await once(whole, "data"))).toMatch(/200 OK.*Connection: close/s);
+  const small = say("GET /echo HTTP/1.1\r\nhost: x\r\n\r\n");
+  await once(small, "data");
   const sockets = Array.from({ length: 8 }, () => say(line).resume());
   await until("those beyond the limit are closed", () => sockets.filter(({ destroyed }) => destroyed).length >= 4);
-  expect(whole.destroyed).toBe(false);
+  expect(small.destroyed).toBe(false);
 });

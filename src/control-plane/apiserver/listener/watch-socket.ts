@@ -1,6 +1,5 @@
-import { type Bytes, concatBytes, utf8Text } from "../../../lib/base/index.js";
-import { acceptance, isWebSocket } from "../../../lib/wire/socket/index.js";
-import { binaryMessage, CLOSE, closeFrame, pongFrame, textMessage, WebSocketReader } from "../../../lib/wire/websocket/index.js";
+import { acceptance, isWebSocket, noteUnsent, WebSocketStream } from "../../../lib/wire/socket/index.js";
+import { CLOSE } from "../../../lib/wire/websocket/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -72,93 +71,38 @@ function upgraded(request: ApiRequest, upgrade: Upgrade, watch: Stream): ApiResp
   const accepted = Object.entries({ Connection: "Upgrade", ...acceptance(request, protocolsOf(request)) });
   const kept = [...watch.headers].filter(([name]) => name !== "content-type" && name !== "content-length");
   const framing = String(watch.headers.get("content-type")).includes("protobuf") ? "lengths" : "lines";
-  const start = (sink: ByteSink): StreamHandlers => new WatchSocket(upgrade, sink, framing).start(watch);
+  const start = (): StreamHandlers => forwardEvents(watch, upgrade, framing);
   return { kind: "stream", code: 101, headers: new Map([...kept, ...accepted]), start };
 }
 
-/** Writes go through the connection's sink, so the watch sees how much its client has not read. */
-class WatchSocket {
-  readonly #upgrade: Upgrade;
-  readonly #sink: ByteSink;
-  readonly #cutter: EventCutter;
-  readonly #message: (event: Bytes) => Bytes;
-  readonly #reader = new WebSocketReader({ from: "client" });
-  #watch: StreamHandlers | undefined;
-  #isOver = false;
-  /** The last ping that came while the client did not read. RFC 6455, 5.5.3 allows to answer only that one. */
-  #ping: Bytes | undefined;
-  #isFull = false;
-
-  constructor(upgrade: Upgrade, sink: ByteSink, framing: Framing) {
-    this.#upgrade = upgrade;
-    this.#sink = sink;
-    this.#cutter = new EventCutter(framing);
-    this.#message = framing === "lines" ? (event) => textMessage(utf8Text(event)) : binaryMessage;
-  }
-
-  start(watch: Stream): StreamHandlers {
-    const sink = this.#sink;
-    this.#watch = watch.start({
-      write: (bytes) => this.#forward(bytes),
-      end: () => this.#close(CLOSE.normal),
-      get queuedBytes() {
-        return sink.queuedBytes;
-      },
-    });
-    const { socket, head } = this.#upgrade;
-    socket.on("data", (chunk: Bytes) => this.#receive(chunk));
-    socket.once("end", () => this.#abandon(CLOSE.normal));
-    this.#receive(head);
-    return { drained: () => this.#drained(), closed: () => this.#abandon(CLOSE.normal) };
-  }
-
-  #forward(bytes: Bytes): boolean {
-    if (this.#isOver) return false;
-    const events = this.#cutter.push(bytes);
-    if (events !== "too large") return events.length === 0 || this.#write(concatBytes(events.map((event) => this.#message(event))));
-    this.#abandon(CLOSE.tooLarge);
-    return false;
-  }
-  #write(frames: Bytes): boolean {
-    this.#isFull = !this.#sink.write(frames);
-    return !this.#isFull;
-  }
-  #drained(): void {
-    this.#isFull = false;
-    this.#answerPing();
-    if (!this.#isOver) this.#watch?.drained();
-  }
-
-  /** The client's messages mean nothing. */
-  #receive(chunk: Bytes): void {
-    for (const event of this.#reader.push(chunk)) {
-      if (event.kind === "ping") {
-        this.#ping = event.payload;
-        this.#answerPing();
-      } else if (event.kind === "close") this.#abandon(CLOSE.normal);
-      else if (event.kind === "broken") this.#abandon(event.code, event.why);
-    }
-  }
-  #answerPing(): void {
-    if (this.#ping === undefined || this.#isFull || this.#isOver) return;
-    this.#write(pongFrame(this.#ping));
-    this.#ping = undefined;
-  }
-
-  /** Ends a watch that has not ended by itself. */
-  #abandon(code: number, why = ""): void {
-    if (this.#isOver) return;
-    this.#close(code, why);
-    this.#watch?.closed();
-  }
-  #close(code: number, why = ""): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    const { socket } = this.#upgrade;
-    if (socket.destroyed) return;
-    if (socket.writable) this.#sink.write(closeFrame(code, why));
-    this.#sink.end();
-    const linger = setTimeout(() => socket.destroy(), WATCH_SOCKET_LINGER_MS).unref();
-    socket.once("close", () => clearTimeout(linger));
-  }
+function forwardEvents(watch: Stream, { socket, head }: Upgrade, framing: Framing): StreamHandlers {
+  const messages = new WebSocketStream(socket, head, { text: framing === "lines", lingerMs: WATCH_SOCKET_LINGER_MS });
+  const cutter = new EventCutter(framing);
+  let isOver = false;
+  const end = (code?: number): void => {
+    if (!isOver) messages.close(code);
+    isOver = true;
+  };
+  /** Ends a watch that has not ended by itself. It may still be starting. */
+  const abandon = (code?: number): void => {
+    if (!isOver) queueMicrotask(() => handlers.closed());
+    end(code);
+  };
+  const handlers = watch.start({
+    write: (bytes) => {
+      const events = isOver ? [] : cutter.push(bytes);
+      if (events === "too large") abandon(CLOSE.tooLarge);
+      else for (const event of events) messages.write(event);
+      noteUnsent(socket);
+      return !isOver && !messages.writableNeedDrain;
+    },
+    end: () => end(),
+    get queuedBytes() {
+      return messages.writableLength;
+    },
+  });
+  messages.on("drain", () => isOver || handlers.drained());
+  // The client's messages mean nothing.
+  messages.resume().once("end", () => abandon());
+  return { drained: () => {}, closed: () => abandon() };
 }

@@ -8,6 +8,7 @@ import {
   HTTP2_LIMITS,
   Http2Connection,
   type Http2Stream,
+  heapBytesOf,
   repeatedBlock,
 } from "../http2/index.js";
 import { encodeMessage, isOneMessage, MESSAGE_HEAD_BYTES, MessageReader, messageHead, timeoutMs } from "./messages.js";
@@ -22,6 +23,7 @@ export interface RequestHead extends HttpHead {
   readonly isGrpc: boolean;
   readonly timeoutMs: number | undefined;
   readonly encoding: string;
+  readonly heapBytes: number;
 }
 
 /** The server's side of one call. */
@@ -39,6 +41,8 @@ export interface GrpcCall {
   readonly isOpen: boolean;
   /** Reports how many bytes the handler buffers until the client has sent everything. They count against its connection. */
   hold(bytes: number): void;
+  /** Reports state of the call that is no buffer, such as watchers: this many bytes more, or fewer. */
+  keep(bytes: number): void;
   /** Reports the size of the messages that the handler has set aside. Until it is 0 again, the client's window is not enlarged. */
   throttle(backlogBytes: number): void;
   /** Called once when the call ends, however it ended. */
@@ -134,6 +138,7 @@ export class GrpcServerSession {
   /** Creates the call object for a call that arrived in one piece and is answered later. */
   adopt(streamId: number, head: RequestHead): GrpcCall {
     const stream = this.connection.adopt(streamId);
+    this.connection.keep(stream, HTTP2_LIMITS.STREAM_OVERHEAD_BYTES + head.heapBytes);
     const call = new ServerCall(this, stream, head);
     stream.app = call;
     return call;
@@ -179,7 +184,13 @@ function callHead(head: HttpHead): RequestHead {
     else if (name === "grpc-timeout") timeout = timeoutMs(value);
     else if (name === "grpc-encoding") encoding = value;
   }
-  return { ...head, isGrpc: contentType.startsWith("application/grpc"), timeoutMs: timeout, encoding };
+  return {
+    ...head,
+    isGrpc: contentType.startsWith("application/grpc"),
+    timeoutMs: timeout,
+    encoding,
+    heapBytes: heapBytesOf(head.headers),
+  };
 }
 
 class ServerCall implements GrpcCall, Part {
@@ -220,6 +231,10 @@ class ServerCall implements GrpcCall, Part {
 
   hold(bytes: number): void {
     this.#byHandler += bytes;
+  }
+
+  keep(bytes: number): void {
+    this.#session.connection.keep(this.#stream, bytes);
   }
 
   throttle(backlogBytes: number): void {

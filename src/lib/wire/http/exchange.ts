@@ -1,4 +1,4 @@
-import { type Bytes, NO_BYTES } from "../../base/index.js";
+import { ByteCollector, type Bytes, NO_BYTES } from "../../base/index.js";
 import { ERROR, encodeHeaders, type HeaderList, HTTP2_LIMITS, type Http2Connection, type Http2Stream } from "../http2/index.js";
 import type { HttpHead } from "./head.js";
 import { LATE_BYTES_MAX } from "./limits.js";
@@ -69,6 +69,10 @@ export class HttpExchange implements Part {
     this.#held += bytes;
     this.#host.heldBytes += bytes;
     return this.#host.heldBytes <= HTTP2_LIMITS.HELD_BYTES_MAX;
+  }
+  /** Reports state of the request that is no buffer, such as watchers: this many bytes more, or fewer. */
+  keep(bytes: number): void {
+    this.#host.connection.keep(this.#stream, bytes);
   }
 
   respond(status: number, headers: HeaderList, last = false): void {
@@ -141,8 +145,7 @@ export class WholeBody {
   readonly #exchange: HttpExchange;
   readonly #bytesMax: number;
   readonly #done: (body: Bytes | "tooLarge") => void;
-  #parts: Bytes[] = [];
-  #bytes = 0;
+  readonly #parts = new ByteCollector();
   #over = false;
 
   constructor(exchange: HttpExchange, bytesMax: number, done: (body: Bytes | "tooLarge") => void) {
@@ -153,16 +156,14 @@ export class WholeBody {
 
   data(bytes: Bytes, last: boolean): void {
     if (this.#over) return;
-    this.#bytes += bytes.length;
-    if (this.#bytes > this.#bytesMax || !this.#exchange.hold(bytes.length)) {
+    if (this.#parts.length + bytes.length > this.#bytesMax || !this.#exchange.hold(bytes.length)) {
       this.#over = true;
-      this.#parts = [];
+      this.#parts.take();
       return this.#done("tooLarge");
     }
-    // Copy the bytes: a view would keep the socket's whole chunk alive.
-    if (bytes.length > 0) this.#parts.push(Buffer.from(bytes));
+    this.#parts.append(bytes);
     if (!last) return;
     this.#over = true;
-    this.#done(this.#parts.length === 1 ? (this.#parts[0] as Bytes) : Buffer.concat(this.#parts));
+    this.#done(this.#parts.take());
   }
 }

@@ -12,18 +12,21 @@ import {
   WINDOW_MAX,
 } from "./constants.js";
 import { FloodGuard } from "./flood.js";
-import { type HeaderList, HpackDecoder } from "./hpack.js";
+import { type HeaderList, HpackDecoder, heapBytesOf } from "./hpack.js";
 import { DEFAULT_TABLE_BYTES, HpackEncoder, type RepeatedBlock } from "./hpack-encoder.js";
 import {
   BURST_BYTES,
   CONNECTION_WINDOW_BYTES,
   FRAME_BYTES_MAX,
+  FRAME_PIECES_MAX,
   HEADER_BLOCK_BYTES_MAX,
   HEADER_BLOCK_FRAMES_MAX,
   HEADER_CACHE_BLOCK_BYTES_MAX,
+  HEADER_CACHE_BYTES_MAX,
   HEADER_CACHE_ENTRIES,
   HEADER_LIST_BYTES_MAX,
   OUT_CUT_BYTES,
+  STREAM_OVERHEAD_BYTES,
   STREAM_WINDOW_BYTES,
   STREAMS_MAX,
 } from "./limits.js";
@@ -121,6 +124,8 @@ export class Http2Connection<App = unknown> {
   readonly #encoder = new HpackEncoder();
   readonly #cache = new Map<string, DecodedBlock>();
   #cacheVersion = 0;
+  #cacheBytes = 0;
+  #keptBytes = 0;
   /** The last header block, valid until the dynamic table changes. */
   #last: DecodedBlock | undefined;
   /** Headers in this chunk that wait for their data, in order. `#headsTaken` of them were delivered together with it. */
@@ -185,6 +190,16 @@ export class Http2Connection<App = unknown> {
   get queuedBytes(): number {
     return this.#out.length + this.#pendingBytes;
   }
+  /** Memory that open streams take whether or not data flows: their headers, and what `keep` reported. */
+  get keptBytes(): number {
+    return this.#keptBytes;
+  }
+  /** Counts this many bytes more, or fewer, until the stream is closed in both directions. */
+  keep(stream: Http2Stream<App>, bytes: number): void {
+    if (this.#streams.get(stream.id) !== stream) return;
+    stream.keptBytes += bytes;
+    this.#keptBytes += bytes;
+  }
 
   /** True if large data waits for `nextBurst`. */
   get isBurstOver(): boolean {
@@ -216,6 +231,7 @@ export class Http2Connection<App = unknown> {
     if (this.#restBytes === 0) return chunk;
     this.#rest.push(chunk);
     this.#restBytes += chunk.length;
+    if (this.#rest.length > FRAME_PIECES_MAX) this.#rest = [Buffer.concat(this.#rest)];
     if (this.#restBytes < this.#restNeeds) return undefined;
     const input = Buffer.concat(this.#rest, this.#restBytes);
     this.#rest = [];
@@ -450,6 +466,7 @@ export class Http2Connection<App = unknown> {
   #open(streamId: number, list: HeaderList | "tooLarge", endStream: boolean): void {
     const stream = new Http2Stream<App>(streamId, this.#peerInitialWindow, STREAM_WINDOW_BYTES);
     this.#streams.set(streamId, stream);
+    if (list !== "tooLarge") this.keep(stream, STREAM_OVERHEAD_BYTES + heapBytesOf(list));
     this.#moreHeaders(stream, list, endStream);
   }
 
@@ -483,9 +500,12 @@ export class Http2Connection<App = unknown> {
     if (list === "compression") throw new ConnectionError(ERROR.compression, "header block cannot be decoded");
     if (list === "tooLarge") return list;
     if (this.#hpack.version !== this.#cacheVersion || block.length > HEADER_CACHE_BLOCK_BYTES_MAX) return list;
+    const bytes = heapBytesOf(list);
+    if (bytes > HEADER_CACHE_BYTES_MAX) return list;
     // The cache is full of blocks that were not repeated (for example with a different timeout each time). Clear it to make room for those
     // that are.
-    if (this.#cache.size >= HEADER_CACHE_ENTRIES) this.#cache.clear();
+    if (this.#cache.size >= HEADER_CACHE_ENTRIES || this.#cacheBytes + bytes > HEADER_CACHE_BYTES_MAX) this.#cache.clear();
+    this.#cacheBytes = bytes + (this.#cache.size === 0 ? 0 : this.#cacheBytes);
     this.#cache.set(key, { block: Buffer.from(block), list });
     return list;
   }
@@ -934,6 +954,7 @@ export class Http2Connection<App = unknown> {
   #remove(stream: Http2Stream<App>): void {
     if (!this.#streams.delete(stream.id)) return;
     this.#blocked.delete(stream);
+    this.#keptBytes -= stream.keptBytes;
     this.#pendingBytes -= stream.pendingBytes;
     stream.pending = undefined;
     stream.pendingBytes = 0;

@@ -1,4 +1,4 @@
-import { asBuffer, type Bytes } from "../../base/index.js";
+import { asBuffer, type Bytes, NO_BYTES } from "../../base/index.js";
 import { STATIC_TABLE } from "./hpack-tables.js";
 import { huffmanDecode } from "./huffman.js";
 import { HEADER_LIST_BYTES_MAX, HEADER_TABLE_BYTES } from "./limits.js";
@@ -8,6 +8,13 @@ export type HeaderList = readonly (readonly [string, string])[];
 
 /** RFC 7541 4.1. */
 export const FIELD_OVERHEAD = 32;
+/** The heap that a decoded field takes beside its text: an array, two strings and an entry in a map. */
+const FIELD_HEAP_BYTES = 96;
+export function heapBytesOf(list: HeaderList): number {
+  let bytes = 0;
+  for (const field of list) bytes += field[0].length + field[1].length + FIELD_HEAP_BYTES;
+  return bytes;
+}
 /** Indices up to this one belong to the static table. */
 export const STATIC = STATIC_TABLE.length;
 
@@ -18,7 +25,7 @@ export class HpackDecoder {
   #table: (readonly [string, string])[] = [];
   #tableBytes = 0;
   #tableMax: number;
-  #bytes: Bytes = new Uint8Array(0);
+  #bytes: Bytes = NO_BYTES;
   #at = 0;
   /** Changes whenever the table does: the same block may then decode differently. */
   version = 0;
@@ -48,6 +55,8 @@ export class HpackDecoder {
       size += field[0].length + field[1].length + FIELD_OVERHEAD;
       if (size <= this.#listMax) list.push(field);
     }
+    // The block is a view of the socket's chunk.
+    this.#bytes = NO_BYTES;
     return size <= this.#listMax ? list : "tooLarge";
   }
 

@@ -2,7 +2,7 @@ export type { Http2Handlers, Http2Options } from "./connection.js";
 export { Http2Connection } from "./connection.js";
 export { ERROR, PREFACE } from "./constants.js";
 export type { HeaderList } from "./hpack.js";
-export { encodeHeaders, HpackDecoder } from "./hpack.js";
+export { encodeHeaders, HpackDecoder, heapBytesOf } from "./hpack.js";
 export { HpackEncoder, type RepeatedBlock, repeatedBlock } from "./hpack-encoder.js";
 export * as HTTP2_LIMITS from "./limits.js";
 export { writeOutput } from "./spares.js";

@@ -3,6 +3,8 @@ import { DEFAULT_MAX_FRAME } from "./constants.js";
 
 /** Largest frame payload that we accept and announce (the protocol's minimum). */
 export const FRAME_BYTES_MAX = DEFAULT_MAX_FRAME;
+/** Pieces of an incomplete frame before they are joined: each takes some hundred bytes, however small it is. */
+export const FRAME_PIECES_MAX = 64;
 /** A header block over all its CONTINUATIONs, and the header list it decodes to (names + values + 32 a field, RFC 9113 6.5.2). */
 export const HEADER_BLOCK_BYTES_MAX = 32 * 1024;
 /** CVE-2024-27316: header blocks that never end. */
@@ -13,6 +15,10 @@ export const HEADER_TABLE_BYTES = 4_096;
 /** Decoded header blocks cached per connection: clients repeat a handful. */
 export const HEADER_CACHE_ENTRIES = 64;
 export const HEADER_CACHE_BLOCK_BYTES_MAX = 1_024;
+/** Their decoded size together: a block of 1 KiB can name 64 KiB of fields. */
+export const HEADER_CACHE_BYTES_MAX = 32 * 1024;
+/** Counted for the objects of each open stream, beside its headers. */
+export const STREAM_OVERHEAD_BYTES = 2 * 1024;
 /** Bytes that a peer may send on a stream, and on the whole connection, before we have processed them. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
 export const CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;

@@ -26,6 +26,8 @@ export class Http2Stream<App = unknown> {
   headersSent = false;
   pending: Pending[] | undefined;
   pendingBytes = 0;
+  /** Its share of the connection's `keptBytes`. */
+  keptBytes = 0;
   app: App | undefined;
 
   constructor(id: number, sendWindow: number, receiveWindow: number) {

@@ -1,39 +1,93 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { COUNTED_BYTES_MIN } from "./limits.js";
+import { ParserSlots, scrubLastParser } from "./http1-parser.js";
+import { COUNTED_BYTES_MIN, ITEM_OVERHEAD_BYTES, PARSER_BYTES_MAX, REQUEST_OVERHEAD_BYTES, TRAILER_BYTES_MAX } from "./limits.js";
 import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
 
-/** What an HTTP/1.1 connection keeps: an incomplete head, bodies that are read or not sent yet, and what waits in its socket. */
+/** A connection that has sent less cannot have left much in its parser. */
+const SCRUBBED_BYTES_MIN = 1024;
+
+/** What an HTTP/1.1 connection keeps: heads, bodies that are read or not sent yet, and what waits in its socket. */
 class Http1Holder implements Holder {
   readonly memory: SharedMemory;
   readonly #socket: Socket;
+  readonly #slots = new ParserSlots();
   notedBytes = UNCOUNTED;
+  /** The buffers of the protocol after an upgrade. */
+  upgraded: { readonly heldBytes: number } | undefined;
+  #requestBytes = 0;
+  #upgradeBytes = 0;
   #bodyBytes = 0;
-  #headBytes = 0;
-  /** The last one whose head was complete. */
+  /** Since the last head, without bodies of a known length. */
+  #arrivingBytes = 0;
+  #lastChunkBytes = 0;
+  /** The last one whose head was complete, until it has ended. */
   #request: IncomingMessage | undefined;
 
   constructor(socket: Socket, memory: SharedMemory) {
     this.#socket = socket;
     this.memory = memory;
   }
-  /** Not the sum: what waits in the socket is mostly a part of a counted body. */
+  get keptBytes(): number {
+    return this.#requestBytes + this.#upgradeBytes;
+  }
+  /** What waits in the socket is mostly a part of a counted body, so the larger of the two counts. */
   get heldBytes(): number {
-    return this.#headBytes + Math.max(this.#bodyBytes, this.#socket.writableLength);
+    const buffered = Math.max(this.#bodyBytes, this.#socket.writableLength) + (this.upgraded?.heldBytes ?? 0);
+    return this.keptBytes + this.#arrivingBytes + buffered;
   }
   get sentBytes(): number {
     return this.#socket.bytesWritten;
   }
-  readonly countHead = ({ length }: Buffer): void => {
-    if (this.#request?.complete === false) return;
-    this.#headBytes += length;
-    if (this.#headBytes >= COUNTED_BYTES_MIN) this.memory.note(this);
+  readonly countChunk = ({ length }: Buffer): void => {
+    const request = this.#request;
+    if (request?.complete !== false) this.#arrivingBytes += length;
+    else if (isChunked(request)) this.#arrivingBytes = Math.min(this.#arrivingBytes + length, TRAILER_BYTES_MAX);
+    this.#lastChunkBytes = length;
+    if (this.#arrivingBytes >= COUNTED_BYTES_MIN) this.memory.note(this);
   };
-  endHead(request: IncomingMessage): void {
-    const wasCounted = this.#headBytes >= COUNTED_BYTES_MIN;
-    [this.#request, this.#headBytes] = [request, 0];
-    if (wasCounted) this.memory.note(this);
+  readonly scrubParser = (): void => {
+    if (this.#socket.bytesRead >= SCRUBBED_BYTES_MIN) scrubLastParser();
+  };
+
+  beginRequest(request: IncomingMessage, response: ServerResponse): void {
+    const bytes = this.#endHead(request);
+    this.#request = request;
+    this.keep(bytes);
+    // It stays counted until the connection is closed.
+    if (this.#slots.bytes > PARSER_BYTES_MAX) {
+      response.shouldKeepAlive = false;
+      return;
+    }
+    const end = (): void => {
+      if (request.rawTrailers.length > 0) return this.#socket.destroySoon();
+      if (this.#request === request && isChunked(request)) this.#arrivingBytes = 0;
+      if (this.#request === request) this.#request = undefined;
+      this.keep(-bytes);
+    };
+    // A body may go on after its response.
+    response.on("close", () => (request.complete ? end() : request.once("end", end)));
+  }
+  beginUpgrade(request: IncomingMessage): void {
+    this.#upgradeBytes = this.#endHead(request);
+    this.memory.note(this);
+  }
+  /** Returns the memory of the request. */
+  #endHead({ url = "", rawHeaders }: IncomingMessage): number {
+    let textBytes = url.length;
+    for (const text of rawHeaders) textBytes += text.length;
+    // Node drops lines beyond its limit, and answers some requests without an event. The last chunk may have a body.
+    const bytes = Math.max(textBytes, this.#arrivingBytes - this.#lastChunkBytes);
+    const lines = rawHeaders.length / 2;
+    this.#slots.note(lines, bytes);
+    this.#arrivingBytes = 0;
+    // Once in the parser, and once as strings.
+    return 2 * bytes + lines * ITEM_OVERHEAD_BYTES + REQUEST_OVERHEAD_BYTES;
+  }
+  keep(bytes: number): void {
+    this.#requestBytes += bytes;
+    this.memory.note(this);
   }
   holdUntilClosed(message: IncomingMessage | ServerResponse, bytes: number): void {
     message.once("close", () => this.#hold(-bytes));
@@ -48,6 +102,7 @@ class Http1Holder implements Holder {
   }
 }
 const HOLDERS = new WeakMap<Duplex, Http1Holder>();
+const isChunked = ({ headers }: IncomingMessage): boolean => headers["transfer-encoding"] !== undefined;
 
 /** From now on the connection counts against `memory`. For other sockets the functions below count nothing. */
 export function countHttp1(socket: Socket, memory: SharedMemory): void {
@@ -58,19 +113,34 @@ export function countHttp1(socket: Socket, memory: SharedMemory): void {
   socket.on("close", () => memory.forget(holder));
 }
 
-/** Counts heads while they arrive, before Node's parser reads them. Each needs a `noteHead`. */
-export function countHeads(socket: Duplex): void {
-  const holder = HOLDERS.get(socket);
-  if (holder !== undefined) socket.prependListener("data", holder.countHead);
-}
-/** A head is complete. No other follows that of an upgrade. */
-export function noteHead(request: IncomingMessage, kind: "request" | "upgrade"): void {
-  const holder = HOLDERS.get(request.socket);
-  holder?.endHead(request);
-  if (holder !== undefined && kind === "upgrade") request.socket.off("data", holder.countHead);
+/** Counts the heads of a server's requests, from their first byte until nothing refers to them. Call it after adding the server's listeners. */
+export function countRequests(server: Server): void {
+  server.on("connection", (socket: Duplex) => {
+    const holder = HOLDERS.get(socket);
+    // Chunks are counted before Node parses them, and the parser is scrubbed after Node has released it.
+    if (holder !== undefined) socket.prependListener("data", holder.countChunk).on("close", holder.scrubParser);
+  });
+  server.prependListener("request", (request, response) => HOLDERS.get(request.socket)?.beginRequest(request, response));
+  // Without a listener, Node serves an upgrade as an ordinary request.
+  if (server.listenerCount("upgrade") === 0) return;
+  server.prependListener("upgrade", (request, socket) => {
+    const holder = HOLDERS.get(socket);
+    if (holder === undefined) return;
+    socket.off("data", holder.countChunk).off("close", holder.scrubParser);
+    holder.scrubParser();
+    holder.beginUpgrade(request);
+  });
 }
 
-/** Call it when a write has returned false. */
+/** Counts the buffers of the protocol that a connection was upgraded to. */
+export function countUpgraded(socket: Duplex, protocol: { readonly heldBytes: number }): void {
+  const holder = HOLDERS.get(socket);
+  if (holder !== undefined) holder.upgraded = protocol;
+}
+/** Reports state of a request that is no buffer, such as watchers: this many bytes more, or fewer. */
+export const keepFor = (socket: Duplex, bytes: number): void => HOLDERS.get(socket)?.keep(bytes);
+
+/** Call it when a write has returned false, or the buffers of an upgraded connection have grown. */
 export function noteUnsent(socket: Duplex): void {
   const holder = HOLDERS.get(socket);
   holder?.memory.note(holder);
@@ -84,7 +154,7 @@ export function holdUntilSent(response: ServerResponse, bytes: number): void {
 /** Calls `read` when there is room for the request's body, which is counted from then on. Meanwhile TCP holds the client back. */
 export function whenRoomForBody(response: ServerResponse, bytesMax: number, read: () => void): void {
   const request = response.req;
-  const isUnknown = request.headers["transfer-encoding"] !== undefined && !request.complete;
+  const isUnknown = isChunked(request) && !request.complete;
   const bytes = isUnknown ? bytesMax : Math.min(Number(request.headers["content-length"] ?? request.readableLength), bytesMax);
   const holder = bytes < COUNTED_BYTES_MIN ? undefined : HOLDERS.get(request.socket);
   if (holder === undefined) return read();

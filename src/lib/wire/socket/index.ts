@@ -1,5 +1,5 @@
 export { readThroughStream, serveHttp1 } from "./http1.js";
-export { countHeads, countHttp1, holdUntilSent, noteHead, noteUnsent, untilDrained, whenRoomForBody } from "./http1-memory.js";
+export { countHttp1, countRequests, holdUntilSent, keepFor, noteUnsent, untilDrained, whenRoomForBody } from "./http1-memory.js";
 export { CONNECTIONS_BYTES_MAX } from "./limits.js";
 export { SharedMemory, sharedMemory } from "./memory.js";
 export { OpenSockets } from "./open-sockets.js";

@@ -29,3 +29,12 @@ export const STALLED_MS_MAX = 5_000;
 export const COUNTED_BYTES_MIN = 16 * 1024;
 /** Unsent bytes of a connection at which responses that are produced on demand wait. At least a socket's high-water mark, or no `drain` follows. */
 export const BUSY_BYTES = 64 * 1024;
+/** Counted for the objects of an open HTTP/1.1 request, and for each of its header lines or WebSocket messages. */
+export const REQUEST_OVERHEAD_BYTES = 4 * 1024;
+export const ITEM_OVERHEAD_BYTES = 200;
+/** An HTTP/1.1 connection is closed after a response if Node's parser would keep more than this of its heads. */
+export const PARSER_BYTES_MAX = 16 * 1024;
+/** A chunked request may end with trailers, which Node limits like a head. No listener allows larger heads. */
+export const TRAILER_BYTES_MAX = 1024 * 1024;
+/** Messages of a WebSocket that wait for their reader before the socket is paused. */
+export const WEBSOCKET_UNREAD_MAX = 16;

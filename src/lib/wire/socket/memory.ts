@@ -4,6 +4,8 @@ import type { ThreadTotals } from "./thread-totals.js";
 /** A connection that uses memory for its client: unfinished requests and unsent answers. */
 export interface Holder {
   readonly heldBytes: number;
+  /** The part of `heldBytes` that stays while requests are open, however fast the client reads: heads and watchers. */
+  readonly keptBytes?: number;
   /** Shows progress, for a holder whose `heldBytes` stay the same while its client reads. */
   readonly sentBytes?: number;
   /** Its size at the last `note`, or UNCOUNTED. Stored in the holder, because a map would be written with every request. */
@@ -31,6 +33,7 @@ export class SharedMemory {
   /** At most one for each request that is being served. */
   readonly #waiting = new Set<Waiting>();
   #total = 0;
+  #kept = 0;
   #threads: ThreadTotals | undefined;
   #isWatching = false;
 
@@ -40,6 +43,11 @@ export class SharedMemory {
 
   get total(): number {
     return this.#total;
+  }
+
+  /** Without the `keptBytes` that the last `recount` found. */
+  get buffered(): number {
+    return this.#total - this.#kept;
   }
 
   get bytesMax(): number {
@@ -56,6 +64,7 @@ export class SharedMemory {
   }
   #count(bytes: number): void {
     this.#total += bytes;
+    this.#kept = Math.min(this.#kept, this.#total);
     this.#threads?.publish(this.#total);
   }
   get #processTotal(): number {
@@ -123,13 +132,16 @@ export class SharedMemory {
   /** Updates `total`, and returns the holder that uses most. */
   recount(): Holder | undefined {
     let largest: Holder | undefined;
+    let kept = 0;
     for (const holder of this.#holders) {
       // Sockets that were drained meanwhile did not call `note`.
       const now = holder.heldBytes;
       this.#count(now - holder.notedBytes);
       holder.notedBytes = now;
+      kept += holder.keptBytes ?? 0;
       if (now > (largest?.notedBytes ?? 0)) largest = holder;
     }
+    this.#kept = kept;
     return largest;
   }
   #cutLargest(): void {

@@ -51,7 +51,7 @@ export class ResponseQueue {
     return this.#hasRoom || this.#blockedMs >= ROOM_WAIT_MS_MAX;
   }
   get #hasRoom(): boolean {
-    return this.#memory.total < this.#memory.bytesMax * RESPONSES_SHARE;
+    return this.#memory.buffered < this.#memory.bytesMax * RESPONSES_SHARE;
   }
 
   #look(): void {
@@ -70,7 +70,7 @@ export class ResponseQueue {
     const previous = this.#progress;
     this.#progress = new Map();
     for (const holder of this.#memory.holders) {
-      if (holder.notedBytes < STALLED_BYTES_MIN) continue;
+      if (holder.notedBytes - (holder.keptBytes ?? 0) < STALLED_BYTES_MIN) continue;
       const { heldBytes, sentBytes } = holder;
       const last = previous.get(holder);
       const stalledMs = last?.heldBytes === heldBytes && last.sentBytes === sentBytes ? last.stalledMs + ROOM_LOOK_MS : 0;

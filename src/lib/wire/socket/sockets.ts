@@ -9,6 +9,7 @@ export interface Session {
     Http2Connection,
     | "isSettled"
     | "queuedBytes"
+    | "keptBytes"
     | "unwrittenBytes"
     | "receive"
     | "takeOutput"
@@ -164,7 +165,10 @@ export class Http2Socket implements Holder {
   }
 
   get heldBytes(): number {
-    return this.#session.heldBytes + this.unsentBytes;
+    return this.#session.heldBytes + this.unsentBytes + this.keptBytes;
+  }
+  get keptBytes(): number {
+    return this.#session.connection.keptBytes;
   }
   /** Bytes of answers that wait for flow control or for the kernel. */
   get unsentBytes(): number {

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { Duplex } from "node:stream";
-import type { Bytes } from "../../base/index.js";
+import { type Bytes, concatBytes, utf8Text } from "../../base/index.js";
 import { binaryMessage, CLOSE, closeFrame, pongFrame, textMessage, WEBSOCKET_GUID, WebSocketReader } from "../websocket/index.js";
-import { WEBSOCKET_LINGER_MS } from "./limits.js";
+import { countUpgraded, noteUnsent } from "./http1-memory.js";
+import { ITEM_OVERHEAD_BYTES, WEBSOCKET_LINGER_MS, WEBSOCKET_UNREAD_MAX } from "./limits.js";
 
 interface Asking {
   header(name: string): string | undefined;
@@ -27,66 +28,120 @@ export function acceptance(request: Asking, protocol: string): Readonly<Record<s
   return { Upgrade: "websocket", "Sec-WebSocket-Accept": accept, ...(protocol === "" ? {} : { "Sec-WebSocket-Protocol": protocol }) };
 }
 
+export interface WebSocketOptions {
+  /** Messages that are written are text in UTF-8. */
+  readonly text?: boolean;
+  /** Of a message of the client. */
+  readonly bytesMax?: number;
+  /** Time for the client to read the rest and to close the connection. */
+  readonly lingerMs?: number;
+}
+
 /**
- * The server's side of a WebSocket as a stream: each message of the client is one chunk, and each written chunk becomes one binary message.
- * With `text`, messages are text in UTF-8.
+ * The server's side of every WebSocket, as a stream with back pressure in both directions: each message of the client is one chunk, and
+ * each written chunk becomes one message. Its buffers count against the memory of its connection.
  */
 export class WebSocketStream extends Duplex {
   readonly #socket: Duplex;
   readonly #reader: WebSocketReader;
-  readonly #text: boolean;
+  readonly #options: WebSocketOptions;
+  /** Sizes of the messages that were pushed, of which the last `readableLength` are unread. */
+  readonly #pushed: number[] = [];
+  #pushedBytes = 0;
+  /** The last ping that came while a pong was unsent. RFC 6455, 5.5.3 allows to answer only that one. */
+  #ping: Bytes | undefined;
+  #isPongUnsent = false;
+  #closeCode: number = CLOSE.normal;
   #isClosed = false;
+  #linger: NodeJS.Timeout | undefined;
 
-  constructor(socket: Duplex, head: Bytes, options: { readonly text?: boolean; readonly bytesMax?: number } = {}) {
-    super({ allowHalfOpen: true, readableObjectMode: true, readableHighWaterMark: 16 });
+  constructor(socket: Duplex, head: Bytes, options: WebSocketOptions = {}) {
+    super({ allowHalfOpen: true, readableObjectMode: true, readableHighWaterMark: WEBSOCKET_UNREAD_MAX });
     this.#socket = socket;
-    this.#text = options.text === true;
-    this.#reader = new WebSocketReader({ from: "client", ...(options.bytesMax === undefined ? {} : { bytesMax: options.bytesMax }) });
+    this.#options = options;
+    this.#reader = new WebSocketReader({ from: "client", ...options });
+    countUpgraded(socket, this);
+    if (head.length > 0 && !socket.readableEnded) socket.unshift(head);
     socket.on("data", (chunk: Bytes) => this.#receive(chunk));
     socket.on("error", () => {});
     // Its end tells of a failure too: without a listener the error would end the process.
     this.on("error", () => {});
-    socket.once("close", () => this.destroy());
-    socket.once("end", () => {
-      if (!this.readableEnded) this.push(null);
+    socket.once("close", () => {
+      clearTimeout(this.#linger);
+      this.destroy();
     });
-    if (head.length > 0) queueMicrotask(() => this.#receive(head));
+    socket.once("end", () => this.#endReading());
+  }
+
+  get heldBytes(): number {
+    for (const bytes of this.#pushed.splice(0, this.#pushed.length - this.readableLength)) this.#pushedBytes -= bytes;
+    return this.#reader.heldBytes + this.#pushedBytes + this.writableLength;
+  }
+  /** Like `end`, but a client that does not read the rest in time is disconnected. */
+  close(code: number = CLOSE.normal): void {
+    this.#closeCode = code;
+    this.end();
+    this.#disconnectLater();
   }
 
   override _read(): void {
     if (this.#socket.isPaused()) this.#socket.resume();
   }
-  override _write(chunk: Bytes, _encoding: string, done: (error?: Error | null) => void): void {
-    if (this.#isClosed || this.#socket.destroyed) done(null);
-    else this.#socket.write(this.#text ? textMessage(Buffer.from(chunk).toString("utf8")) : binaryMessage(chunk), (e) => done(e ?? null));
+  override _writev(chunks: readonly { readonly chunk: Bytes }[], done: (error?: Error | null) => void): void {
+    if (this.#isClosed || this.#socket.destroyed) return done(null);
+    const frames = chunks.map(({ chunk }) => (this.#options.text ? textMessage(utf8Text(chunk)) : binaryMessage(chunk)));
+    this.#socket.write(concatBytes(frames), done);
+    noteUnsent(this.#socket);
   }
   override _final(done: (error?: Error | null) => void): void {
-    this.#close(CLOSE.normal, "");
+    this.#sendClose(this.#closeCode, "");
     done(null);
   }
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-    this.#close(error === null ? CLOSE.normal : CLOSE.internalError, "");
+    this.#sendClose(error === null ? CLOSE.normal : CLOSE.internalError, "");
     done(error);
   }
-  /** Sends a close frame; a client that does not close the connection soon is disconnected. */
-  #close(code: number, reason: string): void {
+  #sendClose(code: number, reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    if (this.#socket.writable) this.#socket.end(closeFrame(code, reason));
+    this.#disconnectLater();
+  }
+  #disconnectLater(): void {
     if (this.#socket.destroyed) return;
-    this.#socket.end(closeFrame(code, reason));
-    setTimeout(() => this.#socket.destroy(), WEBSOCKET_LINGER_MS).unref();
+    this.#linger ??= setTimeout(() => this.#socket.destroy(), this.#options.lingerMs ?? WEBSOCKET_LINGER_MS).unref();
+  }
+  #endReading(): void {
+    if (!this.readableEnded && !this.destroyed) this.push(null);
   }
 
   #receive(chunk: Bytes): void {
     for (const event of this.#reader.push(chunk)) {
-      if (event.kind === "message") {
-        if (!this.readableEnded && !this.destroyed && !this.push(event.bytes)) this.#socket.pause();
-      } else if (event.kind === "ping") {
-        if (!this.#isClosed) this.#socket.write(pongFrame(event.payload));
+      if (event.kind === "message") this.#deliver(event.bytes);
+      else if (event.kind === "ping") {
+        this.#ping = event.payload;
+        this.#answerPing();
       } else {
-        this.#close(event.kind === "broken" ? event.code : CLOSE.normal, event.kind === "broken" ? event.why : "");
-        if (!this.readableEnded && !this.destroyed) this.push(null);
+        this.#sendClose(event.kind === "broken" ? event.code : CLOSE.normal, event.kind === "broken" ? event.why : "");
+        this.#endReading();
       }
     }
+    if (this.heldBytes > 0) noteUnsent(this.#socket);
+  }
+  #deliver(message: Bytes): void {
+    if (this.readableEnded || this.destroyed) return;
+    if (!this.push(message)) this.#socket.pause();
+    this.#pushed.push(message.length + ITEM_OVERHEAD_BYTES);
+    this.#pushedBytes += message.length + ITEM_OVERHEAD_BYTES;
+  }
+  #answerPing(): void {
+    if (this.#ping === undefined || this.#isPongUnsent || !this.#socket.writable) return;
+    const pong = pongFrame(this.#ping);
+    this.#ping = undefined;
+    this.#isPongUnsent = true;
+    this.#socket.write(pong, () => {
+      this.#isPongUnsent = false;
+      this.#answerPing();
+    });
   }
 }

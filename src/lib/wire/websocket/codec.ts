@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, NO_BYTES, utf8 } from "../../base/index.js";
+import { ByteCollector, type Bytes, concatBytes, utf8 } from "../../base/index.js";
 import { CONTROL_BYTES_MAX, FRAGMENTS_MAX, MESSAGE_BYTES_MAX } from "./limits.js";
 
 const OP = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
@@ -28,9 +28,11 @@ interface Head {
 export class WebSocketReader {
   readonly #masked: boolean;
   readonly #bytesMax: number;
-  #rest: Bytes = NO_BYTES;
-  #parts: Bytes[] = [];
-  #length = 0;
+  /** The beginning of a frame, and how many bytes it needs. */
+  readonly #rest = new ByteCollector();
+  #restNeeds = 0;
+  readonly #message = new ByteCollector();
+  #fragments = 0;
   /** Opcode of the message that is being assembled. */
   #op = 0;
   #isOver = false;
@@ -39,12 +41,21 @@ export class WebSocketReader {
     this.#bytesMax = options.bytesMax ?? MESSAGE_BYTES_MAX;
   }
 
+  /** Size of the incomplete message. */
+  get heldBytes(): number {
+    return this.#rest.length + this.#message.length;
+  }
+
   push(chunk: Bytes): readonly WebSocketEvent[] {
     const events: WebSocketEvent[] = [];
     if (this.#isOver) return events;
-    this.#rest = this.#rest.length === 0 ? chunk : concatBytes([this.#rest, chunk]);
+    const hasRest = this.#rest.length > 0;
+    if (hasRest) this.#rest.append(chunk);
+    if (this.#rest.length < this.#restNeeds) return events;
+    let input = hasRest ? this.#rest.take() : chunk;
     while (!this.#isOver) {
-      const head = headOf(this.#rest);
+      const head = headOf(input);
+      this.#restNeeds = head === undefined ? 0 : head.size + head.length;
       if (head === undefined) break;
       const mistake = this.#mistake(head);
       if (mistake !== undefined) {
@@ -52,13 +63,14 @@ export class WebSocketReader {
         this.#isOver = true;
         break;
       }
-      if (this.#rest.length < head.size + head.length) break;
-      const payload = unmasked(this.#rest.subarray(head.size, head.size + head.length), head.key);
-      this.#rest = this.#rest.subarray(head.size + head.length);
+      if (input.length < this.#restNeeds) break;
+      const payload = unmasked(input.subarray(head.size, head.size + head.length), head.key);
+      input = input.subarray(head.size + head.length);
       const event = this.#frame(head, payload);
       if (event !== undefined) events.push(event);
       this.#isOver = event?.kind === "close" || event?.kind === "broken";
     }
+    if (!this.#isOver) this.#rest.append(input);
     return events;
   }
 
@@ -73,7 +85,7 @@ export class WebSocketReader {
     }
     if (op > OP.binary) return wrong(`no such kind of frame: ${op}`);
     if ((op === OP.continuation) !== (this.#op !== 0)) return wrong("a message's pieces are mixed up");
-    const isLarge = this.#length + length > this.#bytesMax || this.#parts.length >= FRAGMENTS_MAX;
+    const isLarge = this.#message.length + length > this.#bytesMax || this.#fragments >= FRAGMENTS_MAX;
     return isLarge ? { kind: "broken", code: CLOSE.tooLarge, why: `a message of more than ${this.#bytesMax} bytes` } : undefined;
   }
   #frame({ op, isFinal }: Head, payload: Bytes): WebSocketEvent | undefined {
@@ -83,12 +95,11 @@ export class WebSocketReader {
       return { kind: "close", code: payload.length < 2 ? 1005 : ((payload[0] as number) << 8) | (payload[1] as number) };
     }
     if (op !== OP.continuation) this.#op = op;
-    this.#parts.push(payload);
-    this.#length += payload.length;
+    this.#message.append(payload);
+    this.#fragments++;
     if (!isFinal) return undefined;
-    const message: WebSocketEvent = { kind: "message", isText: this.#op === OP.text, bytes: concatBytes(this.#parts) };
-    this.#parts = [];
-    this.#length = 0;
+    const message: WebSocketEvent = { kind: "message", isText: this.#op === OP.text, bytes: this.#message.take() };
+    this.#fragments = 0;
     this.#op = 0;
     return message;
   }

@@ -1,7 +1,15 @@
 import { createServer as createHttp, type Server as HttpServer, type RequestListener } from "node:http";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.js";
-import { countHttp1, hasUnanswered, OpenSockets, serveAsOrdinary, serveHttp1, sharedMemory } from "../../../lib/wire/socket/index.js";
+import {
+  countHttp1,
+  countRequests,
+  hasUnanswered,
+  OpenSockets,
+  serveAsOrdinary,
+  serveHttp1,
+  sharedMemory,
+} from "../../../lib/wire/socket/index.js";
 import type { TakeUpgrade } from "./gateway-socket.js";
 import type { GrpcServer } from "./grpc-server.js";
 import { CONNECTIONS_MAX, SNIFF_TIMEOUT_MS, SNIFFING_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
@@ -47,6 +55,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       if (hasUnanswered(request, socket)) socket.destroy();
       else if (!upgrade({ request, socket, head })) serveAsOrdinary(http, { request, socket, head });
     });
+  countRequests(http);
   const sockets = new OpenSockets(CONNECTIONS_MAX);
   /** Those that have not said yet what they speak, their handshake included. */
   const undecided = new Map<string, Socket>();

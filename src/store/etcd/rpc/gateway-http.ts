@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import type { Bytes } from "../../../lib/base/index.js";
+import { ByteCollector, type Bytes } from "../../../lib/base/index.js";
 import { type HttpExchange, type HttpHandler, WholeBody } from "../../../lib/wire/http/index.js";
-import { holdUntilSent, untilDrained, whenRoomForBody } from "../../../lib/wire/socket/index.js";
+import { holdUntilSent, keepFor, untilDrained, whenRoomForBody } from "../../../lib/wire/socket/index.js";
 import { type GatewayRequest, type GatewayResponse, isForGateway } from "./gateway.js";
 
 type Serve = (request: GatewayRequest) => Promise<GatewayResponse | undefined>;
@@ -27,6 +27,7 @@ async function serve(
   },
 ): Promise<void> {
   const { request, response } = at;
+  const { socket } = request;
   const abort = new AbortController();
   response.on("close", () => abort.abort());
   await new Promise<void>((read) => whenRoomForBody(response, at.bodyBytesMax, read));
@@ -37,7 +38,8 @@ async function serve(
   }
   const headers: Record<string, string | undefined> = {};
   for (const [name, value] of Object.entries(request.headers)) headers[name] = Array.isArray(value) ? value[0] : value;
-  const answer = await gateway({ method: request.method ?? "GET", path: at.path, headers, body, signal: abort.signal });
+  const keep = (bytes: number): void => keepFor(socket, bytes);
+  const answer = await gateway({ method: request.method ?? "GET", path: at.path, headers, body, signal: abort.signal, keep });
   if (answer === undefined) return void at.other(request, response);
   holdUntilSent(response, typeof answer.body === "string" ? answer.body.length : (answer.heldBytes ?? 0));
   response.writeHead(answer.status, answer.headers);
@@ -53,19 +55,17 @@ async function serve(
   response.end();
 }
 
-async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffer | "tooLarge"> {
-  const parts: Buffer[] = [];
-  let bytes = 0;
+async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Bytes | "tooLarge"> {
+  const parts = new ByteCollector();
   try {
     for await (const part of request as AsyncIterable<Buffer>) {
-      bytes += part.length;
-      if (bytes > bytesMax) return "tooLarge";
-      parts.push(part);
+      if (parts.length + part.length > bytesMax) return "tooLarge";
+      parts.append(part);
     }
   } catch {
     return "tooLarge";
   }
-  return Buffer.concat(parts);
+  return parts.take();
 }
 
 /** The same over our HTTP/2; `other` answers what is not the gateway's. */
@@ -104,7 +104,7 @@ async function answerExchange(asked: {
   const { gateway, other, exchange, body, signal } = asked;
   const [path = "/", query = ""] = exchange.head.path.split("?");
   const headers = Object.fromEntries(exchange.head.headers.filter(([name]) => !name.startsWith(":")));
-  const request = { method: exchange.head.method, path, query, headers, body, signal };
+  const request = { method: exchange.head.method, path, query, headers, body, signal, keep: (bytes: number) => exchange.keep(bytes) };
   const answer = (await gateway(request)) ??
     (await other(request)) ?? { status: 404, headers: { "content-type": "text/plain; charset=utf-8" }, body: "404 page not found\n" };
   exchange.respond(answer.status, Object.entries(answer.headers));

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { judgePage, type PagePolicy } from "../../../lib/wire/http/index.js";
-import { acceptance, headBytes, isWebSocket, type Upgrade, WebSocketStream } from "../../../lib/wire/socket/index.js";
+import { acceptance, headBytes, isWebSocket, keepFor, type Upgrade, WebSocketStream } from "../../../lib/wire/socket/index.js";
 import type { GatewayRequest, GatewayResponse, LiveBody } from "./gateway.js";
 import { serverNameOf } from "./wire-server.js";
 
@@ -39,7 +39,10 @@ export function gatewayUpgrades(gateway: Serve, pages: PagePolicy, messageBytesM
     if (accepted === undefined) return refuse("400 Bad Request", "a WebSocket begins with Sec-WebSocket-Key and Sec-WebSocket-Version: 13");
     socket.write(headBytes("HTTP/1.1 101 Switching Protocols", [["Connection", "Upgrade"], ...Object.entries(accepted)]));
     const stream = new WebSocketStream(socket, head, { text: true, bytesMax: messageBytesMax });
-    void converse(gateway, { path, token: tokenOf(request, protocol), stream, bytesMax: messageBytesMax }).catch(() => stream.destroy());
+    const keep = (bytes: number): void => keepFor(socket, bytes);
+    void converse(gateway, { path, token: tokenOf(request, protocol), stream, bytesMax: messageBytesMax, keep }).catch(() =>
+      stream.destroy(),
+    );
     return true;
   };
 }
@@ -57,8 +60,9 @@ interface Talk {
   readonly token: string | undefined;
   readonly stream: WebSocketStream;
   readonly bytesMax: number;
+  readonly keep: (bytes: number) => void;
 }
-async function converse(gateway: Serve, { path, token, stream, bytesMax }: Talk): Promise<void> {
+async function converse(gateway: Serve, { path, token, stream, bytesMax, keep }: Talk): Promise<void> {
   const abort = new AbortController();
   // A client that closes its side wants no more answers.
   for (const event of ["end", "close"]) stream.once(event, () => abort.abort());
@@ -72,7 +76,7 @@ async function converse(gateway: Serve, { path, token, stream, bytesMax }: Talk)
   };
   const headers = { authorization: token };
   // Whatever the client's request says: its WebSocket began with a GET.
-  const answer = await gateway({ method: "POST", path, headers, body, signal: abort.signal });
+  const answer = await gateway({ method: "POST", path, headers, body, signal: abort.signal, keep });
   for await (const text of typeof answer?.body === "string" ? [answer.body] : (answer?.body ?? [])) {
     if (abort.signal.aborted) break;
     const line = text.trimEnd();
@@ -80,8 +84,12 @@ async function converse(gateway: Serve, { path, token, stream, bytesMax }: Talk)
   }
   stream.end();
 }
+/** Meanwhile no requests are read: each would add a response. */
 const drained = (stream: WebSocketStream): Promise<void> =>
   new Promise((resolve) => {
-    stream.once("drain", resolve);
-    stream.once("close", resolve);
+    const done = (): void => {
+      stream.off("drain", done).off("close", done).resume();
+      resolve();
+    };
+    stream.pause().on("drain", done).on("close", done);
   });

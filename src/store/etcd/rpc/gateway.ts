@@ -15,7 +15,7 @@ import {
 } from "../../../lib/wire/index.js";
 import { type CallContext, EtcdError, GRPC, type GrpcCode, type Soon } from "../api/index.js";
 import { convertsInPieces, jsonPieces } from "./gateway-json.js";
-import { JSON_PIECE_BYTES } from "./limits.js";
+import { BACKLOG_MESSAGE_OVERHEAD_BYTES, JSON_PIECE_BYTES } from "./limits.js";
 import type { RpcMethod, RpcStreamHandlers } from "./method.js";
 import { statusOf } from "./status.js";
 
@@ -29,6 +29,8 @@ export interface GatewayRequest {
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: Bytes | LiveBody;
   readonly signal: AbortSignal;
+  /** Counts this many bytes more, or fewer, against the request's connection. */
+  readonly keep?: (bytes: number) => void;
 }
 /** A body that goes on while answers go out: the messages of a WebSocket. */
 export interface LiveBody {
@@ -218,7 +220,7 @@ async function call(options: GatewayOptions, method: RpcMethod, at: Row, request
   };
   try {
     const context = contextOf(options, request);
-    if (method.kind === "bidi") return await streamed(lines(at, conversation(method, context, at, request.body), ended));
+    if (method.kind === "bidi") return await streamed(lines(at, conversation(method, context, at, request), ended));
     const text = await textOf(request.body);
     switch (method.kind) {
       case "unary": {
@@ -353,9 +355,14 @@ async function* lines(at: Row, answers: AsyncIterable<Bytes>, ended: Ended): Asy
 }
 
 /** Hands on the requests of a body. What cannot be read ends the requests, not the answers. */
-function feed(handlers: RpcStreamHandlers, at: Row, body: GatewayRequest["body"]): void {
+function feed(handlers: RpcStreamHandlers, at: Row, body: GatewayRequest["body"], keep: (bytes: number) => void): void {
   const pieces = new Pieces(at, handlers, "follow" in body ? body.bytesMax : 0);
-  if ("follow" in body) body.follow(pieces);
+  const piece = (text: string): void => {
+    const before = pieces.keptBytes;
+    pieces.piece(text);
+    keep(pieces.keptBytes - before);
+  };
+  if ("follow" in body) body.follow({ piece, ended: () => pieces.ended() });
   else {
     pieces.piece(Buffer.from(body).toString("utf8"));
     pieces.ended();
@@ -374,6 +381,9 @@ class Pieces {
     this.#at = at;
     this.#handlers = handlers;
     this.#bytesMax = bytesMax;
+  }
+  get keptBytes(): number {
+    return this.#kept.length;
   }
   piece(text: string): void {
     if (this.#isOver) return;
@@ -402,14 +412,27 @@ async function* conversation(
   method: Extract<RpcMethod, { kind: "bidi" }>,
   context: CallContext,
   at: Row,
-  body: GatewayRequest["body"],
+  request: GatewayRequest,
 ): AsyncGenerator<Bytes> {
+  let keptBytes = 0;
+  let backlogBytes = 0;
+  const keep = (bytes: number): void => {
+    if (over !== undefined) return;
+    keptBytes += bytes;
+    request.keep?.(bytes);
+  };
   const answers: Bytes[] = [];
   let wake = (): void => {};
   let over: { readonly error: unknown } | undefined;
   const handlers = method.open(context, {
+    keep,
+    throttle: (bytes) => {
+      keep(bytes - backlogBytes);
+      backlogBytes = bytes;
+    },
     write: (bytes) => {
       answers.push(Buffer.from(bytes));
+      keep(bytes.length + BACKLOG_MESSAGE_OVERHEAD_BYTES);
       wake();
       return answers.length < ANSWERS_WAITING_MAX;
     },
@@ -427,12 +450,13 @@ async function* conversation(
     wake();
   };
   context.signal?.addEventListener("abort", onAbort, { once: true });
-  feed(handlers, at, body);
+  feed(handlers, at, request.body, keep);
   try {
     for (;;) {
       const next = answers.shift();
       if (next !== undefined) {
         yield next;
+        keep(-next.length - BACKLOG_MESSAGE_OVERHEAD_BYTES);
         if (answers.length === 0) handlers.drained();
       } else if (over !== undefined) {
         if (over.error !== undefined) throw over.error;
@@ -445,6 +469,8 @@ async function* conversation(
     }
   } finally {
     context.signal?.removeEventListener("abort", onAbort);
+    over ??= { error: undefined };
+    request.keep?.(-keptBytes);
     handlers.closed();
   }
 }

@@ -30,3 +30,5 @@ export const KEEPALIVE_TIMEOUT_MS = 20_000;
 export const LONG_READS_WAITING_MAX = 10_000;
 /** Bytes of JSON that the gateway produces at a time. */
 export const JSON_PIECE_BYTES = 64 * 1024;
+/** Counted for the objects of a watcher, beside its keys. */
+export const WATCHER_OVERHEAD_BYTES = 512;

@@ -24,6 +24,8 @@ export interface RpcStream {
   writeFramed?(messages: Bytes): boolean;
   /** Reports the size of the messages that were set aside. Until it is 0 again, the transport stops reading, if it can. */
   throttle?(backlogBytes: number): void;
+  /** Reports state of the stream, such as watchers: this many bytes more, or fewer. They count against its connection until it ends. */
+  keep?(bytes: number): void;
   end(): void;
   fail(error: unknown): void;
 }

@@ -2,6 +2,7 @@ import type { Bytes } from "../../../lib/base/index.js";
 import { WatchService } from "../../../lib/wire/gen/etcd-rpc.js";
 import type { EtcdApi, WatchResponse, WatchStream } from "../api/index.js";
 import { toWatchCreate, watchResponseBytes, watchResponsesFramed } from "../codec/index.js";
+import { WATCHER_OVERHEAD_BYTES } from "./limits.js";
 import type { RpcMethod, RpcStream } from "./method.js";
 import { decodeWith } from "./status.js";
 
@@ -12,9 +13,11 @@ export function watchMethod(api: EtcdApi): RpcMethod {
     path: WatchService.watch.path,
     open: (context, rpc) => {
       let stream: WatchStream | undefined;
+      const watchers = new WatcherSizes(rpc);
       try {
         stream = api.watch(context, {
           deliver: (response) => {
+            watchers.note(response);
             if (!rpc.write(watchResponseBytes(response))) stream?.pause();
           },
           ...(rpc.writeFramed === undefined ? {} : { deliverAlike: (response, ids) => deliverAlike(rpc, stream, response, ids) }),
@@ -26,7 +29,7 @@ export function watchMethod(api: EtcdApi): RpcMethod {
       return {
         message: (bytes) => {
           try {
-            if (stream) onRequest(stream, bytes);
+            if (stream) onRequest(stream, bytes, watchers);
           } catch (error) {
             rpc.fail(error);
           }
@@ -38,6 +41,30 @@ export function watchMethod(api: EtcdApi): RpcMethod {
       };
     },
   };
+}
+
+/** Counts a stream's watchers against its connection. Creations are answered in their order. */
+class WatcherSizes {
+  readonly #rpc: RpcStream;
+  readonly #requested: number[] = [];
+  readonly #created = new Map<bigint, number>();
+
+  constructor(rpc: RpcStream) {
+    this.#rpc = rpc;
+  }
+  requested(requestBytes: number): void {
+    // Keys are kept as bytes and as text.
+    const bytes = 2 * requestBytes + WATCHER_OVERHEAD_BYTES;
+    this.#requested.push(bytes);
+    this.#rpc.keep?.(bytes);
+  }
+  note({ created, canceled, watchId }: WatchResponse): void {
+    if (!created && !canceled) return;
+    const bytes = (created ? this.#requested.shift() : this.#created.get(watchId)) ?? 0;
+    if (canceled) this.#rpc.keep?.(-bytes);
+    else this.#created.set(watchId, bytes);
+    if (!created) this.#created.delete(watchId);
+  }
 }
 
 function deliverAlike(rpc: RpcStream, stream: WatchStream | undefined, response: WatchResponse, ids: readonly bigint[]): void {
@@ -55,8 +82,10 @@ function finish(rpc: RpcStream, error: unknown): void {
   else rpc.fail(error);
 }
 
-function onRequest(stream: WatchStream, bytes: Bytes): void {
-  const m = decodeWith(WatchService.watch.request, bytes);
+function onRequest(stream: WatchStream, bytes: Bytes, watchers: WatcherSizes): void {
+  // A copy: a watcher's keys would keep the socket's whole chunk alive.
+  const m = decodeWith(WatchService.watch.request, Buffer.from(bytes));
+  if (m.createRequest) watchers.requested(bytes.length);
   if (m.createRequest) stream.create(toWatchCreate(m.createRequest));
   else if (m.cancelRequest) stream.cancel(m.cancelRequest.watchId);
   else if (m.progressRequest) stream.requestProgress();

@@ -200,6 +200,7 @@ export class BidiCall implements CallHandler {
     this.#handlers = method.open(context, {
       write: (message) => !this.#open || isRead(call.write(message)),
       writeFramed: (messages) => !this.#open || isRead(call.writeFramed(messages)),
+      keep: (bytes) => call.keep(bytes),
       throttle: (backlogBytes) => call.throttle(backlogBytes),
       end: () => finish({ code: 0, message: "" }),
       fail: (error) => finish(statusOf(error)),

@@ -1,0 +1,31 @@
+import { type Bytes, NO_BYTES } from "./bytes.js";
+
+/**
+ * Collects bytes that arrive in pieces, in one buffer. A list of the pieces would take a hundred times their size if a client sends them
+ * byte by byte, and a view keeps the socket's whole chunk alive.
+ */
+export class ByteCollector {
+  #buffer: Bytes = NO_BYTES;
+  #length = 0;
+
+  get length(): number {
+    return this.#length;
+  }
+  append(piece: Bytes): void {
+    const length = this.#length + piece.length;
+    if (length > this.#buffer.length) {
+      const grown = Buffer.allocUnsafe(Math.max(length, 2 * this.#buffer.length));
+      grown.set(this.#buffer);
+      this.#buffer = grown;
+    }
+    this.#buffer.set(piece, this.#length);
+    this.#length = length;
+  }
+  /** Returns all bytes, which the caller owns, and is empty afterwards. */
+  take(): Bytes {
+    const bytes = this.#length === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#length);
+    this.#buffer = NO_BYTES;
+    this.#length = 0;
+    return bytes;
+  }
+}

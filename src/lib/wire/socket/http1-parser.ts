@@ -1,0 +1,33 @@
+// Node's HTTP parser copies a head that arrives in pieces into slots: one for the URL, and a pair for each of 32 header lines. A slot is
+// freed only when a later head reaches it, and parsers are pooled with their slots. Source: StringPtr in node_http_parser.cc.
+import { createServer, type Server } from "node:http";
+import { Duplex } from "node:stream";
+
+const SLOTS = 32;
+
+/** An upper bound of what one connection's parser keeps. */
+export class ParserSlots {
+  /** Heads that have not been overwritten whole: each has fewer lines than the one before. */
+  readonly #heads: { readonly lines: number; readonly bytesWithEarlier: number }[] = [];
+
+  get bytes(): number {
+    return this.#heads.at(-1)?.bytesWithEarlier ?? 0;
+  }
+  note(headerLines: number, bytes: number): void {
+    const lines = Math.min(headerLines, SLOTS);
+    while ((this.#heads.at(-1)?.lines ?? Number.POSITIVE_INFINITY) <= lines) this.#heads.pop();
+    this.#heads.push({ lines, bytesWithEarlier: this.bytes + bytes });
+  }
+}
+
+const INCOMPLETE_HEAD = Buffer.from(`GET / HTTP/1.1\r\n${"a: b\r\n".repeat(SLOTS)}`);
+let scrubber: Server | undefined;
+
+/** Overwrites the slots of the parser that Node has just returned to its pool: the next connection gets that one. */
+export function scrubLastParser(): void {
+  scrubber ??= createServer();
+  const connection = new Duplex({ read: () => {}, write: (_chunk, _encoding, done) => done() });
+  scrubber.emit("connection", connection);
+  connection.emit("data", INCOMPLETE_HEAD);
+  connection.destroy();
+}
