@@ -54,6 +54,8 @@ export class Cacher {
   readonly #objects = new Map<string, CachedObject>();
   readonly #sorted = new SortedObjects();
   readonly #indexes: Indexes;
+  /** Apart, so that the selectors of one namespace cannot push out the index of all pods by node. */
+  readonly #namespaceIndexes: Indexes;
   /** By resource: every write lists several resources that are usually empty. */
   readonly #amounts = new Map<string, { objects: number; bytes: number }>();
   readonly #history: History;
@@ -86,11 +88,13 @@ export class Cacher {
     this.#packed = new Map(packed.map((resource) => [resource, { large: this.#large, packer: new Packer() }]));
     this.#history = new History(0, () => clock.monotonicMs());
     this.#log = log;
-    this.#indexes = new Indexes({
+    const source = {
       clock,
-      all: (resource) => this.#sorted.snapshot(resource).objects,
-      isCurrent: (object) => this.#objects.get(object.key) === object,
-    });
+      all: (prefix: string) => this.#sorted.snapshot(prefix).objects,
+      isCurrent: (object: CachedObject) => this.#objects.get(object.key) === object,
+    };
+    this.#indexes = new Indexes(source);
+    this.#namespaceIndexes = new Indexes(source);
     this.#locked = new Locked({ store, clock, readable: (items) => this.#unlock(items) });
   }
 
@@ -176,7 +180,11 @@ export class Cacher {
   indexing(prefix: string, term: Term | undefined): Promise<void> | undefined {
     const resource = resourceOf(prefix);
     if (term === undefined || term.facet === KEY || this.#packed.has(resource)) return undefined;
-    return this.amount(prefix).objects < INDEXED_OBJECTS_MIN ? undefined : this.#indexes.prepare(resource, term.facet);
+    const count = prefix === resource ? this.amount(prefix).objects : this.#sorted.count(prefix);
+    return count < INDEXED_OBJECTS_MIN ? undefined : this.#indexesOf(prefix).prepare(prefix, term.facet);
+  }
+  #indexesOf(prefix: string): Indexes {
+    return prefix === resourceOf(prefix) ? this.#indexes : this.#namespaceIndexes;
   }
   /** What is there from a key on. With a term, objects that do not have its value may be left out. */
   now(prefix: string, from: string, term?: Term): Snapshot {
@@ -184,7 +192,7 @@ export class Cacher {
       const object = term.value >= from ? this.#objects.get(term.value) : undefined;
       return object === undefined ? EMPTY : { objects: [object], count: 1 };
     }
-    return (term && this.#indexes.snapshot(resourceOf(prefix), term, { prefix, from })) ?? this.#sorted.snapshot(prefix, from);
+    return (term && this.#indexesOf(prefix).snapshot(prefix, term, { prefix, from })) ?? this.#sorted.snapshot(prefix, from);
   }
   /** The same at an earlier revision; undefined: the changes since are not known. With a term, its count means nothing. */
   snapshot(revision: number, prefix: string, from: string, term?: Term): Snapshot | undefined {
@@ -203,7 +211,7 @@ export class Cacher {
     return this.#history.after(revision, prefix, resourceOf(prefix));
   }
 
-  /** `prefix` names a resource: "/registry/pods/". With a term, changes of objects that neither had nor have its value may be left out. */
+  /** `prefix` names a resource, or a namespace in it. With a term, changes of objects that neither had nor have its value may be left out. */
   subscribe(prefix: string, subscriber: Subscriber, term?: Term): () => void {
     return this.#subscribers.add(prefix, subscriber, term);
   }
@@ -356,6 +364,7 @@ export class Cacher {
     this.#objects.set(object.key, object);
     this.#sorted.set(object);
     this.#indexes.replace(previous, object);
+    this.#namespaceIndexes.replace(previous, object);
     this.#count(object, 1);
     if (previous !== undefined) this.#count(previous, -1);
     return previous;
@@ -367,6 +376,7 @@ export class Cacher {
     this.#objects.delete(key);
     this.#sorted.delete(key);
     this.#indexes.replace(previous, undefined);
+    this.#namespaceIndexes.replace(previous, undefined);
     this.#count(previous, -1);
     return previous;
   }

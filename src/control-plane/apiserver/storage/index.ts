@@ -11,5 +11,5 @@ export { CREATED_TOGETHER_MAX } from "./limits.js";
 export { prefixedStore } from "./prefixed.js";
 export type { Snapshot } from "./snapshot.js";
 export { type Made, ObjectStore, type WriteOptions } from "./store.js";
-export { keyTerm, labelTerm, namespaceTerm, nodeTerm, type Term } from "./terms.js";
+export { keyTerm, labelTerm, nodeTerm, type Term } from "./terms.js";
 export type { Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence } from "./types.js";

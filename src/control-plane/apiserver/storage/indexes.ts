@@ -6,17 +6,17 @@ import { EMPTY, type Snapshot, union } from "./snapshot.js";
 import { SortedObjects } from "./sorted-objects.js";
 import { type Facet, type Term, UNKNOWN } from "./terms.js";
 
-/** The objects of one resource by the value of one facet. */
+/** The objects of one resource, or of one namespace of it, by the value of one facet. */
 class Index {
-  readonly resource: string;
+  readonly prefix: string;
   readonly #facet: Facet;
   readonly #byValue = new Map<string, SortedObjects>();
   readonly #unknown = new SortedObjects();
   /** Until it has all objects. */
   building: Promise<void> | undefined;
 
-  constructor(resource: string, facet: Facet) {
-    this.resource = resource;
+  constructor(prefix: string, facet: Facet) {
+    this.prefix = prefix;
     this.#facet = facet;
   }
   add(object: CachedObject): void {
@@ -45,7 +45,7 @@ class Index {
 
 interface Source {
   readonly clock: Clock;
-  all(resource: string): Iterable<CachedObject>;
+  all(prefix: string): Iterable<CachedObject>;
   isCurrent(object: CachedObject): boolean;
 }
 
@@ -59,18 +59,18 @@ export class Indexes {
     this.#source = source;
   }
 
-  /** Pending while the index is built, in steps. */
-  prepare(resource: string, facet: Facet): Promise<void> | undefined {
-    const id = resource + facet.id;
-    const index = this.#all.get(id) ?? this.#begin(resource, facet);
+  /** `prefix` names a resource, or a namespace in it. Pending while the index is built, in steps. */
+  prepare(prefix: string, facet: Facet): Promise<void> | undefined {
+    const id = prefix + facet.id;
+    const index = this.#all.get(id) ?? this.#begin(prefix, facet);
     this.#all.delete(id);
     this.#all.set(id, index);
     const [oldest] = this.#all.keys();
     if (this.#all.size > INDEXES_MAX && oldest !== undefined) this.#all.delete(oldest);
     return index.building;
   }
-  #begin(resource: string, facet: Facet): Index {
-    const index = new Index(resource, facet);
+  #begin(prefix: string, facet: Facet): Index {
+    const index = new Index(prefix, facet);
     index.building = this.#build(index).then(() => {
       index.building = undefined;
     });
@@ -80,7 +80,7 @@ export class Indexes {
     const { clock, all, isCurrent } = this.#source;
     const turns = new TimeSlicer(clock);
     let seen = 0;
-    for (const object of all(index.resource)) {
+    for (const object of all(index.prefix)) {
       if (++seen % INDEXED_AT_ONCE === 0) await turns.next();
       // What has changed meanwhile came through `replace`.
       if (isCurrent(object)) index.add(object);
@@ -89,15 +89,15 @@ export class Indexes {
 
   replace(previous: CachedObject | undefined, object: CachedObject | undefined): void {
     for (const index of this.#all.values()) {
-      if (!(previous ?? object)?.key.startsWith(index.resource)) continue;
+      if (!(previous ?? object)?.key.startsWith(index.prefix)) continue;
       if (previous !== undefined) index.remove(previous);
       if (object !== undefined) index.add(object);
     }
   }
 
-  /** The objects that may have the term's value; undefined without a complete index. */
-  snapshot(resource: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
-    const index = this.#all.get(resource + facet.id);
+  /** The objects that may have the term's value; undefined without a complete index that was prepared for `scope`. */
+  snapshot(scope: string, { facet, value }: Term, { prefix, from }: { prefix: string; from: string }): Snapshot | undefined {
+    const index = this.#all.get(scope + facet.id);
     return index === undefined || index.building !== undefined ? undefined : index.snapshot(value, prefix, from);
   }
 }

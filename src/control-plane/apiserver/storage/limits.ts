@@ -49,7 +49,7 @@ export const HANDOVER_OBJECTS_MAX = 1_024;
 export const SORTED_RUN_MAX = 512;
 /** Selectors look through fewer objects than this without an index. Ours. */
 export const INDEXED_OBJECTS_MIN = 256;
-/** Indexes of all resources together. Each takes a pointer for each object, and a microsecond of each change. Ours. */
+/** Indexes of whole resources, and as many of single namespaces. Each takes a pointer for each object, and a microsecond of each change. Ours. */
 export const INDEXES_MAX = 32;
 /** Objects that are indexed between two looks at the clock. */
 export const INDEXED_AT_ONCE = 256;

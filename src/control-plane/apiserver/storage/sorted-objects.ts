@@ -50,15 +50,20 @@ export class SortedObjects {
   }
   /** The same, whatever changes later. It costs a pointer for each run. */
   snapshot(prefix: string, from = prefix): Snapshot {
-    const [first, end] = [from < prefix ? prefix : from, behind(prefix)];
+    const first = from < prefix ? prefix : from;
+    const { runs, count } = this.#between(first, behind(prefix));
+    for (const run of runs) SHARED.add(run);
+    return { objects: objectsOf(runs, 0, { prefix, first }), count };
+  }
+  count(prefix: string): number {
+    return this.#between(prefix, behind(prefix)).count;
+  }
+  #between(first: string, end: string): { readonly runs: readonly Run[]; readonly count: number } {
     const runs = first < end ? this.#runs.slice(this.#runOf(first), this.#runOf(end) + 1) : [];
     const last = runs.at(-1) ?? [];
     let count = firstFrom(last, end) - last.length - firstFrom(runs[0] ?? [], first);
-    for (const run of runs) {
-      SHARED.add(run);
-      count += run.length;
-    }
-    return { objects: objectsOf(runs, 0, { prefix, first }), count };
+    for (const run of runs) count += run.length;
+    return { runs, count };
   }
 
   /** The last run that begins at or before the key; the first when none does. */

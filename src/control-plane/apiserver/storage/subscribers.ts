@@ -17,26 +17,31 @@ const ANY: Term = { facet: { id: "any", read: () => "" }, value: "" };
 
 /** Finds those that a change concerns: among the watches of 5,000 nodes, a pod's change reaches one. */
 export class Subscribers {
-  /** By resource, then by facet. */
+  /** By the prefix of a resource or of a namespace in it, then by facet. */
   readonly #groups = new Map<string, Map<string, Group>>();
 
   /** Returns what ends the subscription. */
-  add(resource: string, subscriber: Subscriber, { facet, value } = ANY): () => void {
-    const groups = this.#groups.get(resource) ?? new Map<string, Group>();
+  add(prefix: string, subscriber: Subscriber, { facet, value } = ANY): () => void {
+    const groups = this.#groups.get(prefix) ?? new Map<string, Group>();
     const group = groups.get(facet.id) ?? { facet, byValue: new Map<string, Set<Subscriber>>() };
     const all = group.byValue.get(value) ?? new Set();
     group.byValue.set(value, all.add(subscriber));
-    this.#groups.set(resource, groups.set(facet.id, group));
+    this.#groups.set(prefix, groups.set(facet.id, group));
     return () => {
       if (!all.delete(subscriber) || all.size > 0) return;
       group.byValue.delete(value);
       if (group.byValue.size === 0) groups.delete(facet.id);
-      if (groups.size === 0) this.#groups.delete(resource);
+      if (groups.size === 0) this.#groups.delete(prefix);
     };
   }
 
   dispatch(resource: string, change: CacheChange): void {
-    for (const { facet, byValue } of this.#groups.get(resource)?.values() ?? []) {
+    this.#dispatchTo(resource, change);
+    const namespaceEnd = change.key.indexOf("/", resource.length);
+    if (namespaceEnd >= 0) this.#dispatchTo(change.key.slice(0, namespaceEnd + 1), change);
+  }
+  #dispatchTo(prefix: string, change: CacheChange): void {
+    for (const { facet, byValue } of this.#groups.get(prefix)?.values() ?? []) {
       const is = change.object && facet.read(change.object);
       const was = change.previous && facet.read(change.previous);
       if (is === UNKNOWN || was === UNKNOWN) {
@@ -49,9 +54,8 @@ export class Subscribers {
   }
 
   /** Without a resource: those of all. */
-  terminate(resource?: string): void {
-    const resources = resource === undefined ? [...this.#groups.keys()] : [resource];
-    const groups = resources.flatMap((one) => [...(this.#groups.get(one)?.values() ?? [])]);
+  terminate(resource = ""): void {
+    const groups = [...this.#groups].flatMap(([prefix, byFacet]) => (prefix.startsWith(resource) ? [...byFacet.values()] : []));
     for (const subscriber of groups.flatMap(({ byValue }) => [...byValue.values()].flatMap((all) => [...all]))) subscriber.broken();
   }
 }

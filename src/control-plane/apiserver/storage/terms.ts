@@ -17,12 +17,9 @@ export interface Term {
 }
 
 export const KEY: Facet = { id: "key", read: ({ key }) => key };
-const FOLDER: Facet = { id: "folder", read: ({ key }) => key.slice(0, key.lastIndexOf("/") + 1) };
 const NODE: Facet = { id: "node", read: ({ searchable: json }) => (json === undefined ? UNKNOWN : nodeIn(json)) };
 
 export const keyTerm = (key: string): Term => ({ facet: KEY, value: key });
-/** `prefix`: of the keys of one namespace's objects. */
-export const namespaceTerm = (prefix: string): Term => ({ facet: FOLDER, value: prefix });
 /** For `spec.nodeName`, which must not be empty. */
 export const nodeTerm = (node: string): Term => ({ facet: NODE, value: node });
 export function labelTerm(key: string, value: string): Term {

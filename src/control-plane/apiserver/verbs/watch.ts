@@ -3,7 +3,7 @@ import { type Bytes, concatBytes, utf8 } from "../../../lib/base/index.js";
 import type { Timer } from "../../../lib/host/index.js";
 import type { ApiResponse, ByteSink, StreamHandlers } from "../chain/index.js";
 import { prefixOf, showsStored, storedObjects } from "../registry/index.js";
-import { type CacheChange, type CachedObject, namespaceTerm } from "../storage/index.js";
+import type { CacheChange, CachedObject } from "../storage/index.js";
 import { ConversionGate, isConverted, readAhead, type Steps } from "./ahead.js";
 import { type Exchange, targetOf } from "./exchange.js";
 import type { WatchOutlet } from "./interceptor.js";
@@ -137,8 +137,7 @@ class Watch {
     this.#endDue = options.sendInitialEvents === true && options.bookmarks;
     this.#behind = [...missed];
     const shown = cacher.revision;
-    const term = filter.term ?? (prefix === this.#resource ? undefined : namespaceTerm(prefix));
-    this.#unsubscribe.push(cacher.subscribe(this.#resource, this, term));
+    this.#unsubscribe.push(cacher.subscribe(prefix, this, filter.term));
     const retired = this.#x.found.row.custom?.onRetired(() => this.#end());
     if (retired) this.#unsubscribe.push(retired);
     const seconds = options.timeoutSeconds || WATCH_SECONDS_MIN * (1 + this.#x.api.registry.ids.below(1_000) / 1_000);
