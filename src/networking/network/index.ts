@@ -4,6 +4,7 @@ export { openDoor, throughDoor } from "./door.js";
 export { hasIpv6 } from "./has-ipv6.js";
 export { heldNetwork } from "./held-network.js";
 export { HttpSockets } from "./http-sockets.js";
+export { KeptTable, keepTables, NFT_MS, RECHECK_MS } from "./kept-table.js";
 export { linkGroup } from "./link-group.js";
 export { machineNetwork } from "./machine-network.js";
 export { listenOnMachine, openDatagramPort, openMachinePort, refuseReserved } from "./machine-ports.js";

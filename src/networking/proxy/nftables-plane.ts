@@ -1,12 +1,10 @@
-import type { Log } from "../../lib/host/index.js";
-import type { NodeNetwork } from "../network/index.js";
-import { KernelTable, NFT_MS } from "./kernel-table.js";
+import { type KeptTable, NFT_MS, type NodeNetwork } from "../network/index.js";
+import { KernelTable } from "./kernel-table.js";
 import { type FrameFacts, tableContent, tableFrame } from "./nftables/index.js";
 import type { DataPlane, DesiredTraffic } from "./plane.js";
 
 export interface NftablesOptions extends FrameFacts {
   readonly network: NodeNetwork;
-  readonly log: Log;
   isOwnPod(address: string): boolean;
 }
 
@@ -25,6 +23,9 @@ export class NftablesPlane implements DataPlane {
   constructor(options: NftablesOptions) {
     this.#options = options;
     this.#table = new KernelTable({ ...options, frame: tableFrame(options) });
+  }
+  get table(): KeptTable {
+    return this.#table.kept;
   }
   apply({ rules, ranges }: DesiredTraffic): Promise<void> {
     return this.#table.set(tableContent(rules, ranges, this.#options));

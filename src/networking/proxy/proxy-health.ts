@@ -30,7 +30,9 @@ export class ProxyHealth {
   /** When the oldest change came that is not carried out yet. Monotonic. */
   readonly #pendingMs = new Map<Family, number>();
   #changedMs = Number.NEGATIVE_INFINITY;
-  constructor(clock: Clock, families: readonly Family[]) {
+  readonly #lacksRules: () => boolean;
+  constructor(clock: Clock, families: readonly Family[], lacksRules = (): boolean => false) {
+    this.#lacksRules = lacksRules;
     this.#clock = clock;
     this.#families = families;
   }
@@ -46,7 +48,7 @@ export class ProxyHealth {
     this.#updatedMs.set(family, this.#clock.wallMs());
   }
   get isHealthy(): boolean {
-    return [...this.#updatedMs.keys()].every((family) => !this.#isLate(family));
+    return !this.#lacksRules() && [...this.#updatedMs.keys()].every((family) => !this.#isLate(family));
   }
   /** `isEligible`: whether balancers may send more connections here; undefined where it is not needed. */
   report(isEligible?: boolean): HealthReport {

@@ -38,6 +38,8 @@ export interface ServiceProxyOptions {
   readonly address: string;
   /** Ports of the machine for the health of all this, and for its mode and metrics; undefined: there are none. */
   readonly ports?: { readonly health: number; readonly status: number };
+  /** Rules of Services or NetworkPolicies are known to be missing from the kernel. */
+  readonly lacksRules: () => boolean;
   /** Stays as it is. */
   readonly own: OwnServices;
   /** Services of the node's own that the API may lack: a service that is made in another way keeps the address. */
@@ -77,7 +79,7 @@ export class ServiceProxy {
     const { clock, log, informers, network, address, nodeName } = options;
     this.#options = options;
     this.#metrics = new ProxyMetrics(clock);
-    const health = new ProxyHealth(clock, options.secondPlane === undefined ? ["IPv4"] : ["IPv4", "IPv6"]);
+    const health = new ProxyHealth(clock, options.secondPlane === undefined ? ["IPv4"] : ["IPv4", "IPv6"], options.lacksRules);
     this.#health = health;
     this.#healthServer = new HealthServer({ network, clock, log, health, isEligible: () => isEligible(this.#nodes.get(nodeName)) });
     const mode = options.plane.listens ? "userspace" : "nftables";

@@ -1,5 +1,5 @@
 import { runProgram } from "../../lib/host/programs/index.js";
-import { type Listener, type NodeNetwork, openMachinePort } from "../../networking/network/index.js";
+import { KeptTable, type Listener, type NodeNetwork, openMachinePort } from "../../networking/network/index.js";
 import { CriError, type PortMapping } from "../cri/api/index.js";
 import { holdPorts } from "./held-ports.js";
 import { forwardsOf, hostPortRules, secondHostPortRules } from "./host-ports.js";
@@ -16,6 +16,12 @@ export interface PodLink {
   readonly ports: readonly PortMapping[];
 }
 
+interface HostPorts extends Pick<PodLink, "id" | "ports"> {
+  /** Undefined for a pod in the node's network. */
+  readonly address: string | undefined;
+  readonly secondAddress: string | undefined;
+}
+
 /** Interfaces' names have at most 15 characters. */
 const linkName = (podId: string): string => `tri${podId.slice(0, 12)}`;
 
@@ -29,6 +35,8 @@ export class PodNetwork {
   readonly #group: number;
   /** Ports of the machine, by the pod's id: relays where the node's network is another one, and held for the packet filter where it is the machine's. */
   readonly #machinePorts = new Map<string, readonly Listener[]>();
+  /** The rules of host ports, by the pod's id. */
+  readonly #tables = new Map<string, readonly KeptTable[]>();
   #forwards = false;
   #forwardsSecond = false;
   constructor(node: NodeNetwork, group: number) {
@@ -36,8 +44,16 @@ export class PodNetwork {
     this.#group = group;
   }
 
-  /** For pods that an earlier process made: their rules are there still. A port that another program has by now stays without a holder. */
-  async resume(id: string, ports: readonly PortMapping[], hasIpv6: boolean): Promise<void> {
+  get tables(): readonly KeptTable[] {
+    return [...this.#tables.values()].flat();
+  }
+
+  /** For pods that an earlier process made. A port that another program has by now stays without a holder. */
+  async resume(pod: HostPorts): Promise<void> {
+    const { id, ports } = pod;
+    const hasIpv6 = pod.secondAddress !== undefined;
+    // A table that cannot be written now is repaired later.
+    await this.#writeRules(pod).catch(() => {});
     if (!this.#node.isMachine || this.#machinePorts.has(id)) return;
     const held = ports.map((port) => holdPorts({ ports: [port], hasIpv6, network: this.#node }).catch(() => []));
     this.#machinePorts.set(id, (await Promise.all(held)).flat());
@@ -76,18 +92,19 @@ export class PodNetwork {
             ]),
       ]),
     });
-    const rules = hostPortRules({ table: link, address, ports });
-    if (rules !== undefined) await this.#openPorts(link, rules);
-    const secondRules = second && secondHostPortRules({ table: link, address: second.address, ports });
-    if (secondRules !== undefined) await this.#node.run(["nft", "-f", "-"], { input: secondRules });
+    await this.#writeRules({ id, address, secondAddress: second?.address, ports });
+    // The kernel drops packets from loopback addresses on other links unless it is told not to.
+    if (forwardsOf(ports).length > 0) await this.#set(`conf/${link}/route_localnet`);
     if (!this.#node.isMachine) this.#machinePorts.set(id, await this.#openMachinePorts(address, ports));
   }
   /** The route goes with the link. */
   async disconnect(podId: string, ports: readonly PortMapping[]): Promise<void> {
     for (const listener of this.#machinePorts.get(podId) ?? []) listener.close();
     this.#machinePorts.delete(podId);
+    for (const table of this.#tables.get(podId) ?? []) await table.remove();
+    const wereKnown = this.#tables.delete(podId);
     await this.#node.try(["ip", "link", "delete", linkName(podId)]);
-    if (!ports.some(({ hostPort }) => hostPort > 0)) return;
+    if (wereKnown || !ports.some(({ hostPort }) => hostPort > 0)) return;
     for (const family of ["ip", "ip6"]) await this.#node.try(["nft", "delete", "table", family, linkName(podId)]);
   }
 
@@ -106,10 +123,20 @@ export class PodNetwork {
     }
     return open;
   }
-  async #openPorts(link: string, rules: string): Promise<void> {
-    await this.#node.run(["nft", "-f", "-"], { input: rules });
-    // The kernel drops packets from loopback addresses on other links unless it is told not to.
-    await this.#set(`conf/${link}/route_localnet`);
+  async #writeRules({ id, address, secondAddress, ports }: HostPorts): Promise<void> {
+    const table = linkName(id);
+    const byFamily = {
+      ip: address && hostPortRules({ table, address, ports }),
+      ip6: secondAddress && secondHostPortRules({ table, address: secondAddress, ports }),
+    };
+    const all = Object.entries(byFamily).flatMap(([family, rules]) =>
+      rules ? [{ kept: new KeptTable(this.#node, `${family} ${table}`), rules }] : [],
+    );
+    this.#tables.set(
+      id,
+      all.map(({ kept }) => kept),
+    );
+    await Promise.all(all.map(({ kept, rules }) => kept.write(() => rules)));
   }
   /** A node is a router between its pods. */
   async #enableForwarding(): Promise<void> {

@@ -49,8 +49,8 @@ export class Pods {
     for (const id of await this.#records.load()) await this.#clear(id);
     // After a restart of the machine a kubelet must learn that it has to make them anew.
     for (const pod of this.all()) if (!pod.isStopped && !this.#isWhole(pod)) await this.stop(pod.id);
-    for (const { id, isStopped, config, secondAddress } of this.all())
-      if (!isStopped) await this.#parts.network.resume(id, config.ports, secondAddress !== undefined);
+    for (const { id, isStopped, config, address, secondAddress } of this.all())
+      if (!isStopped) await this.#parts.network.resume({ id, ports: config.ports, address, secondAddress });
   }
   #isWhole(pod: PodRecord): boolean {
     return Object.values(this.namespaces(pod)).every(isNamespace) && (pod.pause === undefined || isAlive(pod.pause));

@@ -5,8 +5,15 @@ import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { cgroups } from "../../lib/host/cgroups/index.js";
 import { requireExecution, requireFileOwners, takeFolder } from "../../lib/host/folders/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { heldNetwork, linkGroup, machineNetwork, type NodeNetwork, type ReservedPorts } from "../../networking/network/index.js";
+import type { Clock, Log } from "../../lib/host/index.js";
+import {
+  heldNetwork,
+  keepTables,
+  linkGroup,
+  machineNetwork,
+  type NodeNetwork,
+  type ReservedPorts,
+} from "../../networking/network/index.js";
 import {
   type Container,
   type ContainerConfig,
@@ -54,6 +61,7 @@ export interface ContainerRuntimeOptions {
   /** Holds all images, containers and pods. One process has it open at a time. */
   readonly directory: string;
   readonly clock: Clock;
+  readonly log?: Log;
   /** `runc` or `crun`. Default: the one on the path that can work here. */
   readonly program?: string;
   /** File of a network namespace that counts as the machine's. Default: the one of this process. */
@@ -88,6 +96,7 @@ export class ContainerRuntime implements CriApi {
   readonly network: NodeNetwork;
   readonly linkGroup: number;
   readonly #pods: Pods;
+  readonly #tableKeeper: { stop(): void };
   readonly #containers: Containers;
   readonly #processes: Processes;
   readonly #exits: Exits;
@@ -100,6 +109,7 @@ export class ContainerRuntime implements CriApi {
     surroundings: Surroundings;
     images: ImageStore;
     network: NodeNetwork;
+    links: PodNetwork;
     pods: Pods;
     containers: Containers;
     processes: Processes;
@@ -114,6 +124,7 @@ export class ContainerRuntime implements CriApi {
     this.network = from.network;
     this.linkGroup = linkGroup(from.options.directory);
     this.#pods = from.pods;
+    this.#tableKeeper = keepTables(() => from.links.tables, from.options);
     this.#containers = from.containers;
     this.#processes = from.processes;
     this.#exits = from.exits;
@@ -143,11 +154,12 @@ export class ContainerRuntime implements CriApi {
     };
     const network =
       options.nodeNetwork === undefined ? machineNetwork(options.reservedPorts) : heldNetwork(options.nodeNetwork, options.reservedPorts);
+    const links = new PodNetwork(network, linkGroup(directory));
     const pods = new Pods({
       directory: join(directory, "pods"),
       clock,
       program,
-      network: new PodNetwork(network, linkGroup(directory)),
+      network: links,
       surroundings,
       nodeNetwork: options.nodeNetwork,
     });
@@ -167,11 +179,12 @@ export class ContainerRuntime implements CriApi {
     for (const { id } of containers.all()) await removeTerminals(containers.directory(id), id, conmon.sockets);
     const processes = new Processes({ containers, pods, program, conmon, clock });
     return criErrors(
-      new ContainerRuntime({ options, program, surroundings, images, network, pods, containers, processes, exits, service }),
+      new ContainerRuntime({ options, program, surroundings, images, network, links, pods, containers, processes, exits, service }),
     );
   }
   /** Containers go on. */
   close(): void {
+    this.#tableKeeper.stop();
     this.#exits.close();
     this.#imageService.close();
     this.network.close();

@@ -2,7 +2,7 @@ import type { Node } from "../../../kube/api/index.js";
 import type { Informer } from "../../../kube/client/index.js";
 import { isHollowNode } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
-import { type NodeNetwork, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
+import { type NodeNetwork, RECHECK_MS, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
 import { type PodRange, podRangesOf } from "./node-range.js";
 import { Tunnel } from "./tunnel.js";
 import { isSecond, type Peer, PORT } from "./tunnel-plan.js";
@@ -20,7 +20,6 @@ export interface PodRoutesOptions {
 }
 /** Machines that join come in groups. */
 const GATHER_MS = 50;
-const AGAIN_MS = 10_000;
 
 /** Ways to the pods of other nodes, by those nodes' machines: directly to neighbours, and through a tunnel to machines behind a router. */
 export class PodRoutes {
@@ -39,7 +38,7 @@ export class PodRoutes {
     const { clock, log, nodes, network } = options;
     this.#tunnel = new Tunnel(network, options);
     const failed = (error: Error): void => log.warn("cannot update routes to other nodes' pods", { why: error.message });
-    this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#apply() });
+    this.#task = new DelayedTask({ clock, failed, againMs: RECHECK_MS, run: () => this.#apply() });
     const changed = (): void => this.#task.after(GATHER_MS);
     const isMoved = (old: Node, now: Node): boolean => peersAt(old).map(textOf).join() !== peersAt(now).map(textOf).join();
     this.#stopListening = nodes.addHandlers({ add: changed, delete: changed, update: (old, now) => isMoved(old, now) && changed() });
@@ -58,11 +57,17 @@ export class PodRoutes {
     const before = this.#routes;
     const made = new Map<string, Peer>();
     for (const [range, peer] of before) if (textOf(wanted.get(range)) !== textOf(peer)) await this.#close(peer, wanted);
+    const routed = before.size === 0 ? new Set() : await this.#routedRanges();
     for (const [range, peer] of wanted) {
-      if (textOf(before.get(range)) === textOf(peer) || (await this.#open(peer))) made.set(range, peer);
+      if ((textOf(before.get(range)) === textOf(peer) && routed.has(range)) || (await this.#open(peer))) made.set(range, peer);
     }
     this.#routes = made;
-    return made.size === wanted.size;
+    return wanted.size === 0;
+  }
+  /** The kernel drops the routes of a link that goes down, and network managers drop those that they do not know. */
+  async #routedRanges(): Promise<ReadonlySet<string>> {
+    const { stdout } = await this.#options.network.run(["ip", "route", "show", "table", "all"]);
+    return new Set(stdout.split("\n").map((line) => line.slice(0, line.indexOf(" "))));
   }
   #peers(): ReadonlyMap<string, Peer> {
     const { nodes, address: own, second } = this.#options;

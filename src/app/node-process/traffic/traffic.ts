@@ -12,7 +12,15 @@ import { isHollowNode } from "../../../kube/meta/index.js";
 import type { Family, Random } from "../../../lib/base/index.js";
 import type { Clock, Log, Timer } from "../../../lib/host/index.js";
 import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../../networking/dns/index.js";
-import { openDoor, ROUTE_PROTOCOL, type Turn, takeTurn } from "../../../networking/network/index.js";
+import {
+  type KeptTable,
+  keepTables,
+  openDoor,
+  RECHECK_MS,
+  ROUTE_PROTOCOL,
+  type Turn,
+  takeTurn,
+} from "../../../networking/network/index.js";
 import {
   type Backend,
   ConnectionTable,
@@ -73,8 +81,6 @@ const STARTED_MS_MAX = 5_000;
 const PUBLISH_AGAIN_MS = 250;
 /** Where balancers and monitors ask whether a node serves. Source: kube-proxy. */
 const PROXY_PORTS = { health: 10_256, status: 10_249 } as const;
-/** How often the machine's own packet filter is looked at. As kube-proxy writes its rules anew. */
-const FILTERS_MS = 30_000;
 
 /** Resolves when pods reach services, or when that takes too long: it goes on then. */
 export async function carryTraffic(options: TrafficOptions): Promise<Traffic> {
@@ -90,6 +96,7 @@ export class Traffic {
   /** What this process serves, and what it changed in the network, to be undone in reverse. */
   readonly #served: (() => unknown)[] = [];
   readonly #changed: (() => unknown)[] = [];
+  readonly #tables: KeptTable[] = [];
   #isClosed = false;
   #marks: LinkMarks | undefined;
   #proxy: ServiceProxy | undefined;
@@ -101,6 +108,8 @@ export class Traffic {
   constructor(options: TrafficOptions) {
     this.#options = options;
     this.#informers = options.informers;
+    const keeper = keepTables(() => this.#tables, options);
+    this.#serve({ close: () => keeper.stop() });
     this.started = this.#start().catch((error: Error) => {
       if (!this.#isClosed) options.log.error("services failed", { why: error.message });
     });
@@ -164,6 +173,7 @@ export class Traffic {
     const proxy = new ServiceProxy({
       ...{ clock, log, informers, network, plane, secondPlane, nodeName, address },
       own: places,
+      lacksRules: () => this.#tables.some(({ isAway }) => isAway),
       ports: PROXY_PORTS,
       expected: this.#expected(),
       portTaken: this.#tellTakenPorts(),
@@ -273,10 +283,11 @@ export class Traffic {
     exit: { readonly port: number; readonly machine: string; readonly dns: Backend } | undefined,
     family: "IPv4" | "IPv6" = "IPv4",
   ): NftablesPlane {
-    const { log, runtime } = this.#options;
-    const { network, linkGroup } = runtime;
+    const { network, linkGroup } = this.#options.runtime;
     const frame = { table: this.#table, family, linkGroup, podRange: range, ...(exit === undefined ? {} : { exit }) };
-    return new NftablesPlane({ ...frame, network, log, isOwnPod });
+    const plane = new NftablesPlane({ ...frame, network, isOwnPod });
+    this.#tables.push(plane.table);
+    return plane;
   }
   #enforcePolicies({ range, second }: NodeRange, hasFilter: boolean): void {
     const { runtime } = this.#options;
@@ -295,6 +306,7 @@ export class Traffic {
       );
     };
     const policies = new NetworkPolicies({ ...this.#options, ...frame, informers: this.#informers, network, hasFilter, unenforced });
+    this.#tables.push(...policies.tables);
     this.#serve({ close: () => policies.stop() });
     this.#serve({ close: () => void events.stop() });
     if (hasFilter) this.#changed.push(() => policies.remove());
@@ -323,7 +335,7 @@ export class Traffic {
     let timer: Timer | undefined;
     this.#serve({ close: () => timer?.cancel() });
     const again = (): void => {
-      timer = clock.after(FILTERS_MS, () => {
+      timer = clock.after(RECHECK_MS, () => {
         if (this.#isClosed) return;
         void look()
           .catch(({ message }: Error) => log.warn("cannot let pods through the machine's packet filter", { why: message }))
