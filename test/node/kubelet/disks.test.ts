@@ -1,6 +1,6 @@
 // Local volumes whose path is a block device, on loop devices.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, statfsSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, statfsSync, statSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -38,19 +38,24 @@ function disk({ fsType = "", mebibytes = 16, start = Buffer.alloc(0), mountOptio
     get: async (name: string) => (name === "v" ? volume : claim),
     patch: async (_name: string, _form: string, { status }: typeof claim) => Object.assign(claim, { status }),
   };
+  const running = new Set<string>();
   const clock = new MovableClock();
-  async function mount(name: string, readOnly = false) {
+  async function mount(name: string, readOnly = false, fsGroup?: number) {
     const volumes = new PodVolumes({
       ...{ client: { resource: () => resource } as unknown as RestClient, clock, root: join(root, name), metrics: new NodeMetrics(clock) },
+      neighbours: () => [...running].map((other) => join(root, other)),
       node: () => ({ hostIps: [], podIps: [], allocatable: {} }),
       drivers: { publish: () => Promise.reject(new Error("there is no driver")), grow: async () => false },
     });
     const wanted = [{ name: "d", persistentVolumeClaim: { claimName: "c", readOnly } }];
-    const refresh = () => volumes.prepare({ metadata: { name }, spec: { containers: [], volumes: wanted } } as unknown as Pod);
+    const refresh = () =>
+      volumes.prepare({ metadata: { name }, spec: { containers: [], volumes: wanted, securityContext: { fsGroup } } } as unknown as Pod);
     await refresh();
-    return { path: await volumes.pathOf("d"), refresh, leave: () => removePodFolder(join(root, name)) };
+    running.add(name);
+    const part = (subPath: string) => volumes.partOf({ volume: "d", subPath, container: "c", index: 0, isShared: false });
+    return { part, path: await volumes.pathOf("d"), refresh, leave: () => removePodFolder(join(root, name)) };
   }
-  return { file, device, volume, claim, clock, mount };
+  return { file, device, volume, claim, clock, mount, running };
 }
 
 describe.skipIf(lacks(missingRoot() ?? missingLoops() ?? missingProgram("mkfs.ext4")))("a local volume on a device", () => {
@@ -80,6 +85,49 @@ describe.skipIf(lacks(missingRoot() ?? missingLoops() ?? missingProgram("mkfs.ex
     const before = readFileSync(file);
     await expect(mount("pod", readOnly)).rejects.toThrow(text);
     expect(readFileSync(file).equals(before)).toBe(true);
+  });
+
+  test("is unchanged, byte for byte, after a read-only claim with an fsGroup", async () => {
+    const { file, mount } = disk();
+    await (await mount("writer")).leave();
+    const before = readFileSync(file);
+    await (await mount("reader", true, 2_000)).leave();
+    expect(readFileSync(file).equals(before)).toBe(true);
+  });
+
+  test("serves readers and writers together, whichever comes first", async () => {
+    const { mount } = disk();
+    await (await mount("formats")).leave();
+    const [early, writer, late] = [await mount("early", true), await mount("writer"), await mount("late", true)];
+    writeFileSync(join(writer.path, "note"), "new");
+    for (const { path } of [early, late]) {
+      expect(readFileSync(join(path, "note"), "utf8")).toBe("new");
+      expect(() => writeFileSync(join(path, "note"), "")).toThrow("EROFS");
+    }
+  });
+
+  test("or in a folder gets the fsGroup only of a pod that may write and is its only user", async () => {
+    const { file, volume, mount, running } = disk();
+    const folder = mkdtempSync(`${file}-`);
+    volume.spec.local.path = folder;
+    const reader = await mount("reader", true, 2_000);
+    await expect(reader.part("new")).rejects.toThrow("failed to create subPath");
+    await mount("second", false, 3_000);
+    expect(statSync(folder)).toMatchObject({ gid: 0, mode: 0o40700 });
+    running.clear();
+    await mount("alone", false, 4_000);
+    expect(statSync(folder)).toMatchObject({ gid: 4_000, mode: 0o42770 });
+  });
+
+  test.skipIf(lacks(missingProgram("mkfs.xfs"))).each([
+    ["mkfs.ext4 -b 1024", 16, "e2fsck"],
+    ["mkfs.ext4 -b 4096", 200, "e2fsck"],
+    ["mkfs.xfs", 321, "xfs_repair"],
+  ])("of %s whose beginning was zeroed is not formatted", async (command, mebibytes, repair) => {
+    const { device, mount } = disk({ mebibytes });
+    run(...command.split(" "), device);
+    writeFileSync(device, Buffer.alloc(2_048));
+    for (const pod of ["first", "second"]) await expect(mount(pod)).rejects.toThrow(`repair it with ${repair}`);
   });
 
   // ext4 grows only for a process with CAP_SYS_RESOURCE, which containers often lack.

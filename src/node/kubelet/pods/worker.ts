@@ -85,7 +85,17 @@ export class PodWorker {
     this.#images = new PodImages(context);
     const node = () => ({ hostIps: context.hostIps(), podIps: this.#ips(), allocatable: context.allocatable() });
     const { client, clock, drivers, metrics, claims } = context;
-    this.#volumes = new PodVolumes({ client, clock, drivers, metrics, claims, root: podFolder(context.root, uid), node });
+    const folders = () => neighbours().map(({ metadata }) => podFolder(context.root, metadata.uid));
+    this.#volumes = new PodVolumes({
+      client,
+      clock,
+      drivers,
+      metrics,
+      claims,
+      root: podFolder(context.root, uid),
+      node,
+      neighbours: folders,
+    });
     this.#probers = new PodProbers(context, pod, () => this.wake());
     this.#record = record;
     this.#seenMs = clock.monotonicMs();

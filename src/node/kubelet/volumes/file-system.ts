@@ -4,6 +4,7 @@ import { ConfigError } from "../config/index.js";
 import { inTurn } from "./block.js";
 import { FILE_SYSTEM_MS_MAX } from "./limits.js";
 import { isMounted } from "./mounts.js";
+import { findBackupSuperblock } from "./superblocks.js";
 
 export interface Disk {
   readonly device: string;
@@ -45,15 +46,37 @@ async function mount({ device, folder }: Disk, { fsType, isReadOnly, flags }: Di
   if (!TYPE_NAME.test(type)) throw new ConfigError(`fsType "${type}" is not the name of a file system`);
   const found = await contentOf(device);
   if (found === undefined && isReadOnly) throw new ConfigError(`${device} has no file system, and a read-only volume gets none`);
-  if (found === undefined) await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], SLOWLY);
-  else if (!isReadOnly) await repair(device);
+  const mode = isReadOnly || flags.includes("ro") ? "ro" : "rw";
+  const sharedMode = await modeOfMounted(device);
+  if (found === undefined) await format(device, type);
+  else if (mode === "rw" && sharedMode === undefined) await repair(device);
   await mkdir(folder, { recursive: true, mode: 0o750 });
-  // Containers mount it read-only by themselves. Here that would keep other pods of the node from writing.
-  const options = flags.length === 0 ? [] : ["-o", flags.join()];
+  // All mounts of a device share one superblock, and a further one must name its mode. Containers get read-only binds in any case.
+  const options = [...(flags.length === 0 ? [] : ["-o", flags.join()]), (sharedMode ?? mode) === "ro" ? "-r" : "-w"];
   await runProgram("mount", ["-t", type, ...options, "--", device, folder], SLOWLY).catch((error: Error) => {
     const why = found === undefined || found === type ? error.message : `it holds ${found}, and the volume's fsType is ${type}`;
     throw new ConfigError(`cannot mount ${device}: ${why}`, { cause: error });
   });
+  if (sharedMode === undefined || sharedMode === mode) return;
+  await runProgram("mount", ["-o", mode === "ro" ? "remount,bind,ro" : "remount,rw", "--", folder], SLOWLY).catch(async (error: Error) => {
+    await runProgram("umount", [folder], SLOWLY);
+    throw new ConfigError(`cannot mount ${device}: ${error.message}`, { cause: error });
+  });
+}
+
+/** The mode of the device's superblock; undefined if it is not mounted. */
+async function modeOfMounted(device: string): Promise<"ro" | "rw" | undefined> {
+  const { stdout } = await tryProgram("findmnt", ["--noheadings", "--first-only", "--output", "FS-OPTIONS", "--source", device]);
+  return (["ro", "rw"] as const).find((mode) => stdout.startsWith(mode));
+}
+
+async function format(device: string, type: string): Promise<void> {
+  const damaged = await findBackupSuperblock(device);
+  if (damaged !== undefined)
+    throw new ConfigError(
+      `${device} has a backup superblock of ${damaged.type}, and is not formatted: repair it with ${damaged.repair}, or run mkfs.${type} on it if its data may go`,
+    );
+  await runProgram(`mkfs.${type}`, [...(FILE_SYSTEMS.get(type)?.make ?? []), device], SLOWLY);
 }
 
 /** The kind of data on a device; undefined: none that is known. Rejects if it cannot tell. */
@@ -69,7 +92,7 @@ async function contentOf(device: string): Promise<string | undefined> {
   return tags.has("PTTYPE") ? "partitions" : tags.get("TYPE");
 }
 
-/** Other results do not matter: fsck also fails for a device that another pod has mounted. */
+/** Other results do not matter: fsck also fails for a device that is in use elsewhere. */
 async function repair(device: string): Promise<void> {
   if (findProgram("fsck") === undefined) return;
   const { exitCode, stdout } = await tryProgram("fsck", ["-a", device], SLOWLY);

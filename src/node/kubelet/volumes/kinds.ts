@@ -17,6 +17,8 @@ interface Site {
   readonly claims?: string | undefined;
   /** The pod may not write to it. */
   readonly isReadOnly?: boolean;
+  /** A running pod has it already, and could lose access with another group. */
+  readonly isInUse?: boolean;
 }
 type Sources = Pick<Volume, "configMap" | "downwardAPI" | "emptyDir" | "hostPath" | "nfs" | "projected" | "secret"> &
   Pick<PersistentVolumeSpec, "local">;
@@ -47,16 +49,21 @@ const KINDS: { readonly [Field in keyof Required<Sources>]: Kind<NonNullable<Sou
   local: {
     plugin: "local-volume",
     isData: true,
-    prepare: async ({ path: named, fsType }, { pod, bound, claims, folder, isReadOnly = false }) => {
+    prepare: async ({ path: named, fsType }, { pod, bound, claims, folder, isReadOnly = false, isInUse = false }) => {
       const path = bound === undefined ? named : localPath(bound, claims);
       await checkThere(path);
       const isDisk = await isDevice(path);
       if (isDisk) await mountDisk({ device: path, folder }, { fsType, isReadOnly, flags: bound?.spec.mountOptions ?? [] });
-      await giveToGroup(isDisk ? folder : path, pod);
+      if (!isReadOnly && !isInUse) await giveToGroup(isDisk ? folder : path, pod);
       return isDisk ? folder : path;
     },
   },
-  nfs: { plugin: "nfs", keepsLabels: true, prepare: (nfs, { folder, bound }) => mountNfs(folder, nfs, bound?.spec.mountOptions) },
+  nfs: {
+    plugin: "nfs",
+    keepsLabels: true,
+    prepare: (nfs, { folder, bound, isReadOnly }) =>
+      mountNfs(folder, isReadOnly ? { ...nfs, readOnly: true } : nfs, bound?.spec.mountOptions),
+  },
   projected: { plugin: "projected" },
   secret: { plugin: "secret" },
 };

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { mkdir, readlink, stat } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { type PersistentVolume, type PersistentVolumeClaim, type Pod, RESOURCES, type Volume } from "../../../kube/api/index.js";
@@ -28,9 +29,14 @@ export interface PodVolumesOptions {
   /** Where the volumes are that were made on this machine, if any are. */
   readonly claims?: string | undefined;
   readonly node: () => NodeView;
+  /** The folders of the node's other pods that have not ended. */
+  readonly neighbours?: () => readonly string[];
   readonly drivers: Pick<DriverVolumes, "publish" | "grow">;
   readonly metrics: Pick<NodeMetrics, "mount">;
 }
+
+/** In a pod's folder: an empty folder for each local volume that was prepared for it. */
+const IN_USE = "local-volumes";
 
 /** The volumes of one pod: folders of the node that its containers mount. */
 export class PodVolumes {
@@ -41,7 +47,7 @@ export class PodVolumes {
   readonly #plugins = new Map<string, string>();
   /** Volumes that their drivers renew, or that may grow. */
   readonly #renewed = new Set<string>();
-  /** Volumes of drivers that nothing on this machine may change. */
+  /** Volumes that nothing on this machine may change for this pod. */
   readonly #fixed = new Set<string>();
   /** Paths of people's data, which no start may replace by an empty folder. */
   readonly #data = new Set<string>();
@@ -117,7 +123,7 @@ export class PodVolumes {
   isLabelled(volume: Volume): boolean {
     return volume.image === undefined && !this.#fixed.has(volume.name) && !keepsLabels(this.#pluginOf(volume));
   }
-  /** Where a part of a volume is mounted on the node for one container. It is made if it is missing. */
+  /** Where a part of a volume is mounted on the node for one container. It is made if it is missing, unless the volume is read-only. */
   async partOf({ volume, subPath, container, index, isShared }: VolumePart): Promise<string> {
     const root = await this.pathOf(volume);
     if (isAbsolute(subPath)) throw new ConfigError(`error SubPath \`${subPath}\` must not be an absolute path`);
@@ -127,7 +133,7 @@ export class PodVolumes {
     const isThere = (await stat(join(root, subPath)).catch(() => undefined)) !== undefined;
     try {
       // Write access to the volume includes its parts.
-      const part = await openInside(root, subPath, { folderMode: folder.mode & 0o7777 });
+      const part = await openInside(root, subPath, this.#fixed.has(volume) ? {} : { folderMode: folder.mode & 0o7777 });
       try {
         // Mounts of such a container, which is privileged, have to reach the machine: that needs the original place.
         if (isShared) return await readlink(pathOfOpened(part));
@@ -216,10 +222,12 @@ export class PodVolumes {
     this.#plugins.set(volume.name, pluginOf(bound.spec));
     const mode = bound.spec.volumeMode ?? "Filesystem";
     checkMode(pod, volume.name, mode);
+    if (isOnlyRead(pod, volume)) this.#fixed.add(volume.name);
     const ofDriver = volumeOfClaim(bound);
     if (ofDriver !== undefined) {
-      const path = await this.#ofDriver(pod, volume.name, ofDriver);
-      if (!ofDriver.readOnly) await this.#grow(claim, bound, (bytes) => this.#o.drivers.grow(pod, { volume: ofDriver, path, bytes }));
+      const readOnly = ofDriver.readOnly || this.#fixed.has(volume.name);
+      const path = await this.#ofDriver(pod, volume.name, { ...ofDriver, readOnly });
+      if (!readOnly) await this.#grow(claim, bound, (bytes) => this.#o.drivers.grow(pod, { volume: ofDriver, path, bytes }));
       return path;
     }
     const path = this.#paths.get(volume.name) ?? (await this.#withoutDriver(pod, volume, bound));
@@ -234,7 +242,7 @@ export class PodVolumes {
     return path;
   }
   async #withoutDriver(pod: Pod, volume: Volume, bound: PersistentVolume): Promise<string> {
-    const { claims, root } = this.#o;
+    const { claims, root, neighbours } = this.#o;
     if (bound.spec.volumeMode === "Block") {
       if (bound.spec.local === undefined) throw new ConfigError("block devices come from local volumes and drivers only");
       const path = localPath(bound, claims);
@@ -242,9 +250,13 @@ export class PodVolumes {
       return blockDevice(root, volume.name, path);
     }
     const folderOf = (plugin: string): string => this.#folderOf(plugin, bound.metadata.name);
-    const prepared = await prepareKind(bound.spec, { pod, bound, claims, folderOf, isReadOnly: isReadOnly(volume) });
+    const markIn = (podFolder: string): string => join(podFolder, IN_USE, bound.metadata.name);
+    const isInUse = [root, ...(neighbours?.() ?? [])].some((podFolder) => existsSync(markIn(podFolder)));
+    const prepared = await prepareKind(bound.spec, { pod, bound, claims, folderOf, isInUse, isReadOnly: this.#fixed.has(volume.name) });
     if (prepared === undefined) throw new ConfigError("this node has no driver for such volumes");
-    if (prepared.isData) this.#data.add(prepared.path);
+    if (!prepared.isData) return prepared.path;
+    this.#data.add(prepared.path);
+    await mkdir(markIn(root), { recursive: true, mode: 0o750 });
     return prepared.path;
   }
   async #ofDriver(pod: Pod, name: string, volume: DriverVolume): Promise<string> {
@@ -303,6 +315,9 @@ const failureText = (name: string, error: Error): string =>
 /** What its containers cannot write to, whatever their mounts say. */
 export const isReadOnly = (volume: Volume): boolean =>
   isFilled(volume) || [volume.persistentVolumeClaim, volume.csi, volume.nfs].some((source) => source?.readOnly === true);
+/** A pod may name one claim in several volumes, which share its mount. */
+const isOnlyRead = ({ spec: { volumes = [] } }: Pod, { persistentVolumeClaim: claim }: Volume): boolean =>
+  claim !== undefined && volumes.every((other) => other.persistentVolumeClaim?.claimName !== claim.claimName || isReadOnly(other));
 /** Kinds of volumes whose files come from the API. */
 const FILLED = ["configMap", "secret", "projected", "downwardAPI"] as const;
 /** What a container writes there would be lost when they are replaced. */

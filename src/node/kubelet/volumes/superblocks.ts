@@ -1,0 +1,57 @@
+import { type FileHandle, open } from "node:fs/promises";
+import { runProgram } from "../../../lib/host/programs/index.js";
+
+const [KIB, MIB, GIB] = [2 ** 10, 2 ** 20, 2 ** 30];
+const READ_BYTES = 128;
+
+/** Where a file system that was made with default options keeps copies of its superblock. */
+interface Backups {
+  readonly type: string;
+  offsets(deviceBytes: number): readonly number[];
+  isSuperblock(bytes: Buffer): boolean;
+  readonly repair: string;
+}
+const BACKUPS: readonly Backups[] = [
+  {
+    type: "ext2, ext3 or ext4",
+    // A group has eight blocks for each byte of a block. With blocks of 1 KiB, groups begin one block later.
+    offsets: () =>
+      [KIB, 2 * KIB, 4 * KIB].flatMap((block) => [1, 3, 5, 7, 9].map((group) => group * 8 * block * block + (block === KIB ? KIB : 0))),
+    // The magic has only two bytes, so the block size and the revision must be plausible too.
+    isSuperblock: (bytes) => bytes.readUInt16LE(0x38) === 0xef53 && bytes.readUInt32LE(0x18) <= 2 && bytes.readUInt32LE(0x4c) <= 1,
+    repair: "e2fsck",
+  },
+  {
+    type: "XFS",
+    // The second allocation group: there are 4, or more with stripes or many CPUs, of less than 1 TiB each.
+    offsets: (deviceBytes) => {
+      const blocks = Math.floor(deviceBytes / (4 * KIB));
+      const sizes = Array.from({ length: 63 }, (_, i) => blocks / (i + 2)).flatMap((size) => [Math.floor(size), Math.ceil(size)]);
+      return [...sizes, 2 ** 28 - 1].map((size) => size * 4 * KIB);
+    },
+    isSuperblock: (bytes) => bytes.toString("latin1", 0, 4) === "XFSB",
+    repair: "xfs_repair",
+  },
+  {
+    type: "btrfs",
+    offsets: () => [64 * MIB, 256 * GIB],
+    isSuperblock: (bytes) => bytes.toString("latin1", 0x40, 0x48) === "_BHRfS_M",
+    repair: "btrfs rescue super-recover",
+  },
+];
+
+/** A file system that blkid does not find because its beginning is damaged. Rejects if the device cannot be read. */
+export async function findBackupSuperblock(device: string): Promise<Pick<Backups, "type" | "repair"> | undefined> {
+  const deviceBytes = Number((await runProgram("blockdev", ["--getsize64", device])).stdout);
+  const file = await open(device);
+  try {
+    for (const backups of BACKUPS)
+      for (const offset of backups.offsets(deviceBytes)) if (backups.isSuperblock(await readAt(file, offset))) return backups;
+    return undefined;
+  } finally {
+    await file.close();
+  }
+}
+/** Zeros beyond the end. */
+const readAt = async (file: FileHandle, offset: number): Promise<Buffer> =>
+  (await file.read(Buffer.alloc(READ_BYTES), 0, READ_BYTES, offset)).buffer;
