@@ -302,6 +302,13 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     const names = { egress: [{ to: [{ podSelector: { matchLabels: { app: "web" } } }] }], policyTypes: ["Egress"] };
     await cluster.api.apply(policy("web", { podSelector: { matchLabels: { app: "web" } }, ingress: [friends] }));
     await until("strangers are shut out", async () => !(await reach("client", "web")));
+    if (user === 0) {
+      const tables = async () => (await cluster.on("node", "nft", "list", "tables")).split("\n").sort().join();
+      const before = await tables();
+      await cluster.on("node", "nft", "flush", "ruleset");
+      await until("the tables of services, policies and host ports are back", async () => (await tables()) === before);
+      expect(await reach("client", "web")).toBe(false);
+    }
     // The node itself, and the pod by its own service.
     for (const from of ["host", "web"]) expect(await reach(from, "web.default.svc.cluster.local"), from).toBe(true);
     await cluster.api.patch(pods, "client", { metadata: { labels: { role: "friend" } } });
@@ -347,6 +354,13 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
     await until("policies hold there too", async () => !(await isOpen()));
     await cluster.api.delete(networkPolicies, "shut");
     await until("it is open again", isOpen);
+  });
+
+  test("restore routes that were removed", async () => {
+    const routes = () => cluster.on("node", "ip", "route", "show", "root", "10.244.0.0/16");
+    const before = await routes();
+    await cluster.on("node", "ip", "route", "delete", /^(\S+) via /m.exec(before)[1]);
+    await until("it is back", async () => (await routes()) === before);
   });
 
   test("carry packets of every size, whoever sends them", async () => {

@@ -119,9 +119,10 @@ export function reportJson(report: TryReport) {
   };
 }
 
-/** XML 1.0 has no way to write most control characters. */
+/** XML 1.0, 2.2: it has no way to write most control characters, U+FFFE and U+FFFF. */
+const isXmlCharacter = (c: string): boolean => (c >= " " || c === "\n" || c === "\t") && c !== "\uFFFE" && c !== "\uFFFF";
 const xml = (text: string): string =>
-  [...text].map((c) => ('<>&"'.includes(c) ? `&#${c.charCodeAt(0)};` : c < " " && c !== "\n" && c !== "\t" ? "\uFFFD" : c)).join("");
+  [...text].map((c) => ('<>&"'.includes(c) ? `&#${c.charCodeAt(0)};` : isXmlCharacter(c) ? c : "\uFFFD")).join("");
 const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
 /** A test case for each plan that was played. One without a verdict is skipped. */

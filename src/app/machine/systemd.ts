@@ -52,6 +52,9 @@ RestartSec=1
 RestartPreventExitStatus=${stayDownCode}
 # Containers outlive a restart.
 KillMode=process
+# Pods are killed before the master and the node, and a killed child does not stop the service.
+OOMScoreAdjust=-999
+OOMPolicy=continue
 LimitNOFILE=1048576
 TasksMax=infinity
 

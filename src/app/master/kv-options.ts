@@ -72,6 +72,9 @@ function readOptions(options: unknown): Options {
   return readAll(isFirstForm ? record(FIRST_FIELDS)(options, PATH) : options, PATH);
 }
 
+const exposedText = (url: string): string =>
+  `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;
+
 function mastersOf({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
   const scheme = tls === undefined ? "http" : "https";
   const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];
@@ -81,7 +84,10 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
     if (name !== undefined || join) throw new TypeError(`${PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
     if (tls !== undefined && listen === undefined) throw new TypeError(`${PATH}.tls has nothing to protect: add peers or listen`);
     const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
-    return [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
+    const alone = [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
+    // No refusal: earlier releases accepted it.
+    for (const url of offLoopback(alone)) process.emitWarning(exposedText(url), "TrimastWarning");
+    return alone;
   }
   if (name === undefined || !peers.has(name)) refuse(`${PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
   const masters = [...peers].map(([peer, address]): MasterSpec => {
@@ -92,10 +98,7 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
   const [exposed] = offLoopback(masters);
-  if (exposed !== undefined)
-    throw new TypeError(
-      `open: ${new URL(exposed).host} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`,
-    );
+  if (exposed !== undefined) throw new TypeError(exposedText(exposed));
   return masters;
 }
 

@@ -3,13 +3,13 @@ import { dirname, join, resolve } from "node:path";
 import type { Bytes } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
-import { VERSION } from "../cluster/index.js";
+import { CLUSTER_LIMITS, VERSION } from "../cluster/index.js";
 import { HistoryRecorder, RecordingWriter } from "../recording/index.js";
 
 /** Writes what the store remembers into a new file, or over an old one. */
 export async function recordStore(etcd: EtcdApi, clock: Clock, file: string): Promise<void> {
   mkdirSync(dirname(resolve(file)), { recursive: true });
-  const descriptor = openSync(file, "w");
+  const descriptor = openSync(file, "w", CLUSTER_LIMITS.FILE_MODE);
   const save = (block: Bytes): void => {
     for (let at = 0; at < block.length; ) at += writeSync(descriptor, block, at);
   };

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Difference, Finding, Plan } from "../../faults/search/index.js";
+import { CLUSTER_LIMITS } from "../cluster/index.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
 import { planFileText } from "./plan-file.js";
 import type { Prepared } from "./prepare.js";
@@ -60,7 +61,7 @@ async function judge(
   const keep = async (stage: Stage): Promise<void> => {
     mkdirSync(directory, { recursive: true });
     writeFileSync(files.plan, planFileText({ scenario: prepared.base.scenario, plan }));
-    writeFileSync(files.log, stage.log.text);
+    writeFileSync(files.log, stage.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
     await stage.cluster.record(files.recording);
   };
   const beganMs = performance.now();

@@ -8,7 +8,7 @@ export const RECHECK_MS = 10_000;
 const LISTING = { timeoutMs: NFT_MS, outputBytesMax: 256 * 1024 * 1024 };
 
 interface Wanted {
-  /** Commands that create the whole table. */
+  /** Commands that create the whole table, or replace it. */
   readonly commands: () => string;
   /** How nft lists it, once that is known. */
   listing?: string;
@@ -78,7 +78,7 @@ export class KeptTable {
   }
   async #replace({ commands }: Wanted): Promise<void> {
     try {
-      await this.#load(`add table ${this.id}\ndelete table ${this.id}\n${commands()}`);
+      await this.#load(commands());
       this.#isAway = false;
     } catch (error) {
       this.#isAway = true;

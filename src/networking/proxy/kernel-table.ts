@@ -7,7 +7,7 @@ export interface KernelTableOptions {
   readonly table: string;
   /** Default: IPv4. */
   readonly family?: Family;
-  /** Commands that create the table, without content. */
+  /** Commands that create or replace the table, without content. */
   readonly frame: string;
 }
 

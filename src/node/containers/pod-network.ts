@@ -136,7 +136,7 @@ export class PodNetwork {
       id,
       all.map(({ kept }) => kept),
     );
-    await Promise.all(all.map(({ kept, rules }) => kept.write(() => rules)));
+    await Promise.all(all.map(({ kept, rules }) => kept.write(() => `add table ${kept.id}\ndelete table ${kept.id}\n${rules}`)));
   }
   /** A node is a router between its pods. */
   async #enableForwarding(): Promise<void> {

@@ -140,4 +140,5 @@ test("the unit runs serve without flags, and quotes a directory that needs it", 
   const facts = { node: "/usr/bin/node", program: "/usr/bin/trimast", stayDownCode: 78 };
   expect(unitText({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node --.* \/usr\/bin\/trimast serve$/m);
   expect(unitText({ ...facts, dataDir: '/srv/a b/100%$"' })).toContain('serve --data-dir "/srv/a b/100%%$$\\""\n');
+  expect(unitText({ ...facts, dataDir: "/d" })).toContain("OOMScoreAdjust=-999\nOOMPolicy=continue\n");
 });

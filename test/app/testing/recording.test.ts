@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -28,6 +28,7 @@ function recorded(): readonly string[] {
 describe("a test that fails", () => {
   test("leaves a recording behind, and its error says where", async () => {
     await expect(withCluster({ recordings: directory }, failing)).rejects.toThrow(`trimast replay ${directory}/failed-`);
+    expect(readdirSync(directory).map((file) => statSync(join(directory, file)).mode & 0o777)).toEqual([0o600]);
     expect(recorded()).toContain("/registry/configmaps/default/evidence");
   });
   test("does so in virtual time, where the environment says it", async () => {

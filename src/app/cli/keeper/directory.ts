@@ -30,11 +30,13 @@ export function abandonedDirectories(): readonly string[] {
   const isAbandoned = (directory: string): boolean => {
     try {
       const stats = lstatSync(directory);
-      const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
-      const isOwn = stats.isDirectory() && stats.uid === (process.getuid?.() ?? stats.uid);
+      // Nothing is opened in another user's directory: a FIFO there would block for ever.
+      if (!stats.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
+      const file = lstatSync(join(directory, OWNER_FILE));
       // A container that shares this folder has other pids: a live keeper of its own keeps renewing the time.
-      const isIdle = Date.now() - lstatSync(join(directory, OWNER_FILE)).mtimeMs > IDLE_MS;
-      return isOwn && isIdle && owner !== undefined && stateOf(owner) === "gone";
+      if (!file.isFile() || Date.now() - file.mtimeMs <= IDLE_MS) return false;
+      const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
+      return owner !== undefined && stateOf(owner) === "gone";
     } catch {
       return false;
     }
