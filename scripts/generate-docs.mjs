@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Writes docs/cli.md and docs/kube-apiserver.md from the built program's own help, docs/configuration.md and cluster-configs/cluster.schema.json from the table of
-// configuration keys. `--check`: says what is out of date instead, and ends with 1.
+// configuration keys, and a section of docs/security.md from the table of access. `--check`: says what is out of date instead, and ends with 1.
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -118,10 +118,10 @@ ${table(["variable", "meaning"], VARIABLES)}
 130 interrupted.
 ${table(["code", "error", "exit code", "fix"], errorRows())}`;
 
-/** The module that describes the keys, bundled: Node 20 reads no TypeScript. */
-async function loadKeys() {
+/** A module of the source, bundled: Node 20 reads no TypeScript. */
+async function load(file) {
   const { outputFiles } = await build({
-    entryPoints: [join(ROOT, "src/app/cluster/config/schema.ts")],
+    entryPoints: [join(ROOT, file)],
     bundle: true,
     write: false,
     platform: "node",
@@ -130,7 +130,7 @@ async function loadKeys() {
   });
   return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString("base64")}`);
 }
-const { clusterSchema, referenceRows, COMPONENTS } = await loadKeys();
+const { clusterSchema, referenceRows, COMPONENTS } = await load("src/app/cluster/config/schema.ts");
 const typeOf = (s) => {
   if (s.const !== undefined) return code(s.const);
   return s.enum ? [...new Set(s.enum.map(String))].map(code).join(", ") : [s.type].flat().join(" or ");
@@ -186,7 +186,39 @@ ${apiserverFlags("Accepted; what happens instead", "what happens instead", { joi
 The server does not start, unless the value is the flag's empty default or one that is listed as allowed.
 ${apiserverFlags("Refused", "reason", { joins: true })}`;
 
+const { CALLERS, LISTENERS, ROUTES } = await load("src/app/access/index.ts");
+function admitted(callers) {
+  if (callers.length === Object.keys(CALLERS).length) return "everyone";
+  return callers.includes("local user") ? "all local users" : callers.join(", ") || "none of them";
+}
+function rightsOf({ needs, orRuleFor, orGroup }) {
+  const rights = needs.map(({ verb, resource }) => `${code(verb)} on ${resource === "*" ? "all resources" : resource}`).join(" and ");
+  return [rights || "Nothing", orRuleFor && `a rule that begins with ${code(orRuleFor)}`, orGroup && `the group ${code(orGroup)}`]
+    .filter(Boolean)
+    .join(", or ");
+}
+const listenerRow = ([name, { where, guard, admits }]) => [name, where, guard, admitted(admits)];
+const routeRow = (route) => [
+  `${route.methods.join(", ")} ${route.paths.map(code).join(", ")}`,
+  route.purpose,
+  rightsOf(route),
+  admitted(route.admits),
+];
+const ACCESS_TITLE = "## Who may do what\n";
+const access = () => `${ACCESS_TITLE}
+This section is generated from the table that masters enforce and a test plays. It lists who is admitted besides the administrator.
+${table(["Caller", "Meaning"], Object.entries(CALLERS))}${table(["Port or socket", "Where", "Guard", "Admits"], Object.entries(LISTENERS).map(listenerRow))}
+Trimast adds these routes to the API. Each needs a rule with its URL in \`nonResourceURLs\`, and the further rights in all namespaces. With the dashboard off,
+only the last three rows are served.
+${table(["Route", "Purpose", "Also needs", "Admits"], ROUTES.map(routeRow))}`;
+function security() {
+  const text = readFileSync(join(ROOT, "docs/security.md"), "utf8");
+  const from = text.indexOf(ACCESS_TITLE);
+  return text.slice(0, from) + access() + text.slice(text.indexOf("\n## ", from));
+}
+
 const pages = {
+  "docs/security.md": security(),
   "docs/kube-apiserver.md": kubeApiserver(),
   "docs/cli.md": cli(),
   "docs/configuration.md": configuration(),

@@ -718,12 +718,15 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     ],
     node: true,
   },
+  "app/access": { may: [], pure: true },
+  "app/master/routes": { may: ["app/access", "control-plane/apiserver", "kube/meta"] },
   "app/master/faults": {
     may: ["lib/base", "lib/host", "store/backend", "app/cluster", "store/etcd/peer", "faults/injector", "faults/table", "lib/host/node"],
     node: true,
   },
   "app/master/dashboard": {
     may: [
+      "app/master/routes",
       "lib/base",
       "lib/host",
       "lib/host/programs",
@@ -792,6 +795,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/master/loops": {
     may: [
+      "app/master/routes",
       "app/apiserver-flags",
       "lib/host/text",
       "app/registry",
@@ -864,6 +868,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/master": {
     may: [
+      "app/master/routes",
       "app/kv",
       "app/master/memory",
       "app/apiserver-flags",

@@ -4,6 +4,7 @@ import { utf8 } from "../../lib/base/index.js";
 import type { Host } from "../../lib/host/index.js";
 import { JOIN_PATH } from "../cluster/index.js";
 import { answerJoin, type JoinParts } from "../machine/index.js";
+import { serveRoutes } from "./routes/index.js";
 
 const HEADERS = new Map([
   ["content-type", "application/json"],
@@ -18,11 +19,8 @@ export function serveJoin(
   const identity = loopbackUser("system:apiserver", ["system:masters"]);
   const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
   const client = new RestClient({ transport, clock: host.clock, userAgent: "kube-apiserver" });
-  api.serve((request, { path }, user) => {
-    if (path !== JOIN_PATH || request.method !== "POST") return undefined;
-    return request.body().then(async (body) => {
-      const answer = await answerJoin({ ...parts, client, log: host.log }, user.name, body);
-      return { kind: "bytes", code: 200, headers: HEADERS, body: [utf8(JSON.stringify(answer))] };
-    });
+  serveRoutes(api, JOIN_PATH, async (request, _info, user) => {
+    const answer = await answerJoin({ ...parts, client, log: host.log }, user.name, await request.body());
+    return { kind: "bytes", code: 200, headers: HEADERS, body: [utf8(JSON.stringify(answer))] };
   });
 }

@@ -5,6 +5,7 @@ import { EtcdError, isUnavailable } from "../../store/etcd/api/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
+  type Attributes,
   attributesOf,
   Deadlines,
   decide,
@@ -18,6 +19,7 @@ import {
 } from "./chain/index.js";
 import { Fairness, type SchemaFlows } from "./flowcontrol/index.js";
 import type { Answered } from "./metrics/index.js";
+import { allowsPath } from "./rbac/index.js";
 import { refusedResponse } from "./refused.js";
 import type { User } from "./resources/index.js";
 import { RefusedWithWarnings } from "./route.js";
@@ -59,6 +61,20 @@ export class ApiServer {
   /** Whether the authorizers allow a request: for handlers of paths, whose requests may mean more than their path says. */
   async mayRequest(user: User, method: string, path: string): Promise<boolean> {
     return (await decide(this.#parts.authorizers, attributesOf(requestInfo(method, path), user))).kind === "allow";
+  }
+  /** Whether they allow a verb on a resource in all namespaces. */
+  async mayEverywhere(user: User, right: Pick<Attributes, "verb" | "group" | "resource">): Promise<boolean> {
+    const attributes = { ...right, user, isResource: true, path: "", version: "*", subresource: "", namespace: "", name: "" };
+    return (await decide(this.#parts.authorizers, attributes)).kind === "allow";
+  }
+  /** The `nonResourceURLs` of the user's rules that allow a request, as they are written. Webhooks show no rules. */
+  async urlsAllowing(user: User, method: string, path: string): Promise<readonly string[]> {
+    const all = await Promise.all(this.#parts.authorizers.map((authorizer) => authorizer.rulesFor(user, "")));
+    return all
+      .flatMap(({ nonResourceRules }) => nonResourceRules)
+      .flatMap(({ verbs, nonResourceURLs }) =>
+        nonResourceURLs.filter((url) => allowsPath({ verbs, nonResourceURLs: [url] }, method.toLowerCase(), path)),
+      );
   }
 
   async handle(request: ApiRequest): Promise<ApiResponse> {

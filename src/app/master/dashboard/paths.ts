@@ -44,14 +44,13 @@ const NODE = /^\/trimast\/nodes\/([a-z0-9.-]+)$/;
 
 /**
  * What the dashboard shows and does that is no object of Kubernetes, as paths of the API: they pass its authentication, authorization
- * (`nonResourceURLs` of a ClusterRole) and audit like all others.
+ * (`nonResourceURLs` of a ClusterRole) and audit like all others. Each needs a row in `access/routes.ts`.
  */
 export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
   const states = new Map(Object.values(sources).map((source) => [source.path, source]));
   const read = (path: string, query: URLSearchParams): object | Promise<object> | undefined =>
     states.get(path)?.read() ?? (Object.hasOwn(READS, path) ? READS[path]?.(at, (name) => query.get(name) ?? "") : undefined);
   return async (request, { path, query }) => {
-    if (!path.startsWith("/trimast/")) return undefined;
     try {
       if (request.method === "GET") {
         const found = await read(path, query);

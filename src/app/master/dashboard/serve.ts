@@ -5,6 +5,7 @@ import { endpointOf, type Host } from "../../../lib/host/index.js";
 import { type ListenAt, listenPlain, type PlainListener } from "../../../lib/http/index.js";
 import type { EtcdApi } from "../../../store/etcd/api/index.js";
 import { bundled, CLUSTER_LIMITS, controlGet, controlSocketPath } from "../../cluster/index.js";
+import { serveRoutes } from "../routes/index.js";
 import { clientsFrame } from "./clients.js";
 import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS } from "./limits.js";
 import { onceIn } from "./once.js";
@@ -31,7 +32,7 @@ export interface ServeDashboard {
 export function serveDashboard(parts: ServeDashboard): { stop(): Promise<void> } {
   const { api, host, url, fd } = parts;
   const sources = sourcesOf(parts);
-  api.serve(dashboardPaths(sources, parts));
+  serveRoutes(api, "/trimast/", dashboardPaths(sources, parts));
   const at = endpointOf(url);
   if (!("port" in at)) throw new Error(`${url}: the dashboard listens on host and port`);
   let loading: Promise<Dashboard> | undefined;

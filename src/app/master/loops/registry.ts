@@ -2,6 +2,7 @@ import type { RunningApiServer } from "../../../control-plane/apiserver/index.js
 import { DelayedTask, type Host } from "../../../lib/host/index.js";
 import { Catalog } from "../../registry/catalog/index.js";
 import type { Registry, RegistryOptions } from "../../registry/index.js";
+import { mayUseRoute, type RoutedApi, serveRoutes } from "../routes/index.js";
 
 export type RegistryPlace = Pick<RegistryOptions, "etcd" | "directory" | "mirrorOf" | "tls"> & {
   /** URL of this master's API. */
@@ -9,7 +10,7 @@ export type RegistryPlace = Pick<RegistryOptions, "etcd" | "directory" | "mirror
 };
 const AGAIN_MS = 10_000;
 interface StartRegistry {
-  readonly api: Pick<RunningApiServer, "serve" | "ready"> & { readonly server: Pick<RunningApiServer["server"], "mayRequest"> };
+  readonly api: RoutedApi & Pick<RunningApiServer, "ready">;
   readonly host: Pick<Host, "clock" | "log">;
   readonly name: string;
   readonly place: RegistryPlace;
@@ -28,10 +29,9 @@ export function startRegistry({ api, host, name, place }: StartRegistry): { stop
     });
     return opened;
   };
-  api.serve((request, { path }, user) => {
-    if (path !== "/v2" && !path.startsWith("/v2/")) return undefined;
-    return registry().then((one) => one.handle(request, (method, asked) => api.server.mayRequest(user, method, asked)));
-  });
+  serveRoutes(api, "/v2", async (request, _info, user) =>
+    (await registry()).handle(request, (method, path) => mayUseRoute(api, { user, method, path })),
+  );
   const catalog = new Catalog(place.etcd, clock);
   const joining = new DelayedTask({
     clock,

@@ -1,4 +1,4 @@
 export { RbacAuthorizer } from "./authorizer.js";
 export { claimRights } from "./claim-rights.js";
 export { escalationCheck } from "./escalation.js";
-export { allowsResource, rulesIn } from "./rules.js";
+export { allowsPath, allowsResource, rulesIn } from "./rules.js";

@@ -38,7 +38,7 @@ export function allowsResource(rule: PolicyRule, q: ResourceQuestion): boolean {
   const fits = has(rule.resources, combined) || (q.subresource !== "" && rule.resources.includes(`*/${q.subresource}`));
   return fits && (rule.resourceNames.length === 0 || rule.resourceNames.includes(q.name));
 }
-export function allowsPath(rule: PolicyRule, verb: string, path: string): boolean {
+export function allowsPath(rule: Pick<PolicyRule, "verbs" | "nonResourceURLs">, verb: string, path: string): boolean {
   return has(rule.verbs, verb) && rule.nonResourceURLs.some((url) => urlFits(url, path));
 }
 const urlFits = (url: string, path: string): boolean =>

@@ -1,0 +1,19 @@
+/** The kinds of caller beside the administrator, who owns the data directory and is admitted everywhere. */
+export const CALLERS = {
+  anonymous: "On another machine, without credentials",
+  "local user": "Another user of the machine, without credentials",
+  viewer: "A local user with the ClusterRole `view`",
+  "wildcard URLs": 'A local user with all verbs on `nonResourceURLs: ["*"]`',
+  "named URLs": "A local user with all verbs on `/trimast/*`, `/v2` and `/v2/*`",
+  "namespace admin": "A local user with the ClusterRole `admin` in one namespace",
+  "worker's token": "On another machine, with a token of `token create --worker`",
+  node: "A worker, with its certificate",
+  "removed node": "The same after `trimast remove`",
+  "former master": "A master after `trimast remove`, with the cluster's keys",
+  "locked-out master": "The same after `trimast rotate authority`",
+} as const;
+export type Caller = keyof typeof CALLERS;
+
+export const EVERYONE = Object.keys(CALLERS) as readonly Caller[];
+export const LOCAL_WITH_TOKEN: readonly Caller[] = ["viewer", "wildcard URLs", "named URLs", "namespace admin"];
+export const LOCAL: readonly Caller[] = ["local user", ...LOCAL_WITH_TOKEN];

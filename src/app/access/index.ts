@@ -1,0 +1,3 @@
+export { CALLERS } from "./callers.js";
+export { LISTENERS } from "./listeners.js";
+export { findRoute, ROUTES, type Route } from "./routes.js";

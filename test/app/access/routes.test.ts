@@ -1,0 +1,32 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { findRoute } from "../../../src/app/access/index.js";
+import { serveRoutes } from "../../../src/app/master/routes/index.js";
+
+const sourcesIn = (folder: string) =>
+  readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => /\.tsx?$/.test(name))
+    .map((name) => ({ name: name.replaceAll("\\", "/"), text: readFileSync(`${folder}/${name}`, "utf8") }));
+
+test("each path of Trimast's that masters or the page name has a row", () => {
+  const sources = ["src/app/master", "src/app/cluster", "src/dashboard"].flatMap(sourcesIn);
+  const paths = sources.flatMap(({ text }) => [...text.matchAll(/["`](\/trimast\/[a-z][\w/-]*)/g)].map(([, path]) => path));
+  expect(paths).toContain("/trimast/key");
+  expect(paths.filter((path) => !findRoute("GET", path) && !findRoute("POST", path))).toEqual([]);
+});
+
+test("paths are added to the API in one place, which serves none without a row", async () => {
+  expect(
+    sourcesIn("src/app")
+      .filter(({ text }) => text.includes("api.serve("))
+      .map(({ name }) => name),
+  ).toEqual(["master/routes/index.ts"]);
+  const handlers = [];
+  serveRoutes({ serve: (handler) => handlers.push(handler) }, "/trimast/", () => "served");
+  const send = (method: string, path: string) => handlers[0]({ method }, { path }, { groups: [] });
+  expect(await Promise.all([send("GET", "/trimast/about"), send("PUT", "/trimast/about"), send("GET", "/trimast/new")])).toEqual([
+    "served",
+    undefined,
+    undefined,
+  ]);
+});
