@@ -83,12 +83,17 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   await nodes.registered();
   log.info("hollow nodes registered", { first: args.first, count: args.count, port: endpoint?.port ?? 0 });
   const names = Array.from({ length: args.count }, (_, i) => `node-${args.first + i}`);
-  const trusted = (ca: string): void => endpoint?.trust(ca);
+  const trusted = (ca: string): void => {
+    endpoint?.trust(ca);
+    // It reads the front proxy's CA again by itself.
+    metrics?.trust(ca).catch(() => {});
+  };
   new NodeTrust({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, trusted });
   ready();
   // After `ready`, because the process that started this one waits for the nodes.
   surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
   metrics = await serveUsage(args.kubeconfig, { ...at, pods: () => nodes.bound() }, masters.servers);
+  if (access.ca !== undefined) trusted(access.ca);
 }
 const STOP_MS_MAX = 2_000;
 

@@ -30,13 +30,7 @@ export async function serveUsage(kubeconfig: string, endpoint: UsageEndpoint, se
     clock,
     random: createNodeRandom(),
     log,
-    tls: {
-      key: own.keyPem,
-      cert: own.certPem,
-      get ca() {
-        return access.ca ?? "";
-      },
-    },
+    tls: { key: own.keyPem, cert: own.certPem, ca: access.ca },
     ...endpoint,
   });
 }

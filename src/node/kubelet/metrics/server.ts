@@ -25,6 +25,8 @@ export interface MetricsOptions {
   readonly name: string;
 }
 export interface MetricsServer {
+  /** Takes another CA bundle for its clients, and reads the front proxy's again. */
+  trust(ca: string): Promise<void>;
   close(): Promise<void>;
 }
 /** Serves metrics.k8s.io for hollow nodes and for those that run containers, as long as no other server for the group is installed. */
@@ -43,7 +45,9 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
     const real = nodes.lister.list().filter((node) => !isHollow(node));
     return metricsDocument(url, { ...facts, measured: await kubelets.read(real) });
   };
-  const trust = new Trust(options, (authorities) => listener.setTls({ ...options.tls, ca: [options.tls.ca, ...authorities] }));
+  let { ca } = options.tls;
+  const useAuthorities = (): void => listener.setTls({ ...options.tls, ca: [ca, ...trust.authorities] });
+  const trust = new Trust(options, useAuthorities);
   const access = new ApiAccess({ client, clock, frontProxy: () => trust.proxy });
   const listener = await listenForClients({ host: options.host, port: 0, tls: options.tls }, async (request) => {
     const { code, body } = (await refuseCaller(access, request)) ?? (await documentOf(request.url));
@@ -54,6 +58,11 @@ export async function serveMetrics(options: MetricsOptions): Promise<MetricsServ
   const registration = new Registration(options, listener.port);
   registration.begin();
   return {
+    trust: (next) => {
+      ca = next;
+      useAuthorities();
+      return trust.read();
+    },
     close: async () => {
       // The masters may be gone already.
       trust.stop();

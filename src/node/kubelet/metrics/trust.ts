@@ -13,25 +13,24 @@ interface TrustOptions {
 /** Follows the front proxies that the API tells its servers to trust. */
 export class Trust {
   readonly #o: TrustOptions;
-  readonly #onChange: (authorities: readonly string[]) => void;
-  #authorities = "";
+  readonly #onChange: () => void;
+  authorities: readonly string[] = [];
   #timer: Timer | undefined;
   #stopped = false;
   proxy: FrontProxy | undefined;
-  constructor(options: TrustOptions, onChange: (authorities: readonly string[]) => void) {
+  constructor(options: TrustOptions, onChange: () => void) {
     this.#o = options;
     this.#onChange = onChange;
   }
+  async read(): Promise<void> {
+    const trust = await readTrust(this.#o.client);
+    const before = this.authorities;
+    this.proxy = trust?.proxy;
+    this.authorities = trust?.authorities ?? [];
+    if (this.authorities.join("") !== before.join("")) this.#onChange();
+  }
   async begin(): Promise<void> {
-    try {
-      const trust = await readTrust(this.#o.client);
-      this.proxy = trust?.proxy;
-      const authorities = trust?.authorities ?? [];
-      if (authorities.join("") !== this.#authorities) this.#onChange(authorities);
-      this.#authorities = authorities.join("");
-    } catch (error) {
-      this.#o.log.debug("cannot read the front proxy's authority", { why: (error as Error).message });
-    }
+    await this.read().catch(({ message }: Error) => this.#o.log.debug("cannot read the front proxy's authority", { why: message }));
     if (!this.#stopped) this.#timer = this.#o.clock.after(TEND_MS, () => void this.begin());
   }
   stop(): void {
