@@ -293,7 +293,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/apiserver/printers": { may: ["lib/base", "kube/meta", "control-plane/apiserver/resources"] },
   "control-plane/apiserver/chain": {
-    may: ["lib/wire/socket", "lib/http", "lib/base", "lib/host", "kube/meta", "control-plane/apiserver/resources"],
+    may: ["lib/http", "lib/base", "lib/host", "kube/meta", "control-plane/apiserver/resources"],
     node: true,
   },
   "control-plane/apiserver/tracing": {

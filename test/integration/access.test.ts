@@ -1,6 +1,6 @@
 // Plays the table of src/app/access: each route, and each socket that is found open on a real machine, as each kind of caller.
 import type { ChildProcess } from "node:child_process";
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CALLERS, LISTENERS, ROUTES } from "../../src/app/access/index.js";
@@ -21,8 +21,19 @@ const RBAC = "rbac.authorization.k8s.io";
 /** It lives for milliseconds, and has no guard to try. */
 const NOT_PLAYED = ["Relay of a gRPC probe"];
 
+/** As access-probe.cjs reads it, with the outcomes that mean yes and, besides the usual ones, no. */
+interface Attempt {
+  readonly kind: string;
+  readonly url?: string;
+  readonly to?: object;
+  readonly admitted?: unknown;
+  readonly refused?: number;
+}
+type RowAttempt = Attempt & { readonly row: string; readonly admits: readonly string[] };
+type Caller = { readonly on: string; readonly uid?: number };
+
 /** Requests that do no harm, with the status that shows that they reached their handler. */
-const SAMPLES = {
+const SAMPLES: Record<string, { path: string; body?: object; admitted: number }[]> = {
   "GET /trimast/key": [{ path: "/trimast/key?name=/registry/secrets/default/s", admitted: 200 }],
   "GET /trimast/why": [{ path: "/trimast/why?pod=p", admitted: 200 }],
   "POST /trimast/masters/*": [
@@ -44,7 +55,7 @@ const routeAttempts = ROUTES.flatMap(({ methods, paths, admits }) =>
       .flatMap((path) => SAMPLES[`${method} ${path}`] ?? [{ path, admitted: 200 }])
       .flatMap(({ path, ...sample }) => {
         const direct = { ...sample, kind: "http", method, url: API + path, admits, row: `${method} ${path}` };
-        const signedIn = admits.filter((caller) => LISTENERS["Dashboard: sessions"].admits.includes(caller));
+        const signedIn = admits.filter((caller) => LISTENERS["Dashboard: sessions"]?.admits.includes(caller));
         return path.startsWith("/v2") ? [direct] : [direct, { ...direct, kind: "session", url: DASHBOARD + path, admits: signedIn }];
       }),
   ),
@@ -56,14 +67,15 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
   let api: MachineApi;
   let hollow: ChildProcess;
   let plainDir: string;
-  let attempts = [];
+  let attempts: RowAttempt[] = [];
   let workerLine: readonly string[];
-  const callers = {};
+  const callers: Record<string, Caller> = {};
+  const as = (name: string) => callers[name] as Caller;
   const pairOf = (machine: string, file: string) => {
     const [cert, key] = ["crt", "key"].map((end) => readFileSync(join(fleet.dataDir(machine), `${file}.${end}`), "utf8"));
     return { cert, key };
   };
-  async function play({ on, uid = NOBODY, ...credentials }, list) {
+  async function play({ on, uid = NOBODY, ...credentials }: Caller, list: readonly Attempt[]) {
     const input = JSON.stringify({ uid, credentials, attempts: list });
     return JSON.parse(await fleet.run(on, [process.execPath, join(import.meta.dirname, "access-probe.cjs")], input));
   }
@@ -79,15 +91,15 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
   }
 
   /** What tries a socket of `ss`, by row. Nothing for one that the table does not know. */
-  function attemptsAt({ protocol, address, pid }) {
+  function attemptsAt({ protocol, address, pid }: { protocol: string; address: string; pid: number }): Record<string, Attempt> | undefined {
     const http = (url: string, more = {}) => ({ kind: "http", url, admitted: 200, ...more });
     const connect = (to: object, kind = "connect") => ({ kind, to, admitted: "open" });
     const grpc = (url: string) => ({ kind: "grpc", url, admitted: "grpc 0" });
     if (address.startsWith("@trimast-")) return { Locks: connect({ path: `\0${address.replaceAll("@", "")}` }) };
     if (address.startsWith("/")) return { "Control sockets, and those of the runtime, images and plugins": connect({ path: address }) };
-    const [host, port] = address.replace(/^(0\.0\.0\.0|\*|\[::\])/, MASTER).split(":");
+    const [host = "", port = ""] = address.replace(/^(0\.0\.0\.0|\*|\[::\])/, MASTER).split(/:(?=\d+$)/);
     const [plain, secure] = [`http://${host}:${port}`, `https://${host}:${port}`];
-    if (pid === readClusterFile(plainDir).masters[0].pid) return { "Store without TLS": grpc(plain) };
+    if (pid === readClusterFile(plainDir)?.masters[0]?.pid) return { "Store without TLS": grpc(plain) };
     if (pid === hollow.pid)
       return { "Hollow nodes and their metrics": http(`${secure}/apis/metrics.k8s.io/v1beta1/nodes`, { admitted: [200, 404] }) };
     if (host.startsWith("10.244."))
@@ -113,7 +125,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
   async function openSockets() {
     const lines = (await fleet.run("a", ["ss", "--no-header", "--listening", "--numeric", "--processes", "-tux"])).trim().split("\n");
     return lines.map((line) => {
-      const [protocol, , , , address] = line.split(/\s+/);
+      const [protocol = "", , , , address = ""] = line.split(/\s+/);
       return { protocol, address, pid: Number(/pid=(\d+)/.exec(line)?.[1]) };
     });
   }
@@ -123,13 +135,11 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     // The product's own modes must keep other users out, and not those of the test's folder.
     chmodSync(fleet.directory, 0o755);
     plainDir = join(fleet.directory, "plain");
-    const config = join(fleet.directory, "settings.yaml");
-    writeFileSync(config, `apiVersion: trimast.dev/v1alpha1\nkind: Cluster\nspec: {}\n`);
-    const [masterLine] = await fleet.init("a", "--front", FRONT, "--config", config);
+    const [masterLine = []] = await fleet.init("a", "--front", FRONT);
     const kubeconfig = join(fleet.dataDir("a"), "kubeconfig");
     api = new MachineApi((command) => fleet.lan.inside("a", command), kubeconfig);
     await until("the node is ready", () => api.isReady(RESOURCES.nodes, "a"));
-    hollow = fleet.spawn("a", fleet.command("node", "--kubeconfig", kubeconfig, "--hollow", "1"));
+    hollow = fleet.spawn("a", fleet.command("node", "add", "--kubeconfig", kubeconfig, "--hollow", "1"));
     await fleet.trimast(
       "a",
       "up",
@@ -175,7 +185,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
       "wildcard URLs": await userWith("wildcard", [{ nonResourceURLs: ["*"], verbs: ["*"] }]),
       "named URLs": await userWith("named", [{ nonResourceURLs: ["/trimast/*", "/v2", "/v2/*"], verbs: ["*"] }]),
       "namespace admin": await userWith("team", "admin", "RoleBinding"),
-      "worker's token": { on: "x", token: workerLine[2].split(":")[0] },
+      "worker's token": { on: "x", token: workerLine[2]?.split(":")[0] },
       node: { on: "w", pair: pairOf("w", "node/w/pki/node") },
       "removed node": { on: "x", pair: pairOf("x", "node/x/pki/node") },
       "former master": keysOf("b"),
@@ -189,26 +199,29 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     await fleet.close();
   });
 
-  test("has a row for each open socket, and a socket for each row", async () => {
+  beforeAll(async () => {
     const sockets = await until("the Ingress and the hollow node listen", async () => {
       const open = await openSockets();
       return open.some(({ address }) => address.endsWith(":443")) && open.filter(({ pid }) => pid === hollow.pid).length >= 2 && open;
     });
-    expect(sockets.filter((socket) => attemptsAt(socket) === undefined)).toEqual([]);
-    const rows = sockets.flatMap((socket) => Object.entries(attemptsAt(socket)));
+    expect(
+      sockets.filter((socket) => attemptsAt(socket) === undefined),
+      "sockets without a row",
+    ).toEqual([]);
+    const rows = sockets.flatMap((socket) => Object.entries(attemptsAt(socket) ?? {}));
     // The first client of the runtime's socket opens one more port.
     await play(
-      callers.administrator,
-      rows.map(([, attempt]) => attempt).filter(({ to }) => to?.path),
+      as("administrator"),
+      rows.map(([, attempt]) => attempt).filter(({ to }) => to !== undefined),
     );
     const streams = await until("it is open", async () => (await openSockets()).find((socket) => attemptsAt(socket) === undefined));
     const guess = { kind: "http", url: `http://${streams.address}/exec/guess`, headers: { connection: "Upgrade", upgrade: "SPDY/3.1" } };
     rows.push(["Streams of `crictl exec`", { ...guess, admitted: 101, refused: 404 }]);
-    expect([...new Set(rows.map(([row]) => row)), ...NOT_PLAYED].sort()).toEqual(Object.keys(LISTENERS).sort());
-    attempts = [...routeAttempts, ...rows.map(([row, attempt]) => ({ ...attempt, row, admits: LISTENERS[row].admits }))];
+    expect([...new Set(rows.map(([row]) => row)), ...NOT_PLAYED].sort(), "rows without a socket").toEqual(Object.keys(LISTENERS).sort());
+    attempts = [...routeAttempts, ...rows.map(([row, attempt]) => ({ ...attempt, row, admits: LISTENERS[row]?.admits ?? [] }))];
   });
 
-  async function wrongOutcomes(caller, isAdmitted, list = attempts) {
+  async function wrongOutcomes(caller: Caller, isAdmitted: (attempt: RowAttempt) => boolean, list = attempts) {
     expect(list).not.toEqual([]);
     const outcomes = await play(caller, list);
     return list.flatMap((attempt, i) => {
@@ -220,7 +233,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
   }
 
   test("admits the administrator wherever no token or URL is needed", async () => {
-    expect(await wrongOutcomes(callers.administrator, ({ row }) => !/join|crictl/.test(row))).toEqual([]);
+    expect(await wrongOutcomes(as("administrator"), ({ row }) => !/join|crictl/.test(row))).toEqual([]);
   });
 
   test("admits a reader of all resources and URLs to all that shows objects, and to no fault", async () => {
@@ -228,7 +241,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
       { apiGroups: ["*"], resources: ["*"], verbs: ["get", "list"] },
       { nonResourceURLs: ["*"], verbs: ["*"] },
     ];
-    const isAdmitted = ({ row }) => row.startsWith("GET /trimast/") || row.endsWith("/pulse");
+    const isAdmitted = ({ row }: RowAttempt) => row.startsWith("GET /trimast/") || row.endsWith("/pulse");
     expect(await wrongOutcomes(await userWith("reader", rules), isAdmitted, routeAttempts)).toEqual([]);
   });
 
@@ -236,7 +249,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     const elsewhere = ["--data-dir", join(fleet.directory, "clone"), ...fleet.setupFlags("w")];
     expect(await fleet.refusal("b", ...workerLine, ...elsewhere)).toContain("the name w belongs to another machine");
     expect(await fleet.refusal("b", ...(await fleet.invite("a")), ...elsewhere)).toContain("w is a worker");
-    const ips = [FRONT, "::ffff:a60:1", "10.83.0.3"];
+    const ips = [FRONT, "::ffff:a60:1", "10.83.0.3"] as const;
     const post = (path: string, body: object) => ({
       kind: "http",
       method: "POST",
@@ -250,15 +263,15 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
       return post("/apis/certificates.k8s.io/v1/certificatesigningrequests", { metadata: { name: ip }, spec });
     };
     const node = { metadata: { name: "w" }, status: { addresses: ips.map((address) => ({ type: "InternalIP", address })) } };
-    expect(await play(callers.node, [post("/api/v1/nodes", node), ...ips.map(requestFor)])).toEqual([201, 201, 201, 201]);
+    expect(await play(as("node"), [post("/api/v1/nodes", node), ...ips.map(requestFor)])).toEqual([201, 201, 201, 201]);
     const statusOf = async (ip: string) => (await api.get(RESOURCES.certificateSigningRequests, ip)).status;
-    await until("the last request is signed", async () => (await statusOf(ips[2])).certificate);
+    await until("the last request is signed", async () => (await statusOf(ips[2]))?.certificate);
     expect([await statusOf(ips[0]), await statusOf(ips[1])]).toEqual([{}, {}]);
     await api.delete(RESOURCES.nodes, "w");
   });
 
   test.each(Object.keys(CALLERS))("holds for: %s", async (name) => {
     if (name === "locked-out master") await fleet.trimast("a", "rotate", "authority", "--grace", "0s");
-    expect(await wrongOutcomes(callers[name], ({ admits }) => admits.includes(name))).toEqual([]);
+    expect(await wrongOutcomes(as(name), ({ admits }) => admits.includes(name))).toEqual([]);
   });
 });

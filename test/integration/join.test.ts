@@ -100,7 +100,7 @@ describe("a node's name", () => {
     name,
     directory: join(api.directory, folder),
   });
-  const register = (as, name: string) =>
+  const register = (as: Parameters<typeof clientOf>[0], name: string) =>
     clientOf(as).json({
       method: "POST",
       path: "/api/v1/nodes",
@@ -109,10 +109,10 @@ describe("a node's name", () => {
   beforeAll(async () => writeFileSync(machine("", "").kubeconfig, await api.trimast("node", "token")));
 
   test("goes to one of two machines that join at the same time, and outlives its Node and its certificate", async () => {
-    const twins = [machine("twin-1", "pi"), machine("twin-2", "pi")];
+    const twins = [machine("twin-1", "pi"), machine("twin-2", "pi")] as const;
     const outcomes = await Promise.allSettled(twins.map(nodeCredentials));
     expect(outcomes.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
-    const [owner, other] = outcomes[0].status === "fulfilled" ? twins : twins.reverse();
+    const [owner, other] = outcomes[0]?.status === "fulfilled" ? twins : [twins[1], twins[0]];
     await register(await nodeCredentials(owner), "pi");
     await api.request("DELETE", "/api/v1/nodes/pi");
     await expect(nodeCredentials(other)).rejects.toThrow(TAKEN);

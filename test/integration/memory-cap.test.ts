@@ -1,7 +1,7 @@
 // Each kind of connection tries to make a real master hold more than its cap. The kernel's peak of its resident memory must stay below.
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import tls from "node:tls";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readClusterFile } from "../../src/app/cluster/index.js";
@@ -13,7 +13,7 @@ import { lacks } from "../kit/needs.js";
 
 const MB = 1_000_000;
 /** The limit, the master itself, and garbage. */
-const CAP_BYTES = 2.25 * CONNECTIONS_BYTES_MAX;
+const CAP_BYTES = 1.8 * CONNECTIONS_BYTES_MAX;
 const MASK = Buffer.alloc(4);
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
@@ -52,7 +52,7 @@ const FLOODS: readonly Flood[] = [
   {
     name: "finished requests with large heads",
     port: "http/1.1",
-    connections: 700,
+    connections: 500,
     sends: () => [head("GET /version", PAD)],
     outcome: "released",
   },
@@ -60,7 +60,7 @@ const FLOODS: readonly Flood[] = [
     name: "finished requests with large bodies",
     port: "http/1.1",
     isAdmin: true,
-    connections: 250,
+    connections: 170,
     sends: () => [
       head(`POST ${CONFIG_MAPS}`, "content-type: application/vnd.kubernetes.protobuf", `content-length: ${3 * MB}`),
       Buffer.alloc(3 * MB),
@@ -138,7 +138,7 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
 
   function dialer({ port, isAdmin }: Flood) {
     const { ca, cert, key, server } = api.access;
-    const at = { host: "127.0.0.1", port: Number(new URL(port === "store" ? api.stores[0] : server).port) };
+    const at = { host: "127.0.0.1", port: Number(new URL(port === "store" ? api.stores.join() : server).port) };
     const secureContext = tls.createSecureContext({ ca, ...(isAdmin && { cert, key }) });
     return () => (port === "store" ? connect(at) : tls.connect({ ...at, secureContext, ALPNProtocols: [port] }));
   }
@@ -147,7 +147,7 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
     const pid = readClusterFile(api.directory)?.masters[0]?.pid ?? 0;
     const peakBytes = () => 1024 * Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
     const [dial, parts] = [dialer(flood), flood.sends()];
-    const sockets = [];
+    const sockets: Socket[] = [];
     onTestFinished(() => {
       for (const socket of sockets) socket.destroy();
     });
@@ -165,6 +165,5 @@ describe.skipIf(lacks(process.platform === "linux" ? undefined : "needs Linux"))
     expect((await api.request("POST", CONFIG_MAPS, { metadata: { name: "ordinary" } })).code).toBe(201);
     expect(await (await fetch(`${api.stores[0]}/health`)).json()).toMatchObject({ health: "true" });
     expect(peakBytes()).toBeLessThan(CAP_BYTES);
-    console.log(flood.name, sockets.length, Math.round(peakBytes() / MB));
   });
 });

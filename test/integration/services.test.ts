@@ -359,7 +359,7 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
   test("restore routes that were removed", async () => {
     const routes = () => cluster.on("node", "ip", "route", "show", "root", "10.244.0.0/16");
     const before = await routes();
-    await cluster.on("node", "ip", "route", "delete", /^(\S+) via /m.exec(before)[1]);
+    await cluster.on("node", "ip", "route", "delete", /^(\S+) via /m.exec(before)?.[1] ?? "");
     await until("it is back", async () => (await routes()) === before);
   });
 

@@ -105,7 +105,7 @@ export { hostsOf, isElsewhere, isOnNetwork, isSpread } from "./machines.js";
 export { claimName, clustersFolder, givenName, namedDirectories, releaseName } from "./names.js";
 export { type NodeGroup, type NodeRange, rangeText, readStages, type StagesFile } from "./node-groups.js";
 export { killNode, type NodeState, type NodeView, restartNode, startNode, stopNode, viewOfNode } from "./node-life.js";
-export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodesPlan } from "./nodes.js";
+export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
 export {
   endForSuccessors,

@@ -10,7 +10,7 @@ const sourcesIn = (folder: string) =>
 
 test("each path of Trimast's that masters or the page name has a row", () => {
   const sources = ["src/app/master", "src/app/cluster", "src/dashboard"].flatMap(sourcesIn);
-  const paths = sources.flatMap(({ text }) => [...text.matchAll(/["`](\/trimast\/[a-z][\w/-]*)/g)].map(([, path]) => path));
+  const paths = sources.flatMap(({ text }) => [...text.matchAll(/["`](\/trimast\/[a-z][\w/-]*)/g)].map(([, path = ""]) => path));
   expect(paths).toContain("/trimast/key");
   expect(paths.filter((path) => !findRoute("GET", path) && !findRoute("POST", path))).toEqual([]);
 });
@@ -21,9 +21,9 @@ test("paths are added to the API in one place, which serves none without a row",
       .filter(({ text }) => text.includes("api.serve("))
       .map(({ name }) => name),
   ).toEqual(["master/routes/index.ts"]);
-  const handlers = [];
-  serveRoutes({ serve: (handler) => handlers.push(handler) }, "/trimast/", () => "served");
-  const send = (method: string, path: string) => handlers[0]({ method }, { path }, { groups: [] });
+  const handlers: ((...of: object[]) => unknown)[] = [];
+  serveRoutes({ serve: (handler: never) => handlers.push(handler) } as never, "/trimast/", () => "served" as never);
+  const send = (method: string, path: string) => handlers[0]?.({ method }, { path }, { groups: [] });
   expect(await Promise.all([send("GET", "/trimast/about"), send("PUT", "/trimast/about"), send("GET", "/trimast/new")])).toEqual([
     "served",
     undefined,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { junitText } from "../../../src/app/cli/try-report.js";
+import { junitOfNoVerdict } from "../../../src/app/cli/try-report.js";
 
 test("a JUnit report has only characters that XML allows", () => {
-  const text = junitText({ results: [], command: ["a\uFFFF\uFFFE\u0001<\u{1F600}"], tookMs: 0 });
+  const text = junitOfNoVerdict([], "a\uFFFF\uFFFE\u0001<\u{1F600}");
   expect(text).toContain("a\uFFFD\uFFFD\uFFFD&#60;\u{1F600}");
 });

@@ -22,7 +22,7 @@ afterEach(async () => {
 });
 const start = (etcd = store.api): { stop(): Promise<void> } =>
   startRegistry({
-    api: { ready: Promise.resolve(), serve: () => {}, server: { mayRequest: async () => true } },
+    api: { ready: Promise.resolve(), serve: () => {}, server: {} as never },
     host: { clock, log: SILENT },
     name: "m1",
     place: { etcd, directory, tls: {}, url: URL_OF_M1 },

@@ -118,7 +118,7 @@ test.each([
   ["kubelet", "", true, true, "denied"],
   ["kubelet", "abcdefgh", false, true, "kabcdefg"],
   ["administrator", "a", true, true, "ka"],
-])("the key k of a %s, for a name with the keys '%s' (removed: %s, in use: %s): %s", (by, keys, wasRemoved, isInUse, expected) => {
+] as const)("the key k of a %s, for a name with the keys '%s' (removed: %s, in use: %s): %s", (by, keys, wasRemoved, isInUse, expected) => {
   const verdict = judgeClaim({ node: "n1", keyHash: "k", by }, { keys: [...keys], wasRemoved }, isInUse);
   expect(verdict).toMatchObject(expected === "denied" ? { kind: "deny" } : { kind: "bind", binding: { keys: [...expected], wasRemoved } });
 });

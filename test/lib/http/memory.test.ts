@@ -22,6 +22,11 @@ function clientOf(protocol: Protocol, field: Field) {
   onTestFinished(() => made.close());
   return made;
 }
+/** Without the heads of the open requests. */
+function bodyBytesIn(limit: number): number {
+  sharedMemory(limit).recount();
+  return sharedMemory(limit).buffered;
+}
 const inPieces = (pieces: () => Iterator<Uint8Array>): HttpResponse => ({
   kind: "bytes",
   code: 200,
@@ -99,16 +104,16 @@ describe("the memory limit over HTTP/1.1", () => {
       return watch.answer();
     });
     const socket = silentReader(field, "POST /watch HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n");
-    await until("it is counted", async () => sharedMemory(9 * MB).total === LIMITS.bodyBytesMax);
+    await until("it is counted", async () => bodyBytesIn(9 * MB) === LIMITS.bodyBytesMax);
     socket.write("0\r\n\r\n");
-    await until("it is not counted any more", async () => watch.sink !== undefined && sharedMemory(9 * MB).total === 0);
+    await until("it is not counted any more", async () => watch.sink !== undefined && bodyBytesIn(9 * MB) === 0);
   });
 
   test("lets large uploads wait for room, while small ones pass", async () => {
     const field = await open(7 * MB);
     const memory = sharedMemory(7 * MB);
     const stalled = [1, 2].map(() => silentReader(field, `POST /echo HTTP/1.1\r\nHost: a\r\nContent-Length: ${2 * MB}\r\n\r\nx`));
-    await until("they are counted", async () => memory.total === 4 * MB);
+    await until("they are counted", async () => bodyBytesIn(7 * MB) === 4 * MB);
     let begun = false;
     let isRead = false;
     field.on("/large", async (request) => {

@@ -16,7 +16,7 @@ const log = createNodeLog({ level: "error" });
 const PODS = ["10.244.0.2", "10.244.0.3"] as const;
 const SERVICE = "10.96.0.5";
 const PLANES = [
-  { name: "nftables", make: (network: NodeNetwork): DataPlane => new NftablesPlane({ ...FRAME, network, log, isOwnPod: () => true }) },
+  { name: "nftables", make: (network: NodeNetwork): DataPlane => new NftablesPlane({ ...FRAME, network, isOwnPod: () => true }) },
   { name: "userspace", make: (network: NodeNetwork): DataPlane => new UserspacePlane({ network, log }) },
 ];
 const FRAME = { table: "trimast-test", linkGroup: 5, podRange: "10.244.0.0/24" };

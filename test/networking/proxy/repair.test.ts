@@ -6,12 +6,13 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vit
 import { heldNetwork, type NodeNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane } from "../../../src/networking/proxy/index.js";
 import { ProxyHealth } from "../../../src/networking/proxy/proxy-health.js";
+import type { ServiceRule } from "../../../src/networking/proxy/rules/index.js";
 import { missingProgram, missingRoot } from "../../kit/missing.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { lacks } from "../../kit/needs.js";
 
-function rule(n: number) {
-  const target = { kind: "to", backends: [2, 3].map((pod) => ({ address: `10.244.0.${pod}`, port: n })) };
+function rule(n: number): ServiceRule {
+  const target = { kind: "to" as const, backends: [2, 3].map((pod) => ({ address: `10.244.0.${pod}`, port: n })) };
   return {
     ...{ name: `ns/s${n}/tcp/80`, protocol: "tcp", port: 80, clusterIp: `10.96.0.${n}`, nodePort: 30_000 + n, affinitySeconds: 600 },
     ...{ externalIps: [], balancerIps: [], sourceRanges: [], serving: [], keepsClient: false },
@@ -67,7 +68,7 @@ describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter
   });
 
   test("is left alone while it is right, with its clients of session affinity, and after its removal", async () => {
-    const [, set] = /set (\S+) \{[^}]*dynamic/.exec(await nft("list table ip t"));
+    const [, set] = /set (\S+) \{[^}]*dynamic/.exec(await nft("list table ip t")) ?? [];
     await nft(`add element ip t ${set} { 10.244.0.77 }`);
     expect(await plane.table.repair()).toBe(false);
     await plane.remove();

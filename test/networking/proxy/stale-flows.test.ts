@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createNodeLog } from "../../../src/lib/host/node/index.js";
 import { heldNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane, type ServiceRule } from "../../../src/networking/proxy/index.js";
 import { forgetFlows, staleFlows } from "../../../src/networking/proxy/stale-flows.js";
@@ -60,7 +59,7 @@ test.skipIf(lacks(missing)).each([
         client.send("?", front.port, front.address);
       });
     const frame = { table: "trimast-test", linkGroup: 5, podRange: "10.244.0.0/24" };
-    const plane = new NftablesPlane({ ...frame, network, log: createNodeLog({ level: "error" }), isOwnPod: () => true });
+    const plane = new NftablesPlane({ ...frame, network, isOwnPod: () => true });
     const [before, now] = [[rule("10.244.0.2", 53, isEarly ? undefined : NODE_PORT)], [rule(next.address, next.port, NODE_PORT)]];
     const ranges = { services: [], pods: [] };
     await plane.apply({ rules: before, ranges });

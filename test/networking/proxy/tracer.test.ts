@@ -6,7 +6,6 @@ import { text } from "node:stream/consumers";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { EndpointSlice, Service } from "../../../src/kube/api/index.js";
-import { createNodeLog } from "../../../src/lib/host/node/index.js";
 import { heldNetwork, type NodeNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane } from "../../../src/networking/proxy/index.js";
 import { rulesFor } from "../../../src/networking/proxy/rules/index.js";
@@ -112,7 +111,7 @@ describe.skipIf(lacks(missing))("a packet's way", () => {
       await node.run(["ip", "address", "add", `${address}/32`, "dev", "lo"]);
       await node.listen({ address, port: PORT }, (socket) => void socket.on("error", () => {}).end(address));
     }
-    plane = new NftablesPlane({ ...FRAME, network: node, log: createNodeLog({ level: "error" }), isOwnPod: () => true });
+    plane = new NftablesPlane({ ...FRAME, network: node, isOwnPod: () => true });
   });
   afterAll(async () => {
     await plane?.remove();

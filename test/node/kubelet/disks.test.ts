@@ -125,7 +125,7 @@ describe.skipIf(lacks(missingRoot() ?? missingLoops() ?? missingProgram("mkfs.ex
     ["mkfs.xfs", 321, "xfs_repair"],
   ])("of %s whose beginning was zeroed is not formatted", async (command, mebibytes, repair) => {
     const { device, mount } = disk({ mebibytes });
-    run(...command.split(" "), device);
+    run("sh", "-c", `${command} ${device}`);
     writeFileSync(device, Buffer.alloc(2_048));
     for (const pod of ["first", "second"]) await expect(mount(pod)).rejects.toThrow(`repair it with ${repair}`);
   });

@@ -30,12 +30,12 @@ class Http1Holder implements Holder {
     this.memory = memory;
   }
   get keptBytes(): number {
-    return this.#requestBytes + this.#upgradeBytes;
+    return this.#requestBytes + this.#upgradeBytes + this.#arrivingBytes;
   }
   /** What waits in the socket is mostly a part of a counted body, so the larger of the two counts. */
   get heldBytes(): number {
     const buffered = Math.max(this.#bodyBytes, this.#socket.writableLength) + (this.upgraded?.heldBytes ?? 0);
-    return this.keptBytes + this.#arrivingBytes + buffered;
+    return this.keptBytes + buffered;
   }
   get sentBytes(): number {
     return this.#socket.bytesWritten;

@@ -85,7 +85,7 @@ export class PodWorker {
     this.#images = new PodImages(context);
     const node = () => ({ hostIps: context.hostIps(), podIps: this.#ips(), allocatable: context.allocatable() });
     const { client, clock, drivers, metrics, claims } = context;
-    const folders = () => neighbours().pods.map(({ metadata }) => podFolder(context.root, metadata.uid));
+    const folders = () => neighbours().others.map(({ metadata }) => podFolder(context.root, metadata.uid));
     this.#volumes = new PodVolumes({
       client,
       clock,

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { openInMemory, SILENT } from "../../../../src/app/master/memory/index.js";
-import { Cacher, labelTerm, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
+import { type CachedObject, Cacher, labelTerm, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { INDEXED_OBJECTS_MIN, INDEXES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
@@ -24,7 +24,7 @@ test("selectors of one namespace read no object of another, and push out no inde
   await cacher.indexing(ALL, term);
 
   const [own, namespacesRead, changed] = [`${ALL}own/`, new Set(), new Set()];
-  const read = (object) => namespacesRead.add(object.key.split("/")[3]) && term.facet.read(object);
+  const read = (object: CachedObject) => namespacesRead.add(object.key.split("/")[3]) && term.facet.read(object);
   const terms = Array.from({ length: INDEXES_MAX + 1 }, (_, i) => ({ ...term, facet: { id: `label ${i}`, read } }));
   for (const one of terms) {
     await cacher.indexing(own, one);
