@@ -20,6 +20,7 @@ class Speaker {
     const connection = {
       isSettled: true,
       queuedBytes: 0,
+      keptBytes: 0,
       receive: () => {},
       ping: () => {},
       cut: () => {},
