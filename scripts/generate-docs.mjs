@@ -206,7 +206,7 @@ const routeRow = (route) => [
 ];
 const ACCESS_TITLE = "## Who may do what\n";
 const access = () => `${ACCESS_TITLE}
-This section is generated from the table that masters enforce and a test plays. It lists who is admitted besides the administrator.
+This section is generated from a table in the source. It lists who is admitted besides the administrator.
 ${table(["Caller", "Meaning"], Object.entries(CALLERS))}${table(["Port or socket", "Where", "Guard", "Admits"], Object.entries(LISTENERS).map(listenerRow))}
 Trimast adds these routes to the API. Each needs a rule with its URL in \`nonResourceURLs\`, and the further rights in all namespaces. With the dashboard off,
 only the last three rows are served.

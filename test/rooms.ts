@@ -582,6 +582,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "control-plane/controllers": {
     may: [
+      "lib/pki/codec",
       "lib/base",
       "lib/base/ip",
       "lib/host",

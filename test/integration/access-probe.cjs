@@ -11,16 +11,26 @@ function send({ url, method = "GET", body, headers, isBare }) {
   return new Promise((resolve, reject) => {
     const request = (url.startsWith("https") ? https : http).request(url, { method, rejectUnauthorized: false, ...shown }, (response) => {
       let text = "";
-      response.on("data", (part) => (text += part)).on("end", () => resolve({ code: response.statusCode, headers: response.headers, text }));
+      response
+        .on("data", (part) => (text += part))
+        .on("end", () => resolve({ code: response.statusCode, headers: response.headers, text }));
     });
-    request.on("upgrade", () => resolve({ code: 101 })).on("error", reject).end(body && JSON.stringify(body));
+    request
+      .on("upgrade", () => resolve({ code: 101 }))
+      .on("error", reject)
+      .end(body && JSON.stringify(body));
   });
 }
 
 const KINDS = {
   http: async (attempt) => (await send(attempt)).code,
   session: async (attempt) => {
-    const { headers, text } = await send({ url: new URL("/session", attempt.url).href, method: "POST", body: { token: token ?? "none" }, isBare: true });
+    const { headers, text } = await send({
+      url: new URL("/session", attempt.url).href,
+      method: "POST",
+      body: { token: token ?? "none" },
+      isBare: true,
+    });
     const session = { cookie: String(headers["set-cookie"]).split(";")[0], "x-trimast-page": String(JSON.parse(text).page) };
     return (await send({ ...attempt, headers: session })).code;
   },
@@ -29,7 +39,11 @@ const KINDS = {
       const session = http2.connect(url, { ...storePair, rejectUnauthorized: false }).on("error", reject);
       const call = session.request({ ":method": "POST", ":path": "/etcdserverpb.Cluster/MemberList", "content-type": "application/grpc" });
       const settle = ({ "grpc-status": status }) => status !== undefined && resolve(`grpc ${status}`);
-      call.on("response", settle).on("trailers", settle).on("error", reject).on("close", () => resolve("closed"));
+      call
+        .on("response", settle)
+        .on("trailers", settle)
+        .on("error", reject)
+        .on("close", () => resolve("closed"));
       call.resume().end(Buffer.alloc(5));
     }),
   connect: ({ to }) => new Promise((resolve, reject) => net.connect(to, () => resolve("open")).on("error", reject)),

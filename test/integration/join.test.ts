@@ -2,6 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { replaceKey } from "../../src/app/node-process/credentials.js";
 import { kubeconfigFor, nodeCredentials, renewIfDue } from "../../src/app/node-process/index.js";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
@@ -117,7 +118,7 @@ describe("a node's name", () => {
     await api.request("DELETE", "/api/v1/nodes/pi");
     await expect(nodeCredentials(other)).rejects.toThrow(TAKEN);
     rmSync(join(owner.directory, "pki/node.crt"));
-    await register(await nodeCredentials(owner), "pi");
+    await register(await nodeCredentials({ ...owner, isJoining: true }), "pi");
   });
 
   test("is freed by remove, after which the old machine is refused until it is joined again", async () => {
@@ -128,6 +129,9 @@ describe("a node's name", () => {
     await expect(renewIfDue(before, old, 1)).rejects.toThrow("Unauthorized");
     await expect(register(await nodeCredentials(old), "w")).rejects.toThrow("Unauthorized");
     const after = await nodeCredentials(next);
+    const { key } = after;
+    await replaceKey(after, next);
+    expect(after.key).not.toBe(key);
     await renewIfDue(after, next, 1);
     await expect(renewIfDue(before, old, 1)).rejects.toThrow("Unauthorized");
     await expect(nodeCredentials({ ...old, isJoining: true })).rejects.toThrow(TAKEN);
@@ -135,6 +139,7 @@ describe("a node's name", () => {
     await api.trimast("remove", "w");
     await register(await nodeCredentials({ ...old, isJoining: true }), "w");
     await expect(renewIfDue(after, next, 1)).rejects.toThrow("Unauthorized");
+    await expect(renewIfDue(before, old, 1), "a copy of its old key").rejects.toThrow("Unauthorized");
   });
 
   test("of an earlier release is bound at its first renewal, and no token takes it before", async () => {

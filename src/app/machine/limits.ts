@@ -27,3 +27,6 @@ export const NODE_RESTART_MS_MIN = 500;
 export const NODE_RESTART_MS_MAX = 10_000;
 /** A master hands over its work, and a node closes its connections, within this time. */
 export const SERVICE_STOP_MS_MAX = 30_000;
+
+/** Keys of removed machines that are remembered for one name. */
+export const REVOKED_KEYS_MAX = 64;

@@ -1,9 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CertificateSigningRequest } from "../../kube/api/index.js";
 import { pause, type RestClient } from "../../kube/client/index.js";
-import { KEEPS_KEY_ANNOTATION } from "../../kube/meta/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { keyPemOf, makeRequest, newKeyPair } from "../../lib/pki/index.js";
 import { CLUSTER_LIMITS, replaceFile } from "../cluster/index.js";
@@ -36,13 +35,17 @@ export function keptPair(file: string) {
         certificate.subject.split("\n").includes(`CN=system:node:${name}`) && certificate.checkPrivateKey(createPrivateKey(key));
       return isOurs ? { cert, key } : undefined;
     },
-    /** The key in its file, which is created if there is none. */
-    ensureKey: (directory: string): string => {
+    readKey: (directory: string): string | undefined => {
       const { key } = filesIn(directory);
-      mkdirSync(join(directory, "pki"), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-      if (!existsSync(key)) replaceFile(key, keyPemOf(newKeyPair()));
-      return readFileSync(key, "utf8");
+      return existsSync(key) ? readFileSync(key, "utf8") : undefined;
     },
+    createKey: (directory: string): string => {
+      const key = keyPemOf(newKeyPair());
+      mkdirSync(join(directory, "pki"), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+      replaceFile(filesIn(directory).key, key);
+      return key;
+    },
+    removeKey: (directory: string): void => rmSync(filesIn(directory).key, { force: true }),
     write: (directory: string, { cert, key }: Pair): void => {
       mkdirSync(join(directory, "pki"), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
       const files = filesIn(directory);
@@ -58,12 +61,17 @@ const ASK_MS = 500;
 const ASK_MS_MAX = 15_000;
 const ASK_GROWTH = 1.1;
 
+export class CertificateRefused extends Error {
+  override readonly name = "CertificateRefused";
+}
+
 export interface Wanted {
   readonly signerName: string;
   readonly names: Parameters<typeof makeRequest>[0];
   readonly purpose: "client auth" | "server auth";
   /** Default: a new one. */
   readonly key?: string;
+  readonly annotations?: Readonly<Record<string, string>>;
   readonly waitMs: number;
   /** Called once with the request as it is in the API. */
   readonly requested?: (request: CertificateSigningRequest) => Promise<void>;
@@ -71,7 +79,7 @@ export interface Wanted {
 }
 /** Resolves when the cluster has issued the certificate. */
 export async function requestCertificate(client: RestClient, wanted: Wanted): Promise<Pair> {
-  const { signerName, names, purpose, key, waitMs, requested, signal } = wanted;
+  const { signerName, names, purpose, key, annotations = {}, waitMs, requested, signal } = wanted;
   const clock = createNodeClock();
   const { requestPem, keyPem } = makeRequest(names, key);
   const made = await client.json<CertificateSigningRequest>({
@@ -80,7 +88,7 @@ export async function requestCertificate(client: RestClient, wanted: Wanted): Pr
     body: {
       apiVersion: "certificates.k8s.io/v1",
       kind: "CertificateSigningRequest",
-      metadata: { generateName: "node-csr-", ...(key && { annotations: { [KEEPS_KEY_ANNOTATION]: "true" } }) },
+      metadata: { generateName: "node-csr-", annotations },
       spec: { request: Buffer.from(requestPem).toString("base64"), signerName, usages: ["digital signature", purpose] },
     },
   });
@@ -89,7 +97,8 @@ export async function requestCertificate(client: RestClient, wanted: Wanted): Pr
   for (const deadline = clock.monotonicMs() + waitMs; clock.monotonicMs() < deadline && signal?.aborted !== true; ) {
     const { status } = await client.json<CertificateSigningRequest>({ method: "GET", path: `${REQUESTS}/${made.metadata.name}` });
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
-    if (refusal !== undefined) throw new Error(`the cluster refused the node's certificate: ${refusal.message ?? refusal.reason ?? ""}`);
+    if (refusal !== undefined)
+      throw new CertificateRefused(`the cluster refused the node's certificate: ${refusal.message ?? refusal.reason ?? ""}`);
     if (status?.certificate) return { cert: Buffer.from(status.certificate, "base64").toString(), key: keyPem };
     await pause(clock, askMs, signal);
     askMs = Math.min(ASK_MS_MAX, askMs * ASK_GROWTH);

@@ -5,7 +5,8 @@ import { type ApiServers, type HttpsOptions, readKubeconfig, StatusError } from 
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { findIssuer, readBundle } from "../../lib/pki/index.js";
 import { CLUSTER_LIMITS, replaceFile } from "../cluster/index.js";
-import { keptPair, nodeSubject, type Pair, requestCertificate, shareLeft } from "./certificates.js";
+import { shareLeft } from "./certificates.js";
+import { CLIENT, type NodePlace, requestPair, requestWithToken } from "./client-certificate.js";
 import { withClient } from "./with-client.js";
 
 const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
@@ -25,8 +26,6 @@ export interface NodeCredentialsOptions {
   readonly isJoining?: boolean;
 }
 
-const CLIENT = keptPair("node");
-
 /** How a node reaches the API: as the kubeconfig says, or, with a token, by a certificate of its own that the token buys. */
 export async function nodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
   const { kubeconfig, name, directory, servers } = options;
@@ -37,13 +36,13 @@ export async function nodeCredentials(options: NodeCredentialsOptions): Promise<
   const left = kept === undefined ? 0 : shareLeft(kept.cert);
   const isOfOtherCa = kept !== undefined && findIssuer(new X509Certificate(kept.cert), readBundle(given.ca ?? "")) === undefined;
   // The node has missed a rotation and got a new token, or the cluster has a separate CA for clients and the token may have ended.
-  const replaced = isOfOtherCa ? await requestPair(given, options).catch(() => undefined) : undefined;
+  const replaced = isOfOtherCa ? await requestWithToken(given, options).catch(() => undefined) : undefined;
   if (replaced !== undefined) return { ...server, ...replaced };
   const asNode = kept !== undefined && left > 0 ? { ...server, ...kept } : undefined;
   if (asNode === undefined || (options.isJoining && (await isRefused(asNode))))
-    return { ...server, ...(await requestPair(given, options)) };
+    return { ...server, ...(await requestWithToken(given, options)) };
   // A node renews in its own name: the token may have ended long ago.
-  return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options)) };
+  return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
 }
 
 const isRefused = (as: HttpsOptions): Promise<boolean> =>
@@ -131,33 +130,20 @@ export async function renewIfDue(
   share: number,
 ): Promise<void> {
   if (credentials.cert === undefined || shareLeft(credentials.cert) > share) return;
-  Object.assign(credentials, await requestPair(credentials, { name, directory }));
+  Object.assign(credentials, await requestPair(credentials, { name, directory }, "current"));
+}
+/** For a new CA: a key that has leaked must not fit the new certificate, which is no secret. */
+export async function replaceKey(credentials: HttpsOptions, place: NodePlace): Promise<void> {
+  Object.assign(credentials, await requestPair(credentials, place, "new"));
 }
 /** The certificate is the node's own, and not a kubeconfig's. */
 export const isKept = ({ cert }: HttpsOptions, { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">): boolean =>
   cert !== undefined && CLIENT.read(directory, name)?.cert === cert;
 
-/** Approval takes a moment where controllers do it; a person may be slower, and the node asks again when it is started again. */
-const ISSUED_MS_MAX = 120_000;
-/** The cluster binds the node's name to its key, so the key is saved before the first request and never changes. */
-async function requestPair(as: HttpsOptions, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): Promise<Pair> {
-  const pair = await withClient(as, "kubelet", (client) =>
-    requestCertificate(client, {
-      signerName: "kubernetes.io/kube-apiserver-client-kubelet",
-      names: nodeSubject(name),
-      purpose: "client auth",
-      key: CLIENT.ensureKey(directory),
-      waitMs: ISSUED_MS_MAX,
-    }),
-  );
-  CLIENT.write(directory, pair);
-  return pair;
-}
-
 /** Adds the cause and the fix to the 401 that a removed node gets at its start. */
 export function explainRefusal(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
   if (!isUnauthorized(error) || CLIENT.read(directory, name) === undefined) return error;
-  const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.crt")} and start it with one`;
+  const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.key")} and start it with one`;
   return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To come back, ${fix}`, {
     cause: error,
   });

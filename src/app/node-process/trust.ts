@@ -4,7 +4,7 @@ import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotF
 import { NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../kube/meta/index.js";
 import { DelayedTask } from "../../lib/host/index.js";
 import { findIssuer, publicKeyHash, readBundle } from "../../lib/pki/index.js";
-import { isKept, keepBundle, renewIfDue } from "./credentials.js";
+import { isKept, keepBundle, replaceKey } from "./credentials.js";
 import type { ServingCertificate } from "./serving.js";
 import { withClient } from "./with-client.js";
 
@@ -118,7 +118,7 @@ export class NodeTrust {
     const { access, kubeconfig, real } = this.#o;
     const isOld = (cert: string | undefined): boolean => cert !== undefined && findIssuer(new X509Certificate(cert), next) === undefined;
     if (isOld(real?.serving.issued)) real?.serving.replace();
-    if (isOld(access.cert) && real !== undefined && isKept(access, real)) await renewIfDue(access, real, 1);
+    if (isOld(access.cert) && real !== undefined && isKept(access, real)) await replaceKey(access, real);
     if (isOld(access.cert)) throw new Error(`its certificate is of the old CA: replace ${kubeconfig} with a master's kubeconfig`);
     if (isOld(real?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
   }

@@ -6,22 +6,25 @@ export interface NodeBinding {
   readonly keys: readonly string[];
   /** A machine of this name was removed, so certificates for the name are valid only with one of `keys`. */
   readonly wasRemoved: boolean;
+  /** Keys of removed machines, the newest first. Binding one again would bring back its old certificates. */
+  readonly revokedKeys: readonly string[];
 }
 export const NODE_BINDINGS = { namespace: "kube-system", prefix: "trimast-node.", label: "trimast.dev/node-binding" } as const;
-/** On a certificate request: this node never changes its key, so another key means another machine. */
-export const KEEPS_KEY_ANNOTATION = "trimast.dev/keeps-key";
+/** On a renewal: the hash of the key that the node has now. It tells apart two machines that got one name from an earlier release. */
+export const CURRENT_KEY_ANNOTATION = "trimast.dev/current-key";
 
 export const bindingName = (node: string): string => `${NODE_BINDINGS.prefix}${node}`;
 export const canBind = (node: string): boolean => dnsSubdomainErrors(bindingName(node), false).length === 0;
 
 export function readBinding(configMap: object | undefined): NodeBinding {
   const { data } = (configMap ?? {}) as { readonly data?: Readonly<Record<string, string>> };
-  return { keys: (data?.["keys"] ?? "").split(/\s/).filter((key) => key !== ""), wasRemoved: data?.["wasRemoved"] === "true" };
+  const listAt = (name: string): readonly string[] => (data?.[name] ?? "").split(/\s/).filter((key) => key !== "");
+  return { keys: listAt("keys"), wasRemoved: data?.["wasRemoved"] === "true", revokedKeys: listAt("revokedKeys") };
 }
 
-export const bindingObject = (node: string, { keys, wasRemoved }: NodeBinding) => ({
+export const bindingObject = (node: string, { keys, wasRemoved, revokedKeys }: NodeBinding) => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: bindingName(node), namespace: NODE_BINDINGS.namespace, labels: { [NODE_BINDINGS.label]: "true" } },
-  data: { keys: keys.join("\n"), wasRemoved: String(wasRemoved) },
+  data: { keys: keys.join("\n"), wasRemoved: String(wasRemoved), revokedKeys: revokedKeys.join("\n") },
 });

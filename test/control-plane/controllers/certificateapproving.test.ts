@@ -58,13 +58,14 @@ describe("what a node asks for to serve with", () => {
   ): string | undefined => {
     const { username = "system:node:n1", node = nodeAt("n1", "192.0.2.7") } = more;
     const request = requestOf({ signerName: "kubernetes.io/kubelet-serving", usages: ["digital signature", "server auth"], username });
-    const services = [stored<Service>({ metadata: { name: "s" }, spec: { clusterIPs: ["10.96.0.9"] } })];
+    const services = [stored<Service>({ metadata: { name: "s", namespace: "shop" }, spec: { clusterIPs: ["10.96.0.9"] } })];
     return servingApproval(
       request,
       { ...SERVING, ...asked },
       {
         nodes: [node, nodeAt("n2", "192.0.2.8")],
         services,
+        serviceRanges: ["10.96.0.0/16"],
         masters: ["192.0.2.1", "2001:DB8:0:0:0:0:0:1", "API.example.com.", "*.front.example"],
       },
     );
@@ -87,6 +88,7 @@ describe("what a node asks for to serve with", () => {
     "::1",
     "::ffff:c000:201",
     "::ffff:a60:9",
+    "::ffff:10.96.7.7",
     "::ffff:7f00:1",
     "::ffff:192.0.2.8",
     "2001:db8::1",
@@ -94,33 +96,44 @@ describe("what a node asks for to serve with", () => {
   ])("is left to a person for %s, which is not the node's alone", (ip) =>
     expect(approval({ ips: [ip] }, { node: nodeAt("n1", ip) })).toBeUndefined(),
   );
-  test.each(["kubernetes", "hook.default.svc", "localhost", "a.localhost", "api.example.com", "a.front.example", "192.0.2.1", "127.0.0.1"])(
-    "is left to a person for a node that calls itself %s",
-    (name) => {
-      const commonName = `system:node:${name}`;
-      expect(approval({ commonName, dnsNames: [name] }, { username: commonName, node: nodeAt(name, "192.0.2.7") })).toBeUndefined();
-    },
-  );
+  test.each([
+    "kubernetes",
+    "hook.default.svc",
+    "localhost",
+    "a.localhost",
+    "s.shop",
+    "api.example.com",
+    "a.front.example",
+    "192.0.2.1",
+    "127.0.0.1",
+  ])("is left to a person for a node that calls itself %s", (name) => {
+    const commonName = `system:node:${name}`;
+    expect(approval({ commonName, dnsNames: [name] }, { username: commonName, node: nodeAt(name, "192.0.2.7") })).toBeUndefined();
+  });
 });
 
 test.each([
-  // by, bound keys, was removed, in use, the keys afterwards
-  ["token", "", false, false, "k"],
-  ["token", "", true, false, "k"],
-  ["token", "", false, true, "denied"],
-  ["token", "a", false, false, "denied"],
-  ["token", "ak", false, true, "ak"],
-  ["node", "", false, true, "k"],
-  ["node", "k", true, false, "k"],
-  ["node", "a", false, true, "denied"],
-  ["node", "", true, false, "denied"],
-  ["kubelet", "", false, true, "k"],
-  ["kubelet", "", true, true, "denied"],
-  ["kubelet", "abcdefgh", false, true, "kabcdefg"],
-  ["administrator", "a", true, true, "ka"],
-] as const)("the key k of a %s, for a name with the keys '%s' (removed: %s, in use: %s): %s", (by, keys, wasRemoved, isInUse, expected) => {
-  const verdict = judgeClaim({ node: "n1", keyHash: "k", by }, { keys: [...keys], wasRemoved }, isInUse);
-  expect(verdict).toMatchObject(expected === "denied" ? { kind: "deny" } : { kind: "bind", binding: { keys: [...expected], wasRemoved } });
+  // by, the key that it has now, bound keys, revoked keys, the name's state, the keys afterwards
+  ["token", undefined, "", "", "no node", "k"],
+  ["token", undefined, "", "a", "prepared", "k"],
+  ["token", undefined, "", "k", "no node", "denied"],
+  ["token", undefined, "", "", "in use", "denied"],
+  ["token", undefined, "a", "", "no node", "denied"],
+  ["token", undefined, "ka", "", "in use", "ka"],
+  ["token", undefined, "ak", "", "in use", "denied"],
+  ["node", "k", "", "", "in use", "k"],
+  ["node", "k", "ka", "b", "no node", "k"],
+  ["node", "a", "ab", "", "in use", "ka"],
+  ["node", "k", "a", "", "in use", "denied"],
+  ["node", "k", "", "a", "no node", "denied"],
+  ["node", undefined, "", "", "in use", "k"],
+  ["node", undefined, "abcdefgh", "", "in use", "kabcdefg"],
+  ["administrator", undefined, "a", "b", "in use", "ka"],
+] as const)("the key k of a %s that has %s, with '%s' bound, '%s' revoked and %s: %s", (by, currentKey, keys, revoked, state, expected) => {
+  const binding = { keys: [...keys], revokedKeys: [...revoked], wasRemoved: revoked !== "" };
+  const judge = (isCaRotating: boolean) => judgeClaim({ node: "n1", keyHash: "k", by, currentKey }, binding, { state, isCaRotating });
+  expect(judge(false)).toMatchObject(expected === "denied" ? { kind: "deny" } : { binding: { ...binding, keys: [...expected] } });
+  expect(judge(true).kind).toBe(by === "node" && state === "no node" ? "deny" : judge(false).kind);
 });
 
 describe("a machine that joins with a token", () => {

@@ -73,7 +73,13 @@ export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const existing = establishedMachine(dataDir, flags);
   const isDone = existing?.phase.kind === "ready" && existing.token?.id === token.id && !isRemovedMaster(dataDir, existing.name);
   const machine = isDone ? existing : await enter(await prepare(dataDir, { flags, existing, token, server }), out);
-  if (isDone) out.print(ok(out.style, `${machine.name} has joined with this token already`));
+  if (isDone)
+    out.print(
+      ok(
+        out.style,
+        `${machine.name} has joined with this token already${machine.role === "worker" ? "; if it was removed since, it joins again" : ""}`,
+      ),
+    );
   if (machine.role === "master") await endToken(dataDir, server, token, out);
   const access = machine.role === "worker" ? await enroll(dataDir, machine) : undefined;
   const isUp = await launch({ dataDir, machine, wantsUnit: flags.service, ...filled({ access }) }, out);

@@ -3,12 +3,14 @@ import { isNotFound, type RestClient } from "../../../kube/client/index.js";
 import {
   bindingName,
   bindingObject,
+  CURRENT_KEY_ANNOTATION,
   canBind,
-  KEEPS_KEY_ANNOTATION,
   NODE_BINDINGS,
   type NodeBinding,
   readBinding,
 } from "../../../kube/meta/index.js";
+import { certificatePems } from "../../../lib/pki/codec/index.js";
+import type { ControllerOptions } from "../framework/types.js";
 
 /** Kubernetes' kubelet makes a key for each renewal, and keeps its former one if the certificate does not arrive. */
 const KEYS_MAX = 8;
@@ -18,8 +20,15 @@ const USER_PREFIX = "system:node:";
 export interface Claim {
   readonly node: string;
   readonly keyHash: string;
-  /** `node` and `kubelet` authenticated with a certificate for this name; only a `kubelet` changes its key. */
-  readonly by: "token" | "node" | "kubelet" | "administrator";
+  /** A `node` authenticated with a certificate for this name. */
+  readonly by: "token" | "node" | "administrator";
+  /** Kubernetes' kubelet and nodes of earlier releases state none. */
+  readonly currentKey?: string | undefined;
+}
+export interface NameFacts {
+  /** `in use`: a master has the name, or a machine has reported on its Node. */
+  readonly state: "no node" | "prepared" | "in use";
+  readonly isCaRotating: boolean;
 }
 export type Verdict = { readonly kind: "bind"; readonly binding: NodeBinding } | { readonly kind: "deny"; readonly why: string };
 
@@ -30,20 +39,23 @@ export function claimOf(
   const claim = { node: commonName.slice(USER_PREFIX.length), keyHash };
   if (spec.groups?.includes("system:masters")) return { ...claim, by: "administrator" };
   if (spec.username !== commonName) return { ...claim, by: "token" };
-  return { ...claim, by: metadata.annotations?.[KEEPS_KEY_ANNOTATION] === undefined ? "kubelet" : "node" };
+  return { ...claim, by: "node", currentKey: metadata.annotations?.[CURRENT_KEY_ANNOTATION] };
 }
 
-/** `isInUse`: a master has the name, or a machine has reported on a Node of it. */
-export function judgeClaim({ node, keyHash, by }: Claim, binding: NodeBinding, isInUse: boolean): Verdict {
-  const keys = [...new Set([keyHash, ...binding.keys])].slice(0, KEYS_MAX);
+export function judgeClaim({ node, keyHash, by, currentKey }: Claim, binding: NodeBinding, facts: NameFacts): Verdict {
+  const keys = [...new Set([keyHash, ...(currentKey === undefined ? binding.keys : [currentKey])])].slice(0, KEYS_MAX);
   const bind: Verdict = { kind: "bind", binding: { ...binding, keys } };
   const taken = deny(`the name ${node} belongs to another machine: choose another --name, or run trimast remove ${node} on a master`);
-  // Requests are readable, so a token's holder can repeat an old one. That must not reorder the keys.
-  if (binding.keys.includes(keyHash)) return { kind: "bind", binding };
+  const removed = deny(`the node ${node} was removed: repeat trimast join, or delete the node's key and start it with a token`);
+  const isFree = binding.keys.length === 0;
   if (by === "administrator") return bind;
-  if (binding.keys.length > 0) return by === "kubelet" ? bind : taken;
-  if (by === "token") return isInUse ? taken : bind;
-  return binding.wasRemoved ? deny(`the node ${node} was removed: join it again with a token`) : bind;
+  if (binding.revokedKeys.includes(keyHash)) return removed;
+  // Only the newest key: an older one may have been replaced because it leaked.
+  if (by === "token") return (isFree ? facts.state !== "in use" : binding.keys[0] === keyHash) ? bind : taken;
+  if (isFree && binding.wasRemoved) return removed;
+  // It would pass into the new CA without appearing in any list of nodes.
+  if (facts.isCaRotating && facts.state === "no node") return deny(`there is no Node ${node}, and the CA is being replaced`);
+  return isFree || currentKey === undefined || binding.keys.includes(currentKey) ? bind : taken;
 }
 const deny = (why: string): Verdict => ({ kind: "deny", why });
 
@@ -52,13 +64,15 @@ const unlessMissing = (error: unknown): Promise<undefined> => (isNotFound(error)
 const hasReported = (node: Node | undefined): boolean => Boolean(node?.status?.nodeInfo?.kubeletVersion || node?.status?.addresses?.length);
 
 /** Judges a claim and stores its binding. Rejects if another claim was stored meanwhile. */
-export async function bindName(client: RestClient, claim: Claim, mastersNodes: readonly string[]): Promise<Verdict> {
+export async function bindName(client: RestClient, claim: Claim, { masters, rootCa = "" }: ControllerOptions): Promise<Verdict> {
   const { node } = claim;
   if (!canBind(node)) return deny("a node's name is a lower-case DNS name of at most 240 characters");
   const bindings = client.resource<ConfigMap>(RESOURCES.configMaps, NODE_BINDINGS.namespace);
   const existing = await bindings.get(bindingName(node)).catch(unlessMissing);
-  const isInUse = mastersNodes.includes(node) || hasReported(await client.resource<Node>(RESOURCES.nodes).get(node).catch(unlessMissing));
-  const verdict = judgeClaim(claim, readBinding(existing), isInUse);
+  const registered = await client.resource<Node>(RESOURCES.nodes).get(node).catch(unlessMissing);
+  const isInUse = masters?.().nodes.includes(node) || hasReported(registered);
+  const state = isInUse ? "in use" : registered === undefined ? "no node" : "prepared";
+  const verdict = judgeClaim(claim, readBinding(existing), { state, isCaRotating: certificatePems(rootCa).length > 1 });
   if (verdict.kind === "deny") return verdict;
   const object = bindingObject(node, verdict.binding);
   await (existing === undefined ? bindings.create(object) : bindings.update({ ...existing, data: object.data }));

@@ -1,5 +1,5 @@
 import type { CertificateSigningRequest, Node, Service } from "../../../kube/api/index.js";
-import { formatIp, parseIp, plainBytes } from "../../../lib/base/ip/index.js";
+import { contains, formatIp, parseCidr, parseIp, plainBytes } from "../../../lib/base/ip/index.js";
 import { whyNotSigned } from "../certificatesigning/plan.js";
 import type { CertificateAsk } from "../framework/types.js";
 
@@ -36,6 +36,7 @@ export const isServing = ({ spec }: Pick<CertificateSigningRequest, "spec">): bo
 export interface Addresses {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
+  readonly serviceRanges?: readonly string[];
   /** DNS names and addresses of the API and its masters. */
   readonly masters: readonly string[];
 }
@@ -67,10 +68,15 @@ export function servingApproval(request: CertificateSigningRequest, asked: Certi
     ...known.nodes.filter((node) => node !== own).flatMap(addressesOf),
     ...known.services.flatMap(({ spec }) => spec.clusterIPs ?? []),
   ].filter((address) => parseIp(address) !== undefined);
-  const taken = new Set([...ofOthers, ...known.masters].map(canonicalHost));
+  const serviceNames = known.services.map(({ metadata }) => `${metadata.name}.${metadata.namespace}`);
+  const ranges = (known.serviceRanges ?? []).flatMap((range) => parseCidr(range) ?? []);
+  const taken = new Set([...ofOthers, ...serviceNames, ...known.masters].map(canonicalHost));
   // Some clients match an address against DNS names too.
-  const isTaken = (host: string): boolean =>
-    taken.has(host) || (parseIp(host) === undefined ? taken.has(host.replace(/^[^.]+/, "*")) : LOOPBACK.test(host));
+  const isTaken = (host: string): boolean => {
+    const ip = parseIp(host);
+    if (ip === undefined) return taken.has(host) || taken.has(host.replace(/^[^.]+/, "*"));
+    return taken.has(host) || LOOPBACK.test(host) || ranges.some((range) => contains(range, ip));
+  };
   return [...asked.ips, ...asked.dnsNames].map(canonicalHost).some(isTaken) ? undefined : SERVING_MESSAGE;
 }
 const addressesOf = ({ status }: Node): readonly string[] => (status?.addresses ?? []).map(({ address }) => address);

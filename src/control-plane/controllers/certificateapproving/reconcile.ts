@@ -1,4 +1,11 @@
-import { type CertificateSigningRequest, type EndpointSlice, type Node, RESOURCES, type Service } from "../../../kube/api/index.js";
+import {
+  type CertificateSigningRequest,
+  type EndpointSlice,
+  type Node,
+  RESOURCES,
+  type Service,
+  type ServiceCIDR,
+} from "../../../kube/api/index.js";
 import { isForbidden } from "../../../kube/client/index.js";
 import { type CertificateAsk, type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
 import { bindName, claimOf } from "./binding.js";
@@ -19,7 +26,7 @@ export const certificateApprovingRow: ControllerRow = {
   name: "certificatesigningrequest-approving",
   account: "certificate-controller",
   workers: 5,
-  reads: [RESOURCES.certificateSigningRequests, RESOURCES.nodes, RESOURCES.services, RESOURCES.endpointSlices],
+  reads: [RESOURCES.certificateSigningRequests, RESOURCES.nodes, RESOURCES.services, RESOURCES.serviceCidrs, RESOURCES.endpointSlices],
   create,
 };
 
@@ -39,13 +46,15 @@ function create({ informers, client, options }: ControllerContext): RunningContr
   };
   const nodes = informers.of<Node>(RESOURCES.nodes).lister;
   const services = informers.of<Service>(RESOURCES.services).lister;
+  const ranges = informers.of<ServiceCIDR>(RESOURCES.serviceCidrs).lister;
   const slices = informers.of<EndpointSlice>(RESOURCES.endpointSlices).lister;
   const masters = (): readonly string[] => [
     ...(slices.get("default/kubernetes")?.endpoints ?? []).flatMap(({ addresses }) => addresses),
     ...(options.masters?.().hosts ?? []),
   ];
   const approveServing = async (request: CertificateSigningRequest, asked: CertificateAsk): Promise<number | undefined> => {
-    const message = servingApproval(request, asked, { nodes: nodes.list(), services: services.list(), masters: masters() });
+    const serviceRanges = ranges.list().flatMap(({ spec }) => spec.cidrs ?? []);
+    const message = servingApproval(request, asked, { nodes: nodes.list(), services: services.list(), serviceRanges, masters: masters() });
     if (message === undefined) return LOOK_AGAIN_MS;
     try {
       return await decide(request, approval(message));
@@ -66,7 +75,7 @@ function create({ informers, client, options }: ControllerContext): RunningContr
       const permissions = permissionsOf(request, asked);
       for (const permission of permissions) {
         if (!(await mayHave(request, permission))) continue;
-        const verdict = await bindName(options.bindingClient ?? client, claimOf(request, asked), options.masters?.().nodes ?? []);
+        const verdict = await bindName(options.bindingClient ?? client, claimOf(request, asked), options);
         return decide(request, verdict.kind === "bind" ? approval(permission.message) : denial(verdict.why));
       }
       return permissions.length === 0 ? undefined : ASK_AGAIN_MS;
