@@ -1,4 +1,4 @@
-/** The kinds of caller beside the administrator, who owns the data directory and is admitted everywhere. */
+/** Caller types. The admin credential is not listed: it has access to all routes. */
 export const CALLERS = {
   anonymous: "On another machine, without credentials",
   "local user": "Another user of the machine, without credentials",
