@@ -6,6 +6,7 @@ import {
   alternativeNamesOf,
   bits,
   explicit,
+  hasPlainAlternativeNames,
   hasPlainSubject,
   integer,
   OBJECT_IDS,
@@ -42,7 +43,7 @@ export interface ReadRequest {
  */
 export function readRequest(pem: string): ReadRequest | undefined {
   const request = parseRequest(pem);
-  if (request.kind === "wrong" || !hasPlainSubject(request)) return undefined;
+  if (request.kind === "wrong" || !hasPlainSubject(request) || !hasPlainAlternativeNames(request)) return undefined;
   try {
     const key = createPublicKey({ key: Buffer.from(request.publicKey), format: "der", type: "spki" });
     return { asked: requestedNames(request), subject: request.subject.whole, key, names: alternativeNamesOf(request) };

@@ -44,6 +44,7 @@ describe("what a kubelet asks for", () => {
     expect(rights(requestOf({ username: "system:node:n1" }))).toEqual(["selfnodeclient", "nodeclient"]);
     expect(rights(requestOf({ usages: ["server auth"] }))).toEqual([]);
     expect(rights(requestOf(), { ...ASKED, organizations: ["system:masters"] })).toEqual([]);
+    expect(permissionsOf(requestOf(), { ...ASKED, hasOtherNames: true })).toEqual([]);
   });
 });
 
@@ -53,7 +54,7 @@ describe("what a node asks for to serve with", () => {
     return stored<Node>({ metadata: { name }, status: { addresses } });
   };
   const approval = (
-    asked: Partial<typeof SERVING>,
+    asked: Partial<Parameters<typeof servingApproval>[1]>,
     more: { readonly username?: string; readonly node?: Node } = {},
   ): string | undefined => {
     const { username = "system:node:n1", node = nodeAt("n1", "192.0.2.7") } = more;
@@ -79,6 +80,7 @@ describe("what a node asks for to serve with", () => {
     expect(approval({}, { node: nodeAt("n1", "192.0.2.7", "2001:db8::7") })).toMatch(/^Auto approving/);
     expect(approval({ ips: ["192.0.2.7", "192.0.2.9"] })).toBeUndefined();
     expect(approval({ dnsNames: ["n1", "example.com"] })).toBeUndefined();
+    expect(approval({ dnsNames: [], hasOtherNames: true })).toBeUndefined();
   });
   test.each([
     "192.0.2.1",

@@ -2,11 +2,23 @@ import { execFileSync } from "node:child_process";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { parseRequest, pemBlocks, requestedNames, writePem } from "../../../src/lib/pki/codec/index.js";
+import {
+  explicit,
+  implicit,
+  octets,
+  oid,
+  parseRequest,
+  pemBlocks,
+  requestedNames,
+  sequence,
+  set,
+  writePem,
+} from "../../../src/lib/pki/codec/index.js";
 import { makeCa, makeRequest, readRequest, signatureFault, signRequest } from "../../../src/lib/pki/index.js";
 import { JANES_REQUEST, KUBELETS_REQUEST } from "../../kit/certificates.js";
 import { missingProgram } from "../../kit/missing.js";
 import { needing } from "../../kit/needs.js";
+import { attribute, CN, O, rawRequest, subjectOfNode, withLongLength, withoutLength } from "../../kit/raw-request.js";
 
 const DAY_MS = 86_400_000;
 const NODE = { commonName: "system:node:n1", organizations: ["system:nodes"] };
@@ -80,6 +92,32 @@ describe("a certificate request", () => {
     const changed = writePem("CERTIFICATE REQUEST", der);
     expect(parseRequest(changed).kind).toBe("request");
     expect(readRequest(changed)).toBeUndefined();
+  });
+
+  const [masters, own] = [attribute(O, "system:masters"), implicit(7, Buffer.of(10, 0, 0, 7))];
+  const read = (more: readonly Buffer[], names?: Buffer) => readRequest(rawRequest([...more, ...subjectOfNode("n1")], names).requestPem);
+  test.each([
+    ["a group whose type has a long length", [set(attribute(withLongLength(O), "system:masters"))], undefined],
+    ["a group without a length", [set(withoutLength(masters))], undefined],
+    ["a set without a length", [withoutLength(set(masters))], undefined],
+    ["an address in pieces", [], sequence(own, explicit(7, octets(Buffer.of(10, 96, 0, 1))))],
+    ["a DNS name in pieces", [], sequence(own, explicit(2, octets(Buffer.from("kubernetes"))))],
+    ["a DNS name with a long tag", [], sequence(own, Buffer.of(0x9f, 2, 1, 0x61))],
+    ["alternative names without a length", [], withoutLength(sequence(own))],
+  ])("with %s is not signed: OpenSSL would read names that were not checked", (_what, more, names) =>
+    expect(read(more, names)).toBeUndefined(),
+  );
+
+  test("tells whether it has names that are not listed", () => {
+    const unit = attribute(oid("2.5.4.11"), "rack 1");
+    expect(read([set(unit, masters)], sequence(own))?.asked).toEqual({
+      ...NONE,
+      ...NODE,
+      organizations: ["system:masters", "system:nodes"],
+      ips: ["10.0.0.7"],
+    });
+    expect(read([set(attribute(CN, "kubernetes"))])?.asked).toMatchObject({ ...NODE, hasOtherNames: true });
+    expect(read([], sequence(own, implicit(8, Buffer.of(42))))?.asked.hasOtherNames).toBe(true);
   });
 });
 

@@ -23,9 +23,13 @@ export const isOpen = ({ spec, status }: CertificateSigningRequest): boolean =>
   !status?.certificate &&
   !(status?.conditions ?? []).some(({ type }) => type === "Approved" || type === "Denied");
 
+/** A second common name would pass unchecked, and OpenSSL and Node match a host against each. */
+const isKubelets = (request: CertificateSigningRequest, asked: CertificateAsk): boolean =>
+  whyNotSigned(request, asked) === undefined && asked.hasOtherNames === undefined;
+
 /** The permissions of which one is enough, in the order in which they are checked. Empty if this is no kubelet's request. */
 export function permissionsOf(request: CertificateSigningRequest, asked: CertificateAsk): readonly Permission[] {
-  if (whyNotSigned(request, asked) !== undefined) return [];
+  if (!isKubelets(request, asked)) return [];
   return request.spec.username === asked.commonName ? [SELF, NODE] : [NODE];
 }
 
@@ -58,7 +62,7 @@ function canonicalHost(host: string): string {
  */
 export function servingApproval(request: CertificateSigningRequest, asked: CertificateAsk, known: Addresses): string | undefined {
   const { username = "" } = request.spec;
-  if (whyNotSigned(request, asked) !== undefined || username !== asked.commonName) return undefined;
+  if (!isKubelets(request, asked) || username !== asked.commonName) return undefined;
   const own = known.nodes.find(({ metadata }) => `system:node:${metadata.name}` === username);
   if (own === undefined || RESERVED_NAME.test(own.metadata.name)) return undefined;
   const ownIps = addressesOf(own).map(canonicalHost);

@@ -58,6 +58,8 @@ export interface CertificateAsk {
   readonly ips: readonly string[];
   readonly emails: readonly string[];
   readonly uris: readonly string[];
+  /** It has further common names, or alternative names of other types. */
+  readonly hasOtherNames?: true;
 }
 
 /** One kind of change that a controller watches, and the keys that it enqueues. */

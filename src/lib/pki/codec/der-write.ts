@@ -14,7 +14,7 @@ export const TAG = {
   set: 0x31,
 } as const;
 
-function tagged(tag: number, body: Bytes): Buffer {
+export function tagged(tag: number, body: Bytes): Buffer {
   return Buffer.concat([Buffer.from([tag, ...lengthOf(body.length)]), body]);
 }
 function lengthOf(n: number): readonly number[] {

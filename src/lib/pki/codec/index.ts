@@ -4,6 +4,6 @@ export { type JwtPart, jwtText, type ReadJwt, readJwt, signedJwt } from "./jwt.j
 export { OBJECT_IDS } from "./object-ids.js";
 export { certificatePems, type PemBlock, pemBlocks, writePem } from "./pem.js";
 export { type CertificateRequest, type ParsedRequest, parseRequest } from "./request.js";
-export { alternativeNamesOf, hasPlainSubject, type RequestedNames, requestedNames } from "./request-names.js";
+export { alternativeNamesOf, hasPlainAlternativeNames, hasPlainSubject, type RequestedNames, requestedNames } from "./request-names.js";
 export { revokedSerials } from "./revocation.js";
 export { extendedUsageOf, keyUsageOf } from "./usages.js";

@@ -1,6 +1,6 @@
 import { type Bytes, equalBytes, latin1, utf8Text } from "../../base/index.js";
 import { type DerElement, elementsIn, readElements } from "./der-read.js";
-import { oid } from "./der-write.js";
+import { oid, TAG, tagged } from "./der-write.js";
 import { OBJECT_IDS } from "./object-ids.js";
 import type { CertificateRequest } from "./request.js";
 import { namesOfExtendedUsage, namesOfKeyUsage } from "./usages.js";
@@ -15,6 +15,8 @@ export interface RequestedNames {
   readonly ips: readonly string[];
   readonly emails: readonly string[];
   readonly uris: readonly string[];
+  /** It has further common names, or alternative names of other types. Clients may match a host against those too. */
+  readonly hasOtherNames?: true;
   /** From the request itself, with Kubernetes' names. A signer decides by those of the CertificateSigningRequest. */
   readonly usages: readonly string[];
 }
@@ -29,6 +31,9 @@ const ID = {
 };
 /** GeneralName's tags: RFC 5280 4.2.1.6. */
 const NAME = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 } as const;
+const LISTED_NAMES: ReadonlySet<number> = new Set(Object.values(NAME));
+/** otherName, x400Address, directoryName, ediPartyName and registeredID. */
+const OTHER_NAMES: ReadonlySet<number> = new Set([0xa0, 0xa3, 0xa4, 0xa5, 0x88]);
 const ATTRIBUTES = 0xa0;
 /**
  * UTF8String, PrintableString, TeletexString, IA5String: one byte per character for the names of groups. In wider strings, "system:masters"
@@ -40,9 +45,30 @@ const TEXT_TAGS: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16]);
 const subjectParts = ({ subject }: CertificateRequest): readonly (readonly DerElement[])[] =>
   elementsIn(subject).flatMap((relative) => elementsIn(relative).map(elementsIn));
 
-/** False if the subject has parts in string types that `requestedNames` would misread. */
-export const hasPlainSubject = (request: CertificateRequest): boolean =>
-  subjectParts(request).every(([, value]) => TEXT_TAGS.has(value?.tag ?? 0));
+const joined = (tag: number, parts: readonly Bytes[]): Bytes => tagged(tag, Buffer.concat(parts));
+
+/**
+ * Whether the subject is exactly the DER of what `requestedNames` reads in it. OpenSSL also reads BER and wide strings, in which a group would
+ * pass the checks unseen.
+ */
+export function hasPlainSubject({ subject }: CertificateRequest): boolean {
+  const rewritePart = (part: DerElement): Bytes[] => {
+    const [type, value] = elementsIn(part);
+    if (type === undefined || value === undefined || !TEXT_TAGS.has(value.tag)) return [];
+    return [joined(TAG.sequence, [tagged(TAG.oid, type.content), tagged(value.tag, value.content)])];
+  };
+  const relatives = elementsIn(subject).map((relative) => joined(TAG.set, elementsIn(relative).flatMap(rewritePart)));
+  return equalBytes(joined(TAG.sequence, relatives), subject.whole);
+}
+
+/** The same for the alternative names: OpenSSL also reads a name or an address that comes in pieces. */
+export function hasPlainAlternativeNames(request: CertificateRequest): boolean {
+  const extension = extensionOf(request, ID.alternativeNames);
+  const names = elementsIn(elementsIn(extension)[0])
+    .filter(({ tag }) => LISTED_NAMES.has(tag) || OTHER_NAMES.has(tag))
+    .map(({ tag, content }) => tagged(tag, content));
+  return extension === undefined || equalBytes(joined(TAG.sequence, names), extension.content);
+}
 
 /** The value of a requested extension; undefined if the request does not contain it. */
 function extensionOf({ attributes }: CertificateRequest, id: Bytes): DerElement | undefined {
@@ -68,13 +94,16 @@ export function requestedNames(request: CertificateRequest): RequestedNames {
     );
   const alternatives = elementsIn(elementsIn(extensionOf(request, ID.alternativeNames))[0]);
   const namesWith = (tag: number): readonly Bytes[] => alternatives.filter((name) => name.tag === tag).map(({ content }) => content);
+  const commonNames = texts(ID.commonName);
+  const hasOtherNames = commonNames.length > 1 || alternatives.some(({ tag }) => !LISTED_NAMES.has(tag));
   return {
-    commonName: texts(ID.commonName).at(-1) ?? "",
+    commonName: commonNames.at(-1) ?? "",
     organizations: texts(ID.organization),
     dnsNames: namesWith(NAME.dns).map(latin1),
     ips: namesWith(NAME.ip).map(ipText),
     emails: namesWith(NAME.email).map(latin1),
     uris: namesWith(NAME.uri).map(latin1),
+    ...(hasOtherNames && { hasOtherNames }),
     usages: [
       ...namesOfKeyUsage(elementsIn(extensionOf(request, ID.keyUsage))[0]),
       ...namesOfExtendedUsage(elementsIn(extensionOf(request, ID.extendedUsage))[0]),

@@ -3,8 +3,9 @@ import { certificateSubject } from "../../../../src/control-plane/apiserver/admi
 import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
 import { builtinRows } from "../../../../src/control-plane/apiserver/resources/index.js";
 import type { StatusError } from "../../../../src/kube/meta/index.js";
-import { pemBlocks, writePem } from "../../../../src/lib/pki/codec/index.js";
+import { pemBlocks, set, writePem } from "../../../../src/lib/pki/codec/index.js";
 import { makeRequest } from "../../../../src/lib/pki/index.js";
+import { attribute, O, rawRequest, withLongLength } from "../../../kit/raw-request.js";
 
 const CLIENTS = "kubernetes.io/kube-apiserver-client";
 const MASTERS = `use of ${CLIENTS} signer with system:masters group is not allowed`;
@@ -30,6 +31,7 @@ test.each<readonly [string, string, string | undefined]>([
     "PEM block type must be CERTIFICATE REQUEST",
   ],
   ["wide characters", wide(), "strings of another type"],
+  ["a length that is not in DER", rawRequest([set(attribute(withLongLength(O), "system:masters"))]).requestPem, "not in DER"],
   ["no request", "none", "failed to parse CSR"],
   ["another group that begins so", pem("system:masters-ro"), undefined],
   ["the text in the name alone", makeRequest({ commonName: "system:masters", organizations: [] }).requestPem, undefined],

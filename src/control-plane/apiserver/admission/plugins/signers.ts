@@ -56,9 +56,9 @@ export const certificateSubject: AdmissionPlugin = {
 function subjectFault(base64: string): string | undefined {
   const parsed = parseRequest(Buffer.from(base64, "base64").toString("latin1"));
   if (parsed.kind === "wrong") return `failed to parse CSR: ${parsed.why}`;
-  // In wider characters the group would be read as another one here.
+  // In wider characters or in BER the group would be read as another one here.
   if (!hasPlainSubject(parsed))
-    return "the subject has strings of another type than UTF8String, PrintableString, TeletexString and IA5String";
+    return "the subject is not in DER, or has strings of another type than UTF8String, PrintableString, TeletexString and IA5String";
   if (!requestedNames(parsed).organizations.includes("system:masters")) return undefined;
   return `use of ${API_CLIENTS} signer with system:masters group is not allowed`;
 }
