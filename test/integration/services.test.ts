@@ -304,9 +304,14 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     await until("strangers are shut out", async () => !(await reach("client", "web")));
     if (user === 0) {
       const tables = async () => (await cluster.on("node", "nft", "list", "tables")).split("\n").sort().join();
-      const before = await tables();
+      const forwarding = () => cluster.on("node", "iptables", "--wait", "-S", "FORWARD").catch(() => "");
+      const before = { tables: await tables(), forwarding: await forwarding() };
       await cluster.on("node", "nft", "flush", "ruleset");
-      await until("the tables of services, policies and host ports are back", async () => (await tables()) === before);
+      // That has removed the tables of iptables too, which are not the node's to restore.
+      await cluster.dropForwarded();
+      await until("the tables of services, policies and host ports are back", async () => (await tables()) === before.tables);
+      await until("pods are let through again", async () => (await forwarding()) === before.forwarding);
+      expect(await reach("client", `${WORLD}/hostname`)).toBe(true);
       expect(await reach("client", "web")).toBe(false);
     }
     // The node itself, and the pod by its own service.

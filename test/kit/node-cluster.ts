@@ -94,9 +94,7 @@ export class NodeCluster {
     cluster.#lan.add("node", NODE);
     cluster.#lan.add("world", WORLD);
     if (options.isOffline) await cluster.on("node", "ip", "link", "delete", "eth0");
-    // As Docker leaves a machine.
-    if (user === 0)
-      for (const program of ["iptables", "ip6tables"]) await cluster.on("node", program, "-P", "FORWARD", "DROP").catch(() => {});
+    if (user === 0) await cluster.dropForwarded();
     const files = images.map((_, i) => join(cluster.directory, `image-${i}.tar`));
     for (const [i, file] of files.entries()) writeFileSync(file, images[i] ?? "");
     mkdirSync(join(cluster.directory, "bin"));
@@ -135,6 +133,10 @@ export class NodeCluster {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
+  /** As Docker leaves a machine. */
+  async dropForwarded(): Promise<void> {
+    for (const program of ["iptables", "ip6tables"]) await this.on("node", program, "--wait", "-P", "FORWARD", "DROP").catch(() => {});
+  }
   /** Another machine, which joins as docs/nodes.md says it. */
   async join(name: string, address: string, options: JoinOptions = {}): Promise<void> {
     if (options.isBehindRouter) this.#lan.addBehind(this.#lan.add("router", ROUTER), name, address);
