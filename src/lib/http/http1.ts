@@ -3,7 +3,15 @@ import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { ByteCollector, type Bytes } from "../base/index.js";
-import { countRequests, hasUnanswered, holdUntilSent, noteUnsent, untilDrained, whenRoomForBody } from "../wire/socket/index.js";
+import {
+  countRequests,
+  declineUpgradesWithBody,
+  hasUnanswered,
+  holdUntilSent,
+  noteUnsent,
+  untilDrained,
+  whenRoomForBody,
+} from "../wire/socket/index.js";
 import { certificateOf } from "./authorities.js";
 import { Disconnect } from "./disconnect.js";
 import { gzippedPieces, PieceWriter } from "./pieces.js";
@@ -50,6 +58,7 @@ export function http1Server(serving: Serving): http.Server {
     if (hasUnanswered(request, socket)) socket.destroy();
     else serveUpgrade(serving, request, { socket, head });
   });
+  declineUpgradesWithBody(server);
   countRequests(server);
   return server;
 }

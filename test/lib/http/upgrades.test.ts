@@ -51,6 +51,16 @@ test("an upgrade that comes before an earlier request is answered ends the conne
   expect((await ask101("/refused")).kind).toBe("refused");
 });
 
+test("an upgrade whose body has not arrived can be refused", async () => {
+  field.on("/refused", () => textResponse(403, "no"));
+  const socket = connect({ host: "127.0.0.1", port: field.port, rejectUnauthorized: false });
+  const text = textOf(socket, Buffer.alloc(0));
+  socket.write("POST /refused HTTP/1.1\r\nhost: a\r\nconnection: upgrade\r\nupgrade: x\r\ncontent-length: 5\r\n\r\nab");
+  await until("it is answered", () => text().startsWith("HTTP/1.1 403"));
+  socket.destroy();
+  expect((await ask101("/refused")).kind).toBe("refused");
+});
+
 describe("an upgrade", () => {
   test("has the socket from then on, in both directions, until one side is done", async () => {
     const streamed = new Streamed();

@@ -24,6 +24,21 @@ export function hasUnanswered(request: IncomingMessage, socket: Socket): boolean
   return false;
 }
 
+export const hasBody = ({ headers }: IncomingMessage): boolean =>
+  headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
+
+/** The last major version of Node.js that is known to hand over the socket itself with every upgrade, and a body as its first bytes. */
+const RAW_UPGRADES_NODE_MAX = 24;
+
+/**
+ * Newer versions of Node.js parse the body of an upgrade, and hand over a wrapper that is no socket, so its memory would not be counted.
+ * There such requests are served as ordinary ones, if `applies`.
+ */
+export function declineUpgradesWithBody(server: Server, applies: (request: IncomingMessage) => boolean = () => true): void {
+  if (Number.parseInt(process.versions.node, 10) <= RAW_UPGRADES_NODE_MAX) return;
+  Object.assign(server, { shouldUpgradeCallback: (request: IncomingMessage) => !(hasBody(request) && applies(request)) });
+}
+
 const OF_UPGRADE: ReadonlySet<string> = new Set(["upgrade", "connection", "http2-settings"]);
 
 /** Serves a request as if its client had not offered another protocol, which a server is free to do. */

@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import type { Clock } from "../../../lib/host/index.js";
 import { selfSigned } from "../../../lib/pki/index.js";
-import { hasUnanswered, serveHttp1 } from "../../../lib/wire/socket/index.js";
+import { declineUpgradesWithBody, hasUnanswered, serveHttp1 } from "../../../lib/wire/socket/index.js";
 import { type Listener, type NodeNetwork, OpenSockets } from "../../network/index.js";
 import { type ReadTarget, readTarget } from "../routes/index.js";
 import { Backends } from "./backends.js";
@@ -27,7 +27,7 @@ import { isHttp2, peek } from "./protocol.js";
 import { QuickConnection, type QuickOptions } from "./quick-connection.js";
 import { QuickRequest } from "./quick-request.js";
 import { readServerName } from "./server-name.js";
-import { asOrdinary, upgrade } from "./upgrade.js";
+import { asOrdinary, offersHttp2, upgrade } from "./upgrade.js";
 
 export interface HttpFrontOptions {
   readonly clock: Clock;
@@ -122,6 +122,7 @@ export class HttpFront {
     http1.emit("listening");
     http1.on("request", (request, response) => this.#serve1(exchanges, request, response));
     const other = (socket: Socket): void => serveHttp1(http1, socket);
+    declineUpgradesWithBody(http1, offersHttp2);
     http1.on("upgrade", (request: IncomingMessage, socket: Socket, head) => {
       if (hasUnanswered(request, socket)) socket.destroy();
       else if (!asOrdinary(http1, { request, socket, head })) {

@@ -1,5 +1,6 @@
 import { type IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { hasBody } from "../../../lib/wire/socket/index.js";
 import { type ReadTarget, readTarget } from "../routes/index.js";
 import { type Sink, sinkOf } from "./flow.js";
 import { asObject, endToEnd } from "./headers.js";
@@ -23,8 +24,6 @@ export function received1(request: IncomingMessage, target: Received["target"]):
     trailers: () => (request.complete ? request.trailers : undefined),
   };
 }
-export const hasBody = ({ headers }: IncomingMessage): boolean =>
-  headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 
 export class Reply1 implements Reply {
   readonly #response: ServerResponse;

@@ -1,18 +1,20 @@
-import type { ClientRequest, Server } from "node:http";
+import type { ClientRequest, IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
-import { headBytes, linesOf, serveAsOrdinary, type Upgrade } from "../../../lib/wire/socket/index.js";
+import { hasBody, headBytes, linesOf, serveAsOrdinary, type Upgrade } from "../../../lib/wire/socket/index.js";
 import { joinSockets } from "../../network/index.js";
 import { changeHeaders } from "../routes/index.js";
 import { answerAtOnce, BAD_GATEWAY, BAD_REQUEST, type Exchanges, outgoing, refuse } from "./exchange.js";
 import { asObject, endToEnd } from "./headers.js";
-import { hasBody, Reply1, received1, targetOf } from "./http1.js";
+import { Reply1, received1, targetOf } from "./http1.js";
+
+export const offersHttp2 = ({ headers }: IncomingMessage): boolean => /\bh2c?\b/i.test(headers.upgrade ?? "");
 
 /**
  * True: the client offered HTTP/2, and its request is served as if it had not. A backend that accepted it would get all further requests of the
  * client, for whichever route they are.
  */
 export function asOrdinary(server: Server, asked: Upgrade): boolean {
-  if (!/\bh2c?\b/i.test(asked.request.headers.upgrade ?? "")) return false;
+  if (!offersHttp2(asked.request)) return false;
   serveAsOrdinary(server, asked);
   return true;
 }

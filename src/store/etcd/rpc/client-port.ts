@@ -4,6 +4,7 @@ import { addressOf, descriptorOf, type Endpoint } from "../../../lib/host/index.
 import {
   countHttp1,
   countRequests,
+  declineUpgradesWithBody,
   hasUnanswered,
   OpenSockets,
   serveAsOrdinary,
@@ -50,11 +51,13 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
   // node:http watches over slow heads and bodies only once its server listens; this one is handed its sockets.
   http.emit("listening");
   const { upgrade } = options;
-  if (upgrade !== undefined)
+  if (upgrade !== undefined) {
+    declineUpgradesWithBody(http);
     http.on("upgrade", (request, socket: Socket, head) => {
       if (hasUnanswered(request, socket)) socket.destroy();
       else if (!upgrade({ request, socket, head })) serveAsOrdinary(http, { request, socket, head });
     });
+  }
   countRequests(http);
   const sockets = new OpenSockets(CONNECTIONS_MAX);
   /** Those that have not said yet what they speak, their handshake included. */
