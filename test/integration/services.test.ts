@@ -361,10 +361,11 @@ describe.skipIf(lacks(missing)).each(SECONDS)("two machines $where", ({ second, 
     await until("it is open again", isOpen);
   });
 
-  test("restore routes that were removed", async () => {
+  test("restore routes that were removed, and their tunnel", async () => {
     const routes = () => cluster.on("node", "ip", "route", "show", "root", "10.244.0.0/16");
     const before = await routes();
-    await cluster.on("node", "ip", "route", "delete", /^(\S+) via /m.exec(before)?.[1] ?? "");
+    const [, range = "", device = ""] = /^(\S+) via \S+ dev (\S+)/m.exec(before) ?? [];
+    await cluster.on("node", "ip", ...(isBehindRouter ? ["link", "delete", device] : ["route", "delete", range]));
     await until("it is back", async () => (await routes()) === before);
   });
 

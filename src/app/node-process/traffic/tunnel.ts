@@ -33,7 +33,7 @@ export class Tunnel {
   }
   /** Rejects where the machine cannot have such a device, or knows no way to the peer's machine. */
   async add(peer: Peer): Promise<void> {
-    if (!this.#isOpen) await this.#open(peer);
+    if (!this.#isOpen || !(await this.#isUp())) await this.#open(peer);
     await this.#network.run(["bridge", ...forwardingEntry("replace", peer)]);
     await this.#ip(peerCommands(peer, this.#own));
   }
@@ -49,6 +49,11 @@ export class Tunnel {
     this.#isOpen = false;
   }
 
+  /** A network manager may have deleted the device, or set it down. */
+  async #isUp(): Promise<boolean> {
+    const [link] = await this.#read<{ readonly flags: readonly string[] }>("link", "show", DEVICE).catch(() => []);
+    return link?.flags.includes("UP") === true;
+  }
   async #open(peer: Peer): Promise<void> {
     const end = { ...this.#own, mtu: await this.#mtuTo(peer.address) };
     const [existing] = await this.#read<{ readonly address: string; readonly mtu: number }>("link", "show", DEVICE).catch(() => []);
