@@ -4,7 +4,7 @@ export { openDoor, throughDoor } from "./door.js";
 export { hasIpv6 } from "./has-ipv6.js";
 export { heldNetwork } from "./held-network.js";
 export { HttpSockets } from "./http-sockets.js";
-export { KeptTable, keepTables, NFT_MS, RECHECK_MS } from "./kept-table.js";
+export { KeptTable, keepTables, RECHECK_MS } from "./kept-table.js";
 export { linkGroup } from "./link-group.js";
 export { machineNetwork } from "./machine-network.js";
 export { listenOnMachine, openDatagramPort, openMachinePort, refuseReserved } from "./machine-ports.js";
@@ -12,4 +12,5 @@ export type { Listener, NodeNetwork, Place, ReservedPorts } from "./node-network
 export { OpenSockets } from "./open-sockets.js";
 export { joinSockets, openRelay, relayTo } from "./relay.js";
 export { ROUTE_PROTOCOL } from "./route-protocol.js";
+export { NFT_MS } from "./ruleset.js";
 export { type Turn, takeTurn } from "./turn.js";

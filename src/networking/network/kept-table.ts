@@ -1,8 +1,7 @@
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import type { NodeNetwork } from "./node-network.js";
+import { NFT_MS, Ruleset, Serial } from "./ruleset.js";
 
-/** `nft` reads all of the machine's rules first, which takes long if there are many. */
-export const NFT_MS = 30_000;
 /** Pause between two checks of what other programs may remove: it is back within kube-proxy's 30 s. */
 export const RECHECK_MS = 10_000;
 const LISTING = { timeoutMs: NFT_MS, outputBytesMax: 256 * 1024 * 1024 };
@@ -19,12 +18,16 @@ export class KeptTable {
   /** Its family and name: `ip trimast`. */
   readonly id: string;
   readonly #network: NodeNetwork;
+  readonly #ruleset: Ruleset;
+  readonly #serial = new Serial();
   #wanted: Wanted | undefined;
   #isAway = false;
-  #busy: Promise<unknown> = Promise.resolve();
+  /** The ruleset's `foreignTransactions` when the table was last written whole, or found to be right. */
+  #verifiedAt: number | undefined;
 
   constructor(network: NodeNetwork, id: string) {
     this.#network = network;
+    this.#ruleset = Ruleset.of(network);
     this.id = id;
   }
 
@@ -34,33 +37,41 @@ export class KeptTable {
   }
   /** `changes` lead from the last call's table to this one. Without them, or if the kernel refuses them, the table is replaced. */
   write(commands: () => string, changes?: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serial.run(async () => {
       const canChange = changes !== undefined && this.#wanted !== undefined && !this.#isAway;
       if (canChange && changes === "") return;
       const wanted = { commands };
       this.#wanted = wanted;
-      await (canChange ? this.#load(changes).catch(() => this.#replace(wanted)) : this.#replace(wanted));
+      await (canChange ? this.#ruleset.load(changes).catch(() => this.#replace(wanted)) : this.#replace(wanted));
     });
   }
   remove(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#serial.run(async () => {
       this.#wanted = undefined;
       this.#isAway = false;
-      await this.#network.try(["nft", `delete table ${this.id}`]);
+      // It may not exist.
+      await this.#ruleset.load(`delete table ${this.id}\n`).catch(() => {});
     });
   }
 
   /** Replaces the table if it differs from the wanted one, and returns whether it did. */
   async repair(): Promise<boolean> {
-    const seen = await this.#inTurn(async () => this.#wanted && { wanted: this.#wanted, listing: await this.#list() });
+    if (this.#wanted === undefined) return false;
+    // With thousands of Services a comparison takes seconds, and their changes wait for the listing.
+    const foreign = await this.#ruleset.foreignTransactions();
+    if (foreign !== undefined && foreign === this.#verifiedAt && !this.#isAway) return false;
+    const seen = await this.#serial.run(async () => this.#wanted && { wanted: this.#wanted, listing: await this.#list() });
     if (seen === undefined) return false;
     const { wanted, listing } = seen;
     if (listing !== undefined && !this.#isAway) {
       // Not in turn: changes of Services need not wait for it.
       wanted.listing ??= await this.#listInEmptyNetwork(wanted);
-      if (listing === wanted.listing) return false;
+      if (listing === wanted.listing) {
+        this.#verifiedAt = foreign;
+        return false;
+      }
     }
-    await this.#inTurn(async () => {
+    await this.#serial.run(async () => {
       this.#isAway = this.#wanted !== undefined;
       if (this.#wanted !== undefined) await this.#replace(this.#wanted);
     });
@@ -77,21 +88,15 @@ export class KeptTable {
     return comparable((await this.#network.run(command, { ...LISTING, input: commands() })).stdout);
   }
   async #replace({ commands }: Wanted): Promise<void> {
+    const foreign = await this.#ruleset.foreignTransactions();
     try {
-      await this.#load(commands());
+      await this.#ruleset.load(commands());
+      this.#verifiedAt = foreign;
       this.#isAway = false;
     } catch (error) {
       this.#isAway = true;
       throw error;
     }
-  }
-  async #load(commands: string): Promise<void> {
-    await this.#network.run(["nft", "-f", "-"], { input: commands, timeoutMs: NFT_MS });
-  }
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const next = this.#busy.then(work);
-    this.#busy = next.catch(() => {});
-    return next;
   }
 }
 

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { heldNetwork, type NodeNetwork } from "../../../src/networking/network/index.js";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { heldNetwork, KeptTable, type NodeNetwork } from "../../../src/networking/network/index.js";
 import { NftablesPlane } from "../../../src/networking/proxy/index.js";
 import { ProxyHealth } from "../../../src/networking/proxy/proxy-health.js";
 import type { ServiceRule } from "../../../src/networking/proxy/rules/index.js";
@@ -20,7 +20,7 @@ function rule(n: number): ServiceRule {
   };
 }
 
-describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter")))("a table that another program touches", () => {
+describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter", "perl")))("a table that another program touches", () => {
   let directory: string;
   let network: NodeNetwork;
   let plane: NftablesPlane;
@@ -57,11 +57,28 @@ describe.skipIf(lacks(missingRoot() ?? missingProgram("nft", "unshare", "nsenter
   ])("is restored after %s", async (command) => {
     const before = await lines();
     await nft(command);
-    expect([await plane.table.repair(), await plane.table.repair()]).toEqual([true, false]);
+    expect(await plane.table.repair()).toBe(true);
+    await nft("add table ip unrelated; delete table ip unrelated");
+    expect(await plane.table.repair()).toBe(false);
     expect(await lines()).toEqual(before);
   });
 
   test("is restored although a change of ours has succeeded since", async () => {
+    await nft("flush chain ip t translate");
+    await apply(3);
+    expect(await plane.table.repair()).toBe(true);
+  });
+
+  test("is not listed until another program changes a rule", async () => {
+    const other = new KeptTable(network, "ip other");
+    await apply(3, 6);
+    await apply(3, 6);
+    await other.write(() => "add table ip other\n");
+    await other.remove();
+    const tried = vi.spyOn(network, "try");
+    onTestFinished(() => tried.mockRestore());
+    expect(await plane.table.repair()).toBe(false);
+    expect(tried.mock.calls.filter(([command]) => command.includes("list table ip t"))).toEqual([]);
     await nft("flush chain ip t translate");
     await apply(3);
     expect(await plane.table.repair()).toBe(true);
