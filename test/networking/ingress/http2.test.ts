@@ -264,7 +264,8 @@ describe("HTTP/2 at the server in front of services", () => {
       const wrong = connect(port, address);
       wrong.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0\xff\xff\xff\0\0\0\0\0\x01", "latin1");
       closed.push(once(wrong.resume(), "close"));
-      await until("all are known", () => clock.pending.length === 3);
+      // Newer versions of Node.js close that connection by themselves.
+      await until("all are known", () => clock.pending.length === (wrong.destroyed ? 2 : 3));
       await clock.advance(120_000);
       await Promise.all(closed);
     });
