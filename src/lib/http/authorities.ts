@@ -30,7 +30,7 @@ export class ClientAuthorities {
     this.#trusted = readBundle([pems].flat().join("\n"));
     this.#verified.clear();
     const ids = new Set(this.#trusted.map(authorityId));
-    for (const socket of this.#sockets) if (!certificateOf(socket)?.authorities.every((id) => ids.has(id))) socket.destroy();
+    for (const socket of this.#sockets) if (!certificateOf(socket)?.authorities?.every((id) => ids.has(id))) socket.destroy();
   }
 
   /** Call it after the handshake, which may have begun with other CAs than the current ones. */

@@ -10,10 +10,10 @@ export interface ShownCertificate {
   readonly fingerprint: string;
   /** It is for clients, and each link of its chain up to one of the listener's CAs is verified. */
   readonly isTrusted: boolean;
-  /** Its `publicKeyHash`. Empty unless it is trusted. */
-  readonly keyHash: string;
-  /** The `authorityId` of each of the listener's CAs in its chain. Empty unless it is trusted. */
-  readonly authorities: readonly string[];
+  /** Its `publicKeyHash`. Empty unless it is trusted. Programs that call `handle` themselves may give none. */
+  readonly keyHash?: string;
+  /** The `authorityId` of each of the listener's CAs in its chain. Empty or absent like `keyHash`. */
+  readonly authorities?: readonly string[];
   /** Period in which the whole chain is valid, both ends included; milliseconds since 1970. */
   readonly fromMs: number;
   readonly untilMs: number;

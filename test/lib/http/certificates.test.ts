@@ -83,7 +83,7 @@ for (const protocol of PROTOCOLS)
 test("a client that comes again is known by its authority, also when that has a new certificate", async () => {
   const own = await Field.open();
   try {
-    own.on("/who", ({ certificate }) => textResponse(200, certificate?.authorities.join() || "nobody"));
+    own.on("/who", ({ certificate }) => textResponse(200, certificate?.authorities?.join() || "nobody"));
     const ann = own.ca.issue("ann");
     // A client of Node's that trusts an authority sends it too.
     const root = async (): Promise<string> => {

@@ -36,7 +36,7 @@ export function frontProxyHeaders({ ca, names, ignored = [] }: FrontProxyTrust, 
 /** Whether the verified chain of a request's certificate has a CA of this bundle. */
 export function issuedBy(ca: string): (request: ApiRequest) => boolean {
   const ids = authorityIds(ca);
-  return ({ certificate }) => certificate?.authorities.some((id) => ids.has(id)) === true;
+  return ({ certificate }) => certificate?.authorities?.some((id) => ids.has(id)) === true;
 }
 
 function extraOf(request: ApiRequest): ReadonlyMap<string, readonly string[]> {

@@ -21,7 +21,7 @@ export function callerByCertificate(request: IncomingRequest, nowMs: number, pro
   const { certificate } = request;
   if (certificate === undefined || !certificate.isTrusted) return undefined;
   if (!(certificate.fromMs <= nowMs && nowMs <= certificate.untilMs)) return undefined;
-  const { commonName: name, organizations, authorities } = certificate;
+  const { commonName: name, organizations, authorities = [] } = certificate;
   // This CA only signs proxies' certificates, so they identify no user.
   if (proxy !== undefined && authorities.some((id) => proxy.authorities.has(id)))
     return proxy.allowedNames.length === 0 || proxy.allowedNames.includes(name) ? callerByHeaders(request, proxy) : undefined;
