@@ -75,10 +75,13 @@ describe("a cluster of `up`", () => {
     await at.done("down", ...D);
     wipe("d/m2", "d/m3/wal", "d/m3/backend");
     expect((await at.run(["start", "--all", ...D])).stderr).toContain("TE0119");
-    // On a busy machine the last master may not answer within that second, which is another error.
+    // On a busy machine the last master may not answer within a second, which is another error.
+    let seconds = 0.5;
     const stderr = await until("the last master answers", async () => {
-      const { stderr } = await at.run(["rejoin", "m2", "--timeout", "1s", ...D]);
-      return !stderr.includes("TE0403") && stderr;
+      seconds *= 2;
+      const { stderr } = await at.run(["rejoin", "m2", "--timeout", `${seconds}s`, ...D]);
+      expect(stderr).not.toContain("TE0403");
+      return stderr;
     });
     expect(stderr).toMatch(/TE0401[\s\S]*trimast master --name NAME --data-dir d --force-new-cluster/);
     await at.done("down", ...D);

@@ -168,7 +168,7 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
   throw await explain(target, clients, explained(failure, endpoints, target.timeoutMs));
 }
 
-async function explain({ dataDir, master }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
+async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
   if (error instanceof Error && error.name === "DirectoryLocked")
     return new CliError("TE0301", error.message, { fix: `stop ${master.name}, then again`, cause: error });
   if (error instanceof Error && error.name === "NameTaken")
@@ -179,7 +179,7 @@ async function explain({ dataDir, master }: Target, clients: readonly Client[], 
   if (!(error instanceof CliError && (error.code === "TE0403" || error.code === "TE0501"))) return error;
   const endpoints = clients.map(({ endpoint }) => endpoint);
   // Silence is no reason to force a new cluster: the others may have a quorum behind a broken link.
-  if (!(await isQuorumLost(endpoints, (urls) => ({ ...clients[0]?.options, endpoints: urls }))))
+  if (!(await isQuorumLost(endpoints, (urls) => ({ ...clients[0]?.options, endpoints: urls }), timeoutMs)))
     return new CliError(error.code, `${error.message}: whether the other masters have a quorum is unknown from here`, {
       fix: "start them, or run trimast status on their machines; then again",
       cause: error,
