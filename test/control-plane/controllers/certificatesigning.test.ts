@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { signerOf } from "../../../src/app/cluster/index.js";
 import { leftMs, plan, waits } from "../../../src/control-plane/controllers/certificatesigning/plan.js";
 import type { CertificateSigningRequest, Draft } from "../../../src/kube/api/index.js";
-import { makeCa } from "../../../src/lib/pki/index.js";
+import { makeCa, publicKeyHash } from "../../../src/lib/pki/index.js";
 import { JANES_REQUEST } from "../../kit/certificates.js";
 import { stored } from "../../kit/stored.js";
 
@@ -94,6 +94,7 @@ describe("the cluster's signer", () => {
       emails: ["j@example.org"],
       uris: [],
       usages: [],
+      keyHash: publicKeyHash(certificateOf(["client auth"])),
     });
     for (const wrong of [
       "",
