@@ -58,6 +58,7 @@ export class ClientAuthorities {
     if (leaf === undefined) return undefined;
     const certificate = {
       ...describeUntrusted(peer),
+      rootFingerprint: fingerprintOf(issuers.at(-1) ?? leaf),
       isTrusted: true,
       keyHash: publicKeyHash(leaf),
       authorities: chain.filter((one) => this.#trusted.includes(one)).map(authorityId),
@@ -78,12 +79,15 @@ function remember<T>(map: Map<string, T>, [key, value]: readonly [string, T], si
   if (map.size > sizeMax && oldest !== undefined) map.delete(oldest);
 }
 
+const fingerprintOf = ({ raw }: { readonly raw: Uint8Array }): string => createHash("sha256").update(raw).digest("hex");
+
 function describeUntrusted(peer: PeerCertificate): ShownCertificate {
   const subject = peer.subject as unknown as Readonly<Record<string, string | readonly string[] | undefined>> | undefined;
   return {
     commonName: [subject?.["CN"] ?? []].flat().at(-1) ?? "",
     organizations: [subject?.["O"] ?? []].flat(),
-    fingerprint: createHash("sha256").update(peer.raw).digest("hex"),
+    fingerprint: fingerprintOf(peer),
+    rootFingerprint: fingerprintOf(peer),
     isTrusted: false,
     keyHash: "",
     authorities: [],

@@ -8,6 +8,8 @@ export interface ShownCertificate {
   readonly organizations: readonly string[];
   /** SHA-256 of the certificate, in hexadecimal digits. */
   readonly fingerprint: string;
+  /** The same of the last certificate of its verified chain; its own unless it is trusted. Kept for programs: Trimast reads `authorities`. */
+  readonly rootFingerprint: string;
   /** It is for clients, and each link of its chain up to one of the listener's CAs is verified. */
   readonly isTrusted: boolean;
   /** Its `publicKeyHash`. Empty unless it is trusted. Programs that call `handle` themselves may give none. */

@@ -62,6 +62,7 @@ const expected = (is: Case["is"], certPem: string | undefined): unknown =>
     : {
         ...is,
         fingerprint: fingerprintOf(certPem),
+        rootFingerprint: fingerprintOf(is === stranger ? certPem : field.ca.ca.certPem),
         keyHash: is === stranger ? "" : publicKeyHash(new X509Certificate(certPem)),
         authorities: is === stranger ? [] : [...authorityIds(field.ca.ca.certPem)],
         fromMs: expect.any(Number),
