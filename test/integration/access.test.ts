@@ -131,7 +131,7 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
   }
 
   beforeAll(async () => {
-    fleet = new Fleet({ a: MASTER, b: "10.83.0.2", w: "10.83.0.3", x: "10.83.0.4" }, []);
+    fleet = new Fleet({ a: MASTER, b: "10.83.0.2", w: "10.83.0.3", x: "10.83.0.4", y: "10.83.0.5" }, []);
     // The product's own modes must keep other users out, and not those of the test's folder.
     chmodSync(fleet.directory, 0o755);
     plainDir = join(fleet.directory, "plain");
@@ -268,6 +268,15 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
     await until("the last request is signed", async () => (await statusOf(ips[2]))?.certificate);
     expect([await statusOf(ips[0]), await statusOf(ips[1])]).toEqual([{}, {}]);
     await api.delete(RESOURCES.nodes, "w");
+  });
+
+  test("takes a removed worker back with its first token, while its service runs", async () => {
+    for (const when of ["at first", "after remove"]) {
+      expect(await fleet.join("y", workerLine), when).toContain("has joined as a worker");
+      await until("y is ready", () => api.isReady(RESOURCES.nodes, "y"));
+      await fleet.trimast("a", "remove", "y");
+    }
+    await fleet.stop("y");
   });
 
   test.each(Object.keys(CALLERS))("holds for: %s", async (name) => {

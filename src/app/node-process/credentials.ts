@@ -45,6 +45,13 @@ export async function nodeCredentials(options: NodeCredentialsOptions): Promise<
   return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
 }
 
+/** Whether the API refuses the node's saved certificate, as it does after `trimast remove`. False if it does not answer. */
+export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
+  const kept = CLIENT.read(directory, name);
+  if (kept === undefined) return false;
+  const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readKeptBundle({ kubeconfig, directory }) };
+  return isRefused({ ...server, ...kept });
+}
 const isRefused = (as: HttpsOptions): Promise<boolean> =>
   withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
 const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { filled, hexId } from "../../../lib/base/index.js";
 import {
@@ -29,7 +30,7 @@ import {
   stopService,
   type WorkerAnswer,
 } from "../../machine/index.js";
-import { enrollNode, pinOf } from "../../node-process/index.js";
+import { enrollNode, isSavedCertificateRefused, pinOf } from "../../node-process/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { secretOf } from "../secrets.js";
@@ -71,21 +72,21 @@ interface Joining {
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const [dataDir, token, server] = [machineDirOf(flags), tokenOf(flags), serverOf(flags.master)];
   const existing = establishedMachine(dataDir, flags);
-  const isDone = existing?.phase.kind === "ready" && existing.token?.id === token.id && !isRemovedMaster(dataDir, existing.name);
+  const isDone = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));
   const machine = isDone ? existing : await enter(await prepare(dataDir, { flags, existing, token, server }), out);
-  if (isDone)
-    out.print(
-      ok(
-        out.style,
-        `${machine.name} has joined with this token already${machine.role === "worker" ? "; if it was removed since, it joins again" : ""}`,
-      ),
-    );
+  if (isDone) out.print(ok(out.style, `${machine.name} has joined with this token already`));
   if (machine.role === "master") await endToken(dataDir, server, token, out);
   const access = machine.role === "worker" ? await enroll(dataDir, machine) : undefined;
   const isUp = await launch({ dataDir, machine, wantsUnit: flags.service, ...filled({ access }) }, out);
   if (isUp && machine.role === "master") await printSettled(dataDir, out);
   return EXIT.done;
 }
+
+/** Such a machine joins anew, which also ends its service: a running node would keep its revoked certificate. */
+const isRemoved = async (dataDir: string, { role, name }: MachineFile): Promise<boolean> =>
+  role === "master"
+    ? isRemovedMaster(dataDir, name)
+    : isSavedCertificateRefused({ kubeconfig: joinKubeconfigPath(dataDir), name, directory: resolve(nodeRoot(dataDir), name) });
 
 function tokenOf(flags: JoinFlags): JoinToken {
   if (flags.token !== undefined && flags.tokenFile !== undefined)
