@@ -194,8 +194,9 @@ const authorizing =
     if (decision.kind !== "allow") throw refusal(attributes, decision.reason);
   };
 
-const verbHooks = ({ injector }: ApiServerOptions, authorizers: readonly Authorizer[]) => ({
+const verbHooks = ({ injector }: ApiServerOptions, authorizers: readonly Authorizer[], aggregator: () => Aggregator) => ({
   ownership: fieldOwnership,
+  onTakenOver: (group: string, version: string, taken: () => void) => aggregator().onTakenOver(group, version, taken),
   authorize: authorizing(authorizers),
   interceptor: injector && new FaultInterceptor(injector),
 });
@@ -358,11 +359,11 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   });
   const checks = [escalationCheck(rbac, authorizers), claimRights(authorizers)];
   const admission = new AdmissionChain([terminatingKinds(definitions), ...plugins, ...checks], () => clock.monotonicMs());
-  const api: Api = { table, registry, cacher, clock, log, admission, ...verbHooks(options, authorizers) };
+  const api: Api = { table, registry, cacher, clock, log, admission, ...verbHooks(options, authorizers, () => aggregator) };
   const { requests, recent, observers, fairness, tracer } = observing(options, table, cacher);
   const outgoings = new Outgoings(client, { node: options.kubeletClient, ca: options.nodeCaPem ?? options.caPem });
   const following = { clock, log, reader, table, cacher, fairness, send };
-  const aggregator = new Aggregator(aggregatorParts({ ...following, client, pick, tls: options.frontProxy }));
+  const aggregator: Aggregator = new Aggregator(aggregatorParts({ ...following, client, pick, tls: options.frontProxy }));
   const addresses = new ApiAddresses({ ...following, store, advertise: options.advertise, electionMs: options.electionMs });
   const trust = new TrustKeeper({ ...following, facts: options });
   const followers = [aggregator, trust, ...followersOf({ ...following, store, claims, definitions, api: () => api }, options)];

@@ -2,7 +2,16 @@ import { failure, type KubeObject } from "../../../kube/meta/index.js";
 import { CounterVec, type Family, gauge } from "../../../lib/base/index.js";
 import type { Clock, Log, Timer } from "../../../lib/host/index.js";
 import type { HttpClient } from "../../../lib/http/index.js";
-import { type ApiRequest, type ApiResponse, errorResponse, NO_PAGE, pathSegments, type RequestInfo, textResponse } from "../chain/index.js";
+import {
+  type ApiRequest,
+  type ApiResponse,
+  endWhen,
+  errorResponse,
+  NO_PAGE,
+  pathSegments,
+  type RequestInfo,
+  textResponse,
+} from "../chain/index.js";
 import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
 import { type RemoteDocument, remoteDocument, urlIn } from "../openapi/index.js";
 import { compareVersions, type ObjectReader, type User } from "../resources/index.js";
@@ -21,6 +30,7 @@ import { CHECK_MS, LOSSES_MAX, SETTLE_MS } from "./limits.js";
 import { answerLocally, discoveryOf, type LocalGroup } from "./local-group.js";
 import { ask, type FrontProxyTls, passOn, passUpgradeOn } from "./outgoing.js";
 import { authorizedPath } from "./path.js";
+import { LOCAL, Routes } from "./routes.js";
 import { STAND_IN, standInOf } from "./stand-in.js";
 
 export interface AggregatorParts {
@@ -48,6 +58,8 @@ interface Known {
 /** The first version of a group is the one that clients prefer. */
 const byPriority = ({ remote: a }: Known, { remote: b }: Known): number =>
   b.priority.version - a.priority.version || compareVersions(a.version, b.version);
+/** A new caBundle or priority leaves the server the same. */
+const routeOf = ({ object, remote }: Known): string => JSON.stringify([object?.metadata.uid, remote.service]);
 const OPENAPI = "/openapi/v3/apis/";
 const GROUP = "apiregistration.k8s.io";
 
@@ -58,6 +70,7 @@ export class Aggregator {
   /** Serves its group while no APIService does, or only one whose pods are hollow. */
   #standIn: Remote | undefined;
   #local: LocalGroup | undefined;
+  readonly #routes = new Routes();
   readonly #losses = new CounterVec(LOSSES_MAX);
   #generation = 0;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
@@ -115,7 +128,14 @@ export class Aggregator {
     const known = root === "apis" ? this.#known.get(`${version}.${group}`) : undefined;
     if (known === undefined) return undefined;
     const path = authorizedPath(request.url, info);
-    return path === undefined ? Promise.resolve(NO_PAGE) : this.#pass(request, user, known.remote, path);
+    if (path === undefined) return Promise.resolve(NO_PAGE);
+    const passed = this.#pass(request, user, known.remote, path);
+    if (info.verb !== "watch") return passed;
+    return passed.then((response) => endWhen(response, (end) => this.#routes.follow(known.remote.name, routeOf(known), end)));
+  }
+  /** For watches that are served here. Calls `taken` once another server has their group and version; returns what unsubscribes. */
+  onTakenOver(group: string, version: string, taken: () => void): () => void {
+    return this.#routes.follow(`${version}.${group}`, LOCAL, taken);
   }
   async #pass(request: ApiRequest, user: User, asked: Remote, path: string): Promise<ApiResponse> {
     const { remote, reached } = await this.#route(asked);
@@ -221,6 +241,7 @@ export class Aggregator {
   #show(next: ReadonlyMap<string, Known>): void {
     const before = JSON.stringify(this.groups());
     this.#known = next;
+    this.#routes.set(new Map([...next].map(([name, known]) => [name, routeOf(known)])));
     if (JSON.stringify(this.groups()) !== before) this.#generation++;
   }
   async #check(known: Known): Promise<Known> {

@@ -4,7 +4,7 @@ export { forwardedFor, TOKEN_PROTOCOL, withoutToken } from "./forwarded.js";
 export { headerLines, keyInHeader } from "./header-lines.js";
 export { accountOf, impersonate } from "./impersonation.js";
 export { isImpersonating } from "./impersonation-headers.js";
-export { endAt } from "./lifetime.js";
+export { endAt, endWhen } from "./lifetime.js";
 export { isLongRunning } from "./long-running.js";
 export { isTrue, pathSegments, requestInfo } from "./request-info.js";
 export { bytesResponse, errorResponse, JSON_TYPE, jsonText, NO_PAGE, statusResponse, textResponse, wantsPretty } from "./responses.js";

@@ -4,15 +4,34 @@ import type { ApiResponse, ByteSink, StreamHandlers } from "./types.js";
 /** Longest delay of one timer. Ours: Node's timers are limited to 24 days, and the wall clock may be changed meanwhile. */
 const WAIT_MS_MAX = 3_600_000;
 
+/** Calls `end` once, perhaps at once. Returns what cancels that. */
+type Ending = (end: () => void) => () => void;
+
 /** Ends a streamed response when its credential expires: a watch must not outlive a certificate by hours. */
 export function endAt(response: ApiResponse, untilMs: number | undefined, clock: Pick<Clock, "wallMs" | "after">): ApiResponse {
-  if (response.kind !== "stream" || untilMs === undefined) return response;
+  if (untilMs === undefined) return response;
+  return endWhen(response, (end) => {
+    let timer: Timer | undefined;
+    const look = (): void => {
+      const leftMs = untilMs - clock.wallMs();
+      // The millisecond after the last one that is valid.
+      if (leftMs >= 0) timer = clock.after(Math.min(leftMs + 1, WAIT_MS_MAX), look);
+      else end();
+    };
+    look();
+    return () => timer?.cancel();
+  });
+}
+
+/** Ends a streamed response from outside: its source is closed, and the client sees a regular end. */
+export function endWhen(response: ApiResponse, ending: Ending): ApiResponse {
+  if (response.kind !== "stream") return response;
   return {
     ...response,
     start: (sink) => {
       const limited = new LimitedSink(sink);
       const handlers = response.start(limited);
-      limited.limit(handlers, untilMs, clock);
+      limited.limit(handlers, ending);
       return {
         drained: () => handlers.drained(),
         closed: () => {
@@ -23,10 +42,10 @@ export function endAt(response: ApiResponse, untilMs: number | undefined, clock:
   };
 }
 
-/** Has no `share`, because in-process clients have no credentials that expire. */
+/** Has no `share`, because in-process clients have no credentials that expire, and other servers send bytes. */
 class LimitedSink implements ByteSink {
   readonly #sink: ByteSink;
-  #timer: Timer | undefined;
+  #cancel: (() => void) | undefined;
   #isOver = false;
   constructor(sink: ByteSink) {
     this.#sink = sink;
@@ -44,19 +63,15 @@ class LimitedSink implements ByteSink {
   finish(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
-    this.#timer?.cancel();
+    this.#cancel?.();
     return true;
   }
-  limit(handlers: StreamHandlers, untilMs: number, clock: Pick<Clock, "wallMs" | "after">): void {
+  limit(handlers: StreamHandlers, ending: Ending): void {
     if (this.#isOver) return;
-    const leftMs = untilMs - clock.wallMs();
-    if (leftMs >= 0) {
-      // The millisecond after the last one that is valid.
-      this.#timer = clock.after(Math.min(leftMs + 1, WAIT_MS_MAX), () => this.limit(handlers, untilMs, clock));
-      return;
-    }
-    this.finish();
-    handlers.closed();
-    this.#sink.end();
+    this.#cancel = ending(() => {
+      if (!this.finish()) return;
+      handlers.closed();
+      this.#sink.end();
+    });
   }
 }

@@ -2,7 +2,7 @@ import { equalJson, type GroupResource, type JsonObject, type KubeObject, Status
 import { ownersAfterUpdate } from "../../../kube/patch/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { deleteObject, type Registry, storedObjects, type Target, type Writer } from "../registry/index.js";
-import { type CustomRules, customRow, type ResourceRow, type ResourceTable, type ServedVersion } from "../resources/index.js";
+import { type CustomRules, customRow, type ResourceRow, type ResourceTable, Retirement, type ServedVersion } from "../resources/index.js";
 import type { CachedObject, Cacher } from "../storage/index.js";
 import {
   acceptedNames,
@@ -47,7 +47,9 @@ interface Known {
   readonly shape: string;
   readonly isTerminating: boolean;
   readonly revision: number;
-  readonly served: { readonly row: ResourceRow; readonly retire: () => void } | undefined;
+  readonly row: ResourceRow | undefined;
+  /** Lasts as long as the shape: watches go on while the definition is terminating, and see its objects go. */
+  readonly retirement: Retirement;
 }
 
 /**
@@ -115,8 +117,8 @@ export class Definitions {
     const shape = JSON.stringify([crd.metadata.uid, crd.metadata.generation, acceptedNames(crd), definition === undefined]);
     const signature = `${shape} ${definition?.isTerminating}`;
     const isTerminating = isTrue(crd, "Terminating");
-    const served =
-      old?.signature === signature ? old.served : definition === undefined ? undefined : customRow(definition, this.#parts.rules);
+    const retirement = old?.shape === shape ? old.retirement : new Retirement();
+    const row = old?.signature === signature ? old.row : definition && customRow(definition, this.#parts.rules, retirement);
     this.#known.set(name, {
       name,
       group: text(specOf(crd), "group"),
@@ -127,9 +129,11 @@ export class Definitions {
       shape,
       isTerminating,
       revision: object.revision,
-      served,
+      row,
+      retirement,
     });
-    if (old?.served !== served) this.#show(old, served, old?.shape === shape);
+    if (old?.row !== row) this.#show(old?.row, row);
+    if (old?.retirement !== retirement) old?.retirement.retire();
     this.#enqueue(name);
     if (JSON.stringify(old?.accepted) !== JSON.stringify(acceptedNames(crd))) this.#enqueueGroup(text(specOf(crd), "group"), name);
   }
@@ -138,9 +142,10 @@ export class Definitions {
     this.#known.delete(name);
     this.#waiting.delete(name);
     if (old === undefined) return;
-    this.#show(old, undefined, false);
+    const { row, retirement } = old;
+    this.#show(row, undefined);
+    retirement.retire();
     this.#enqueueGroup(old.group, name);
-    const row = old.served?.row;
     if (row) this.#parts.clock.after(SWEEP_MS, () => void this.#sweep(name, row).catch(() => undefined));
   }
   /**
@@ -154,16 +159,13 @@ export class Definitions {
     for (const object of [...cacher.below(row.stored?.prefix as string)])
       if (isGone()) await registry.store.delete(object.key, object.revision);
   }
-  #show(old: Known | undefined, served: Known["served"], sameShape: boolean): void {
+  #show(before: ResourceRow | undefined, after: ResourceRow | undefined): void {
     const { table } = this.#parts;
-    const before = old?.served?.row;
-    const after = served?.row;
     // A built-in kind of that name comes first.
     const isOurs = (row: ResourceRow): boolean => table.row(row.group, row.resource)?.custom !== undefined;
     if (before && (after === undefined || after.resource !== before.resource) && isOurs(before))
       table.delete(before.group, before.resource);
     if (after && (table.row(after.group, after.resource) === undefined || isOurs(after))) table.set(after);
-    if (!sameShape) old?.served?.retire();
   }
 
   // ---------------------------------------------------------------- the loops
@@ -230,7 +232,7 @@ export class Definitions {
   }
   async #cleanUp(crd: KubeObject): Promise<void> {
     const name = crd.metadata.name ?? "";
-    const row = this.#known.get(name)?.served?.row;
+    const row = this.#known.get(name)?.row;
     if (row === undefined || !isTrue(crd, "Established")) return this.#release(crd, NEVER);
     const tell = (condition: typeof COMPLETED): Promise<void> =>
       this.#write(name, (live) => (isSame(live, crd) ? { ...live, status: withCondition(statusOf(live), condition, this.#now()) } : live));

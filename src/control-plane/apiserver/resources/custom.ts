@@ -2,6 +2,7 @@ import type { Json, JsonObject, KubeObject } from "../../../kube/meta/index.js";
 import { CustomKind, type KindSchema, type Structural } from "../../../kube/schema/index.js";
 import { conversionOf, type Kinds } from "./custom-conversion.js";
 import { fieldLabels } from "./field-labels.js";
+import type { Retirement } from "./retirement.js";
 import { keep } from "./strategies.js";
 import type {
   AskConverter,
@@ -70,40 +71,25 @@ const TERMINATING_VERBS: readonly Verb[] = ["delete", "deletecollection", "get",
 const PART_VERBS: readonly Verb[] = ["get", "patch", "update"];
 
 let serial = 0;
-/**
- * Creates the row of a custom kind, and the function that retires it, which ends the watches of its objects. Returns undefined if no
- * version is served.
- */
-export function customRow(
-  definition: CustomDefinition,
-  rules: CustomRules,
-): { readonly row: ResourceRow; readonly retire: () => void } | undefined {
+/** Creates the row of a custom kind; undefined if no version is served. `retirement` ends the watches of its objects. */
+export function customRow(definition: CustomDefinition, rules: CustomRules, retirement: Retirement): ResourceRow | undefined {
   const kinds = new Map(definition.versions.map((version) => [version.name, kindOf(definition, version)]));
   const served = definition.versions.filter((v) => v.isServed);
   const stored = definition.versions.find((v) => v.isStored);
-  const listeners = new Set<() => void>();
   const views = new Map<string, ResourceRow>();
   const custom: CustomFacts = {
     serial: ++serial,
     views,
     stored: { group: definition.group, version: stored?.name ?? "", kind: definition.names.kind },
     shownVerbs: definition.isTerminating ? TERMINATING_VERBS : VERBS,
-    onRetired: (f) => {
-      listeners.add(f);
-      return () => listeners.delete(f);
-    },
+    onRetired: (f) => retirement.subscribe(f),
   };
   const versions = served.map((v) => servedVersion(definition, v, kinds));
   for (const version of definition.versions) views.set(version.name, viewOf({ definition, version, kinds, versions, rules, custom }));
   const main = views.get(stored?.name ?? "");
   if (main === undefined || served.length === 0) return undefined;
   for (const version of definition.versions) if (!version.isServed) views.delete(version.name);
-  return {
-    row: main,
-    retire: () => {
-      for (const f of [...listeners]) f();
-    },
-  };
+  return main;
 }
 
 function kindOf(definition: CustomDefinition, version: DefinedVersion): CustomKind {

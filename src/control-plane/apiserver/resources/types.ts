@@ -211,7 +211,7 @@ export interface CustomFacts {
   readonly stored: GroupVersionKind;
   /** Verbs that discovery tells of. */
   readonly shownVerbs: readonly Verb[];
-  /** `f` is called once, when the row is replaced or removed: its watches then end, and clients start new ones. */
+  /** `f` is called once the definition has another spec or other names, or is gone; at once if that is so. Watches then end. */
   onRetired(f: () => void): () => void;
 }
 export interface StoredAs {

@@ -22,6 +22,8 @@ export interface Api {
   readonly authorize?: (x: Exchange, verb: string) => Promise<void>;
   /** Absent: no faults can be aimed at clients. */
   readonly interceptor?: Interceptor | undefined;
+  /** Calls `taken` once an APIService sends this group and version to another server; at once if one does. Returns what unsubscribes. */
+  readonly onTakenOver?: (group: string, version: string, taken: () => void) => () => void;
 }
 /** The field managers of an object across a write, in the version of the request. */
 export interface Ownership {

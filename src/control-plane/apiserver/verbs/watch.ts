@@ -81,13 +81,14 @@ class Watch {
   #timers: Timer[] = [];
   readonly #unsubscribe: (() => void)[] = [];
   #over = false;
+  #isRetired = false;
   #sentRevision = 0;
   /** What was there when the watch began, then what happened since, as long as the client has not taken all of it. */
   #initial: readonly CachedObject[] = [];
   #initialAt = 0;
   #endDue = false;
   #endRevision = 0;
-  #behind: CacheChange[] | undefined = [];
+  #behind: CacheChange[] | undefined;
   #behindAt = 0;
   /** Only of a kind that a webhook converts. */
   readonly #gate: ConversionGate | undefined;
@@ -125,6 +126,7 @@ class Watch {
     };
     const handlers = { drained: () => this.#catchUp(), closed };
     this.#outlet?.begin();
+    if (!this.#over) this.#followKind();
     if (this.#over) return handlers;
     const missed = begin.kind === "after" ? cacher.changesAfter(begin.revision, prefix) : [];
     if (missed === undefined) {
@@ -138,8 +140,6 @@ class Watch {
     this.#behind = [...missed];
     const shown = cacher.revision;
     this.#unsubscribe.push(cacher.subscribe(prefix, this, filter.term));
-    const retired = this.#x.found.row.custom?.onRetired(() => this.#end());
-    if (retired) this.#unsubscribe.push(retired);
     const seconds = options.timeoutSeconds || WATCH_SECONDS_MIN * (1 + this.#x.api.registry.ids.below(1_000) / 1_000);
     this.#timers.push(clock.after(seconds * 1_000, () => this.#end()));
     if (options.bookmarks && seconds > LAST_BOOKMARK_SECONDS) {
@@ -149,6 +149,19 @@ class Watch {
     this.#endRevision = shown;
     this.#catchUp();
     return handlers;
+  }
+
+  /** The kind may have been replaced while the request waited: then the watch ends before it shows anything. */
+  #followKind(): void {
+    const { api, found } = this.#x;
+    const retire = (): void => this.#retire();
+    for (const stop of [found.row.custom?.onRetired(retire), api.onTakenOver?.(found.row.group, found.version.name, retire)])
+      if (stop !== undefined) this.#unsubscribe.push(stop);
+  }
+  /** The kind is no longer served like this. What happened before is still delivered: after a deletion, nobody could ask for it again. */
+  #retire(): void {
+    this.#isRetired = true;
+    if (this.#behind === undefined) this.#end();
   }
 
   /** Goes on until the client has enough to read: all at once would be cut for what it had no time to read. */
@@ -178,6 +191,7 @@ class Watch {
     }
     this.#behind = undefined;
     this.#initial = [];
+    if (this.#isRetired) this.#end();
   }
   /** What is shown next; of a change, both states are looked at. */
   #next(behind: readonly CacheChange[]): Steps {
@@ -222,7 +236,7 @@ class Watch {
   }
 
   change(change: CacheChange): void {
-    if (this.#over || change.revision <= this.#sentRevision) return;
+    if (this.#over || this.#isRetired || change.revision <= this.#sentRevision) return;
     if (this.#behind === undefined && this.#gate === undefined) return this.#tell(change);
     if (!change.key.startsWith(this.#view.prefix)) return;
     if (this.#behind === undefined) {
