@@ -54,7 +54,7 @@ async function beginning(x: Exchange, options: ListOptions): Promise<Begin> {
     return { kind: "after", revision: revision || x.api.cacher.revision };
   }
   if (revision === 0) {
-    if (asked === "") await x.api.cacher.current();
+    if (asked === "") await freshEnough(x, asked, revision);
     return { kind: "state" };
   }
   return { kind: "after", revision };
@@ -83,6 +83,8 @@ class Watch {
   #over = false;
   #isRetired = false;
   #sentRevision = 0;
+  /** Of the events that were sent. While the cache is filled anew, it has objects that are newer than its revision. */
+  #newestRevision = 0;
   /** What was there when the watch began, then what happened since, as long as the client has not taken all of it. */
   #initial: readonly CachedObject[] = [];
   #initialAt = 0;
@@ -257,6 +259,7 @@ class Watch {
   #send(event: ShownEvent, isInitial: boolean): void {
     if (this.#over) return;
     const { type, object, revision } = event;
+    if (revision > this.#newestRevision) this.#newestRevision = revision;
     this.#outlet?.announce(object.key, revision, type, isInitial);
     if (this.#share !== undefined && object.isJson) return this.#sent(this.#share(this.#toShare(event)));
     if (this.#needsColumns) {
@@ -274,8 +277,9 @@ class Watch {
   }
 
   #bookmark(metadata: { readonly annotations?: { [key: string]: string } }, revision = this.#x.api.cacher.revision): void {
-    // While initial objects are pending, the current revision would claim too much.
-    if (this.#behind !== undefined && metadata.annotations === undefined) return;
+    // While events are pending, the cache's revision would claim too much. On a master that lags, it would set the client back.
+    const isWrong = this.#behind !== undefined || revision < Math.max(this.#sentRevision, this.#newestRevision);
+    if (isWrong && metadata.annotations === undefined) return;
     this.#write(this.#view.bookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
   }
 

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { BOOKMARK_MS } from "../../../../src/control-plane/apiserver/verbs/limits.js";
+import { RESOURCES } from "../../../../src/kube/api/index.js";
+import { eachAlone, eventsTogether, oneByOne } from "../../../../src/kube/client/watch.js";
+import { MovableClock } from "../../../kit/movable-clock.js";
+import { openSecureApi } from "../../../kit/secure-api.js";
+
+const AHEAD = 50;
+
+test("a watch that begins ahead of the server gets no bookmark before the server is there", async () => {
+  const clock = new MovableClock();
+  const at = await openSecureApi({ clock });
+  try {
+    const client = at.as("root", ["system:masters"]);
+    const maps = client.resource(RESOURCES.configMaps, "default");
+    const start = Number((await maps.listAll()).resourceVersion) + AHEAD;
+    const query = { watch: true, allowWatchBookmarks: true, resourceVersion: String(start) };
+    const events = oneByOne(eventsTogether(eachAlone(await client.stream({ method: "GET", path: "/api/v1/secrets", query }))));
+    const first = events.next();
+    clock.advance(BOOKMARK_MS);
+    for (let i = 0; i < AHEAD; i++) await maps.create({ metadata: { name: `m${i}` } });
+    await maps.listAll();
+    clock.advance(BOOKMARK_MS);
+    const { value } = await first;
+    expect(value?.type).toBe("BOOKMARK");
+    expect(Number(value?.object.metadata.resourceVersion)).toBeGreaterThanOrEqual(start);
+    await events.return();
+  } finally {
+    await at.stop();
+  }
+});
