@@ -44,7 +44,8 @@ function schemaOf(apiVersion: string, kind: string, today: KindSchema): KindSche
 }
 
 const JSON_HEAD_BYTES = 512;
-const HEAD = /"(apiVersion|kind)":\s*"([^"\\]*)"/g;
+/** The first members, one after the other. Built-in kinds begin with these two; in a custom object, any field may have such members. */
+const HEAD = /[{,]\s*"(apiVersion|kind)":\s*"([^"\\]*)"\s*/gy;
 /** The version of a built-in kind that no table here has; undefined: it can be read. Custom kinds may have any. */
 export function unknownVersion(value: Bytes): string | undefined {
   if (isComplete(value)) return undefined;
@@ -57,9 +58,7 @@ export function unknownVersion(value: Bytes): string | undefined {
 }
 function headOf(value: Bytes): { readonly apiVersion?: string; readonly kind?: string } {
   const text = latin1(value.subarray(0, JSON_HEAD_BYTES));
-  // Both stand before the metadata, whose texts may say anything.
-  const end = text.indexOf('"metadata"');
-  return Object.fromEntries([...text.slice(0, end < 0 ? text.length : end).matchAll(HEAD)].map(([, name, said]) => [name, said]));
+  return Object.fromEntries([...text.matchAll(HEAD)].map(([, name, said]) => [name, said]));
 }
 let groups: ReadonlySet<string> | undefined;
 function builtinGroups(): ReadonlySet<string> {

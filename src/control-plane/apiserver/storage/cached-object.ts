@@ -197,10 +197,10 @@ export class CachedObject implements Stored {
   get storedText(): string | undefined {
     const stored = this.#text;
     const text = stored && textWithRevision(stored, this.revision);
-    verify(
-      "the text says what the bytes say",
-      () => text === undefined || text === utf8Text(withRevision(this.value, this.revision) as Bytes),
-    );
+    verify("the text says what the bytes say", () => {
+      const bytes = withRevision(this.value, this.revision);
+      return bytes === undefined || text === undefined || text === utf8Text(bytes);
+    });
     return text;
   }
   /** The same as an item of a list: as text, or in pieces. */

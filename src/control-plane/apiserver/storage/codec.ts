@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../../kube/meta/index.js";
 import { asBuffer, type Bytes, latin1 } from "../../../lib/base/index.js";
+import { headOf, metadataStart, uidEnd } from "./head.js";
 
 /**
  * The stored value is the JSON of the storage version's normal form, without its resourceVersion, which is the store's revision. The first
@@ -25,16 +26,9 @@ export const encryptedBy = (value: Bytes): string | undefined => ENCRYPTED.exec(
 export const COMPLETE = " ";
 export const isComplete = (value: Bytes): boolean => value[0] === 0x7b && value[value.length - 1] === 0x20;
 
-const METADATA_TEXT = '"metadata":{';
-const METADATA = Buffer.from(METADATA_TEXT);
-const UID_TEXT = '"uid":"';
-const UID = Buffer.from(UID_TEXT);
 const OPEN = Buffer.from("{");
-/** kind and apiVersion stand before metadata; names and the uid at its beginning: all of them are short. */
-const HEAD_BYTES_MAX = 2_048;
-const UID_BYTES = 37;
 
-/** The object's JSON as a client sees it, or undefined when the bytes were not written here and must be decoded. */
+/** The object's JSON as a client sees it, or undefined when the bytes have another beginning than ours and must be decoded. */
 export function withRevision(value: Bytes, revision: number): Bytes | undefined {
   const pieces = piecesFrom(value, revision, () => 0);
   return pieces && Buffer.concat(pieces);
@@ -43,33 +37,30 @@ export function withRevision(value: Bytes, revision: number): Bytes | undefined 
 export const textWithRevision = (text: string, revision: number): string | undefined => textFrom(text, revision, () => 0);
 /** The same as an item of a list: without kind and apiVersion. */
 export function itemText(text: string, revision: number): string | undefined {
-  const rest = textFrom(text, revision, (metadata) => metadata);
+  const rest = textFrom(text, revision, metadataStart);
   return rest && `{${rest}`;
 }
-function textFrom(text: string, revision: number, begin: (metadata: number) => number): string | undefined {
-  const metadata = text.indexOf(METADATA_TEXT);
-  const uid = metadata < 0 ? -1 : text.indexOf(UID_TEXT, metadata);
-  if (uid < 0 || uid + UID_TEXT.length > HEAD_BYTES_MAX) return undefined;
-  const after = uid + UID_TEXT.length + UID_BYTES;
-  return `${text.slice(begin(metadata), after)},"resourceVersion":"${revision}"${text.slice(after, -COMPLETE.length)}`;
+type Begin = (head: string) => number | undefined;
+function textFrom(text: string, revision: number, begin: Begin): string | undefined {
+  const after = uidEnd(text);
+  if (after === undefined) return undefined;
+  return `${text.slice(begin(text), after)},"resourceVersion":"${revision}"${text.slice(after, -COMPLETE.length)}`;
 }
 /**
  * Like `withRevision`, but for an item of a list: without kind and apiVersion, and in pieces, so that building the list copies each byte
  * only once.
  */
 export function itemPieces(value: Bytes, revision: number): readonly Bytes[] | undefined {
-  const pieces = piecesFrom(value, revision, (metadata) => metadata);
+  const pieces = piecesFrom(value, revision, metadataStart);
   return pieces && [OPEN, ...pieces];
 }
-function piecesFrom(value: Bytes, revision: number, begin: (metadata: number) => number): readonly Bytes[] | undefined {
+function piecesFrom(value: Bytes, revision: number, begin: Begin): readonly Bytes[] | undefined {
   const bytes = asBuffer(value);
-  const head = bytes.subarray(0, HEAD_BYTES_MAX);
-  const metadata = head.indexOf(METADATA);
-  const uid = metadata < 0 ? -1 : head.indexOf(UID, metadata);
-  if (uid < 0) return undefined;
-  const after = uid + UID.length + UID_BYTES;
+  const head = headOf(value);
+  const after = uidEnd(head);
+  if (after === undefined) return undefined;
   return [
-    bytes.subarray(begin(metadata), after),
+    bytes.subarray(begin(head), after),
     Buffer.from(`,"resourceVersion":"${revision}"`),
     bytes.subarray(after, isComplete(value) ? value.length - COMPLETE.length : value.length),
   ];

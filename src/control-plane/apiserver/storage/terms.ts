@@ -1,4 +1,5 @@
 import type { CachedObject } from "./cached-object.js";
+import { headOf, labelsIn } from "./head.js";
 
 /** The value cannot be told without decoding the object, so it may be any. */
 export const UNKNOWN = Symbol("unknown");
@@ -27,19 +28,21 @@ export function labelTerm(key: string, value: string): Term {
   return { facet: { id: field, read: ({ searchable: json }) => (json === undefined ? UNKNOWN : labelIn(json, field)) }, value };
 }
 
-// The searches rely on the stored form: no blanks, and metadata first. A quotation mark within a text has a backslash before it.
 type Json = string | Buffer;
 const LABELS = '"labels":{';
 const NODE_NAME = '"nodeName":"';
 
-/** Valid labels need no escapes and have no braces. An object without labels may be given those of its template. */
+/** A search only proves that there are no labels at all: those that it finds may be a template's, or any field of a custom object. */
 function labelIn(json: Json, field: string): Found {
-  const from = json.indexOf(LABELS);
-  const labels = from < 0 ? "" : textUpTo("}", json, from);
+  const labels = labelsIn(typeof json === "string" ? json : headOf(json));
+  if (labels === undefined) return json.includes(LABELS) ? UNKNOWN : undefined;
   const at = labels.indexOf(field);
   return at < 0 ? undefined : textUpTo('"', labels, at + field.length);
 }
-/** A label or an annotation may have that name too. */
+/**
+ * Wherever `spec` stands, its node is among the members of that name: so if there is just one, the object has this node or none. Walking to
+ * `spec` would mean reading all of managedFields.
+ */
 function nodeIn(json: Json): Found {
   const at = json.indexOf(NODE_NAME);
   if (at < 0) return undefined;
