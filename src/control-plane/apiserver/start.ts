@@ -49,7 +49,7 @@ import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.
 import { ApiServer, type PathHandler } from "./server.js";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.js";
 import { adopt, type SteppingAside, steppingAside } from "./stepping-aside.js";
-import { Cacher, Compactor, ObjectStore, type StoreCalls } from "./storage/index.js";
+import { Cacher, Compactor, isDeadline, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
 import { Tracer, type TracingConfig } from "./tracing/index.js";
@@ -307,7 +307,8 @@ async function fill(cacher: Cacher, { clock, log }: ApiServerOptions, life: Life
 }
 function whatIsAway(error: unknown): readonly [what: string, why: string] {
   if (error instanceof KeysAway) return [WAITS, error.why];
-  if (isUnavailable(error)) return ["the API waits for the store", error.message];
+  if (isUnavailable(error) || isDeadline(error)) return ["the API waits for the store", error.message];
+  if (error instanceof RevisionCompacted) return ["the API reads the store again", "it was compacted meanwhile"];
   throw error;
 }
 

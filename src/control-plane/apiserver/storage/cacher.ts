@@ -268,9 +268,9 @@ export class Cacher {
    */
   async #fill(at: number, span: Span, isWanted = (): boolean => true): Promise<number> {
     let revision = at;
-    for await (const page of pagesOf(this.#store, span, at)) {
+    for await (const page of pagesOf(this.#store, span, at, { isPatient: true })) {
       revision = page.revision;
-      if (!isWanted()) break;
+      if (this.#stopped || !isWanted()) break;
       this.#replace(page.items, page.span);
     }
     return revision;
@@ -404,6 +404,7 @@ export class Cacher {
 
   /** The store compacted its history while the watch was broken: read everything again, and make watchers start again. */
   #refill(): void {
+    if (this.#stopped) return;
     this.#log.warn("cache fell behind the compaction, reloading it");
     this.#cancelLate();
     this.#fill(0, spanOf(ROOT)).then(

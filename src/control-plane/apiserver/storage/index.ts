@@ -4,10 +4,12 @@ export { atRevision, COMPLETE, encryptedBy, formatOf, isComplete, withoutRevisio
 export { Compactor } from "./compactor.js";
 export { decodeAhead } from "./decode-ahead.js";
 export { type Sought, sought } from "./differences.js";
-export { RevisionCompacted, RevisionInFuture } from "./errors.js";
+export { isDeadline, RevisionCompacted, RevisionInFuture } from "./errors.js";
 export { deepFreeze, type Encoded } from "./handover.js";
 export type { CacheChange } from "./history.js";
+export { spanOf } from "./keys.js";
 export { CREATED_TOGETHER_MAX } from "./limits.js";
+export { pagesOf } from "./pages.js";
 export { prefixedStore } from "./prefixed.js";
 export type { Snapshot } from "./snapshot.js";
 export { type Made, ObjectStore, type WriteOptions } from "./store.js";

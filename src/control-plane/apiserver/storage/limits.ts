@@ -1,5 +1,13 @@
-/** Keys read from the store at a time when a cache fills; bounds the store's response. */
-export const FILL_PAGE_KEYS = 1_000;
+/** Keys read from the store at a time: while their size is unknown, and at most. Ours. */
+export const PAGE_KEYS_FIRST = 16;
+export const PAGE_KEYS_MAX = 1_000;
+/** Bytes that a page is sized for: at first, and after several timeouts. Ours: the first take a third of a call's time at 10 Mbit/s. */
+export const PAGE_BYTES_MAX = 4 * 1024 * 1024;
+export const PAGE_BYTES_MIN = 64 * 1024;
+/** A page has at most so many times the keys of the one before, and a timeout divides its bytes by as much. */
+export const PAGE_GROWTH = 8;
+/** After a timeout, the cache gives a single object the time of so many calls: enough for the largest at 250 kbit/s. */
+export const PAGE_PATIENCE = 6;
 /** Values up to this size are kept as text on V8's heap. Larger ones have a buffer of their own, which young collections need not copy. Ours. */
 export const TEXT_BYTES_MAX = 16 * 1024;
 /** A larger object is decoded anew when it is read after some time. Ours: most pods take a tenth. */

@@ -71,7 +71,7 @@ export class ObjectStore {
   /** Keys in [from, to), by default those of the prefix, at a revision (0: now); rejects with RevisionCompacted or RevisionInFuture. */
   async page(
     prefix: string,
-    options: { readonly from?: string; readonly to?: string; readonly revision?: number; readonly limit: number },
+    options: { readonly from?: string; readonly to?: string; readonly revision?: number; readonly limit: number; readonly callMs?: number },
   ): Promise<Page> {
     const began = this.clock.monotonicMs();
     const request = {
@@ -80,7 +80,8 @@ export class ObjectStore {
       revision: options.revision ?? 0,
       limit: options.limit,
     };
-    const r = await this.etcd.range(this.#context(), rangeRequest(request)).catch(asRevisionError);
+    const context = { deadlineMonotonicMs: began + (options.callMs ?? this.callMs) };
+    const r = await this.etcd.range(context, rangeRequest(request)).catch(asRevisionError);
     this.times.observe("list", prefix, this.clock.monotonicMs() - began);
     return { items: r.kvs.map(stored), revision: options.revision || r.header.revision, more: r.more, count: r.count };
   }

@@ -3,7 +3,16 @@ import { TimeSlicer } from "../../../lib/host/index.js";
 import { type ApiResponse, type Headers, wantsPretty } from "../chain/index.js";
 import { printerOf } from "../printers/index.js";
 import { convertedAhead, fromStored, prefixOf, showsStored, storedObjects } from "../registry/index.js";
-import { CachedObject, decodeAhead, RevisionCompacted, RevisionInFuture, type Snapshot, type Stored } from "../storage/index.js";
+import {
+  CachedObject,
+  decodeAhead,
+  pagesOf,
+  RevisionCompacted,
+  RevisionInFuture,
+  type Snapshot,
+  type Stored,
+  spanOf,
+} from "../storage/index.js";
 import { convertAhead, isConverted } from "./ahead.js";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 import { type Exchange, targetOf } from "./exchange.js";
@@ -200,15 +209,12 @@ async function atRevision(x: Exchange, scan: Scan & { readonly revision: number 
   return snapshot === undefined ? fromStore(x, scan) : fromCache(x, scan, revision, snapshot);
 }
 
-const PAGE_KEYS = 500;
 async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }): Promise<Listed> {
   const items: CachedObject[] = [];
-  let { from, revision } = scan;
-  for (;;) {
-    const wanted = scan.limit > 0 && scan.filter.all ? scan.limit - items.length : PAGE_KEYS;
-    const got = await storePage(x, { prefix: scan.prefix, revision }, from, wanted);
+  let { revision } = scan;
+  for await (const got of storePages(x, scan)) {
     // The first page decides the revision of the others.
-    revision ||= got.revision;
+    revision = got.revision;
     const found = got.items.map((stored) => cachedOr(x, stored));
     const asked = scan.filter.all ? undefined : convertedAhead(x.found.row, found);
     if (asked !== undefined) await asked;
@@ -220,22 +226,20 @@ async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }
         return page(items, more ? `${item.key}\0` : undefined, revision, scan, got.count - (i + 1));
       }
     }
-    const last = found.at(-1);
-    if (!got.more || !last) return page(items, undefined, revision, scan, 0);
-    from = `${last.key}\0`;
   }
+  return page(items, undefined, revision, scan, 0);
 }
 /** The cache's object, which may be decoded already, if it has this revision. */
 function cachedOr(x: Exchange, stored: Stored): CachedObject {
   const cached = x.api.cacher.get(stored.key);
   return cached?.revision === stored.revision ? cached : new CachedObject(stored);
 }
-async function storePage(x: Exchange, scan: { readonly prefix: string; readonly revision: number }, from: string, limit: number) {
+async function* storePages({ api }: Exchange, { prefix, from, revision, limit, filter }: Scan & { readonly revision: number }) {
+  const how = { prefix, like: api.cacher.amount(prefix), ...(limit > 0 && filter.all ? { keysMax: limit } : {}) };
   try {
-    return await x.api.registry.store.page(scan.prefix, { from, revision: scan.revision, limit });
+    yield* pagesOf(api.registry.store, { from, to: spanOf(prefix).to }, revision, how);
   } catch (error) {
-    if (error instanceof RevisionInFuture) throw tooLarge(scan.revision, x.api.cacher.revision);
-    throw error;
+    throw error instanceof RevisionInFuture ? tooLarge(revision, api.cacher.revision) : error;
   }
 }
 const LIST_EXPIRED = "The resourceVersion for the provided list is too old.";

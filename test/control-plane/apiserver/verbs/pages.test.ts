@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
+import { HISTORY_CHANGES_MAX, NEWS_CHANGES_MAX, PAGE_KEYS_MAX } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { encodeContinue } from "../../../../src/control-plane/apiserver/verbs/continue-token.js";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import type { ApiObject, RestClient } from "../../../../src/kube/client/index.js";
@@ -86,7 +86,7 @@ describe("the pages of a list", () => {
 
   test("show one revision after the token of a 410 too, although a selector reads several pages of the store", async () => {
     const { path, maps } = await newMaps();
-    await Promise.all(Array.from({ length: 501 }, (_, i) => maps.create({ metadata: { name: `m${i}` } })));
+    await Promise.all(Array.from({ length: PAGE_KEYS_MAX + 1 }, (_, i) => maps.create({ metadata: { name: `m${i}` } })));
     const { range } = at.etcd;
     const spy = vi.spyOn(at.etcd, "range").mockImplementation(async (context, request) => {
       const result = await range(context, request);
