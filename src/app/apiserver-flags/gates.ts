@@ -58,13 +58,33 @@ const namesIn = (text: string): readonly string[] =>
     .split(" ")
     .filter((name) => name !== "");
 
-/** Why a gate cannot have this value; undefined if it has it anyway. `isOn` undefined: the value is no boolean. */
-export function gateFault(gate: string, isOn: boolean | undefined): string | undefined {
+/** A gate or an API that is set to another value than it has here. */
+export type Switch =
+  | { readonly kind: "unchanged" }
+  /** It asks for more than there is. Whatever uses that fails by itself, and the rest works. */
+  | { readonly kind: "missing"; readonly what: string }
+  | { readonly kind: "refused"; readonly why: string };
+
+/** Gates that are off here, and whose purpose is to restrict: without them the server would allow more than was asked for. */
+export const RESTRICTING_GATES: ReadonlyMap<string, string> = new Map([
+  ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
+]);
+/** They stand for many. Those among them that restrict need a configuration too, which is refused. */
+const GROUPS: ReadonlyMap<string, string> = new Map([
+  ["AllAlpha", "alpha gates"],
+  ["AllBeta", "beta gates that are off by default"],
+]);
+
+/** Switching a gate off is refused, since that may be meant to close something. `isOn` undefined: the value is no boolean. */
+export function gateSwitch(gate: string, isOn: boolean | undefined): Switch {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
-  // Either value of AllBeta changes something: some beta gates are off.
-  if (name === "AllBeta") return "gates cannot be switched, and beta gates differ in their defaults";
+  const refused = (why: string): Switch => ({ kind: "refused", why });
   const byDefault = namesIn(ON).includes(name);
-  if (!byDefault && name !== "AllAlpha" && !namesIn(OFF).includes(name)) return `unrecognized feature gate: ${name}`;
-  if (isOn === undefined) return `write ${name}=true or ${name}=false`;
-  return isOn === byDefault ? undefined : `gates cannot be switched, and ${name} is ${byDefault ? "on" : "off"}, as by default in 1.36`;
+  if (!byDefault && !GROUPS.has(name) && !namesIn(OFF).includes(name)) return refused(`unrecognized feature gate: ${name}`);
+  if (isOn === undefined) return refused(`write ${name}=true or ${name}=false`);
+  if (name === "AllBeta" && !isOn) return refused("gates cannot be switched off, and most beta gates are on");
+  if (isOn === byDefault) return { kind: "unchanged" };
+  if (!isOn) return refused(`gates cannot be switched off, and ${name} is on, as by default in 1.36`);
+  const lost = RESTRICTING_GATES.get(name);
+  return lost === undefined ? { kind: "missing", what: GROUPS.get(name) ?? name } : refused(`${name} is off, so ${lost}`);
 }

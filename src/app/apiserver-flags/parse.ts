@@ -1,7 +1,7 @@
 import { parseIp } from "../../lib/base/ip/index.js";
 import { parseGoDuration } from "../cluster/index.js";
 import { FlagError } from "./error.js";
-import { gateFault } from "./gates.js";
+import { gateSwitch, type Switch } from "./gates.js";
 import { FLAGS, type FlagRow, type FlagType } from "./table.js";
 
 /** The flags that have an effect: no other can be read. */
@@ -105,12 +105,26 @@ function check(name: string, row: FlagRow, values: readonly string[]): void {
       throw new FlagError(`--${name}=${value} is not supported: ${row.text}`);
 }
 
-function checkGates(lists: readonly string[]): void {
-  for (const entry of lists.flatMap((list) => list.split(",")).filter((one) => one !== "")) {
-    const [name = "", value = ""] = entry.split("=").map((part) => part.trim());
-    const fault = gateFault(name, readBoolean(value));
-    if (fault !== undefined) throw new FlagError(`--feature-gates=${entry}: ${fault}`);
-  }
+/** What the entries "NAME=VALUE" of a flag ask for that there is not. Throws FlagError for one that is refused. */
+export function missingOf(
+  flag: FlagName,
+  entries: readonly string[],
+  switchOf: (name: string, value: string) => Switch,
+): readonly string[] {
+  const missing = entries
+    .filter((entry) => entry !== "")
+    .flatMap((entry) => {
+      const [name = "", value = ""] = entry.split("=").map((part) => part.trim());
+      const found = switchOf(name, value);
+      if (found.kind === "refused") throw new FlagError(`--${flag}=${entry}: ${found.why}`);
+      return found.kind === "missing" ? [found.what] : [];
+    });
+  return [...new Set(missing)];
+}
+/** The gates that are switched on in vain. */
+export function missingGates(flags: Flags): readonly string[] {
+  const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
+  return missingOf("feature-gates", entries, (name, value) => gateSwitch(name, readBoolean(value)));
 }
 
 /** Reads arguments as pflag does. Throws FlagError. */
@@ -128,6 +142,7 @@ export function parseFlags(args: readonly string[]): Flags {
     isOn: (name) => readBoolean(text(name)) === true,
     notes: rows.filter(({ row }) => row.fate === "accepted").map(({ name, row }) => ({ flag: `--${name}`, instead: row.text })),
   };
-  checkGates(flags.list("feature-gates"));
+  // For its refusals.
+  missingGates(flags);
   return flags;
 }

@@ -42,7 +42,10 @@ export const FLAGS = {
   "emulated-version": refused("strings", ONE_RELEASE, "", "1.36", "kube=1.36"),
   "emulation-forward-compatible": accepted("bool", NO_EMULATION),
   "external-hostname": effect("string", "the host name in discovery documents"),
-  "feature-gates": effect("stringArray", "gates may be set to their defaults in 1.36; any other value is refused"),
+  "feature-gates": effect(
+    "stringArray",
+    "gates keep their defaults of 1.36: switching one on logs a warning, switching one off is refused",
+  ),
   "goaway-chance": accepted("float", "connections are not closed at random"),
   "livez-grace-period": accepted("duration", "/livez fails until the server has started"),
   "max-mutating-requests-inflight": accepted("int", SEATS),
@@ -181,7 +184,7 @@ export const FLAGS = {
   "authorization-webhook-version": effect("string", "the version of its SubjectAccessReviews: v1 or v1beta1", "v1beta1"),
 
   // API enablement, egress selector, traces
-  "runtime-config": effect("strings", "entries that leave the served APIs as they are in 1.36 are accepted; any other is refused"),
+  "runtime-config": effect("strings", "the default APIs of 1.36 are served: asking for more logs a warning, switching one off is refused"),
   "egress-selector-config-file": refused("string", "the server connects to nodes and webhooks directly", ""),
   "tracing-config-file": effect("string", "a TracingConfiguration"),
 

@@ -1,12 +1,18 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { FLAGS, type FlagRow, helpText, parseFlags, splitCsv } from "../../../src/app/apiserver-flags/index.js";
-import { checkRuntimeConfig, nodePortsOf, serviceCidrsOf } from "../../../src/app/master/kube-apiserver/serving.js";
+import { FLAGS, type FlagRow, helpText, parseFlags, RESTRICTING_GATES, splitCsv } from "../../../src/app/apiserver-flags/index.js";
+import { checkSwitches, nodePortsOf, serviceCidrsOf } from "../../../src/app/master/kube-apiserver/serving.js";
 
 const SAMPLES = { bool: "true", string: "x", int: "7", float: "0.5", duration: "1m30s", ip: "127.0.0.1", strings: "a,b", stringArray: "a" };
 const ROWS = Object.entries<FlagRow>(FLAGS);
 const rowsThat = (fate: FlagRow["fate"]) => ROWS.filter(([, row]) => row.fate === fate);
+
+function warningsOf(flags: ReturnType<typeof parseFlags>): readonly unknown[] {
+  const warnings: unknown[] = [];
+  checkSwitches(flags, { warn: (_text, fields) => void warnings.push(fields) });
+  return warnings;
+}
 
 describe("every row of the table", () => {
   const folder = "src/app/master/kube-apiserver";
@@ -76,15 +82,19 @@ test.each([
   ["--allow-privileged true", "does not take any arguments"],
   ["-- --help", "does not take any arguments"],
   ["--feature-gates=WatchList=false", "WatchList is on"],
-  ["--feature-gates=kube:CBORServingAndStorage=true", "CBORServingAndStorage is off"],
-  ["--feature-gates=AllAlpha=true", "AllAlpha is off"],
+  ["--feature-gates=kube:AllowServiceExternalIPs=false", "AllowServiceExternalIPs is on"],
+  ["--feature-gates=AllBeta=false", "most beta gates are on"],
+  ...[...RESTRICTING_GATES].map(([gate, why]) => [`--feature-gates=HPAScaleToZero=true,${gate}=true`, why]),
   ["--feature-gates=Nothing=true", "unrecognized feature gate: Nothing"],
   ["--feature-gates=WatchList", "write WatchList=true"],
-  ["--runtime-config=api/all=true", "is not supported"],
+  ["--runtime-config=api/all=false", "is not supported"],
+  ["--runtime-config=api/ga=false", "is not supported"],
+  ["--runtime-config=api/all=true,batch/v1/cronjobs=false", "is not supported"],
   ["--runtime-config=batch/v1=false", "is not supported"],
   ["--runtime-config=apps/v1/deployments=false", "is not supported"],
   ["--runtime-config=v1=false", "is not supported"],
-  ["--runtime-config=resource.k8s.io/v1beta1", "is not supported"],
+  ["--runtime-config=batch", "write GROUP/VERSION"],
+  ["--runtime-config=api/all=maybe", "write api/all=true"],
   ["--service-cluster-ip-range=fd00::/112", "write an IPv4 range"],
   ["--service-cluster-ip-range=10.0.0.0/30", "at least 8 addresses"],
   ["--service-cluster-ip-range=10.0.0.0/24,10.1.0.0/24", "an IPv6 range after it"],
@@ -93,8 +103,20 @@ test.each([
 ])("%s is refused", (line, why) => {
   expect(() => {
     const flags = parseFlags(line.split(" "));
-    for (const check of [checkRuntimeConfig, serviceCidrsOf, nodePortsOf]) check(flags);
+    for (const check of [warningsOf, serviceCidrsOf, nodePortsOf]) check(flags);
   }).toThrow(why);
+});
+
+test.each([
+  ["--runtime-config=api/all=true", { apis: "alpha and beta APIs" }],
+  ["--runtime-config=api/beta=true,v1=true,resource.k8s.io/v1beta1", { apis: "beta APIs, resource.k8s.io/v1beta1" }],
+  ["--feature-gates=AllAlpha=true,WatchList=true,kube:HPAScaleToZero=true", { gates: "alpha gates, HPAScaleToZero" }],
+  [
+    "--feature-gates=ClusterTrustBundle=true --runtime-config=certificates.k8s.io/v1beta1/clustertrustbundles=true",
+    { apis: "certificates.k8s.io/v1beta1/clustertrustbundles", gates: "ClusterTrustBundle" },
+  ],
+])("%s starts with one warning", (line, named) => {
+  expect(warningsOf(parseFlags(line.split(" ")))).toEqual([named]);
 });
 
 test("gates and APIs may be set to what they are; ranges are read as Kubernetes does", () => {
@@ -104,6 +126,6 @@ test("gates and APIs may be set to what they are; ranges are read as Kubernetes 
     "--service-cluster-ip-range=10.0.0.1/24,fd00::1/112",
     "--service-node-port-range=100+10",
   ]);
-  checkRuntimeConfig(flags);
+  expect(warningsOf(flags)).toEqual([]);
   expect([serviceCidrsOf(flags), nodePortsOf(flags)]).toEqual([["10.0.0.0/24", "fd00::/112"], { from: 100, to: 110 }]);
 });

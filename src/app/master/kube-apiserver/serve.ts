@@ -18,7 +18,7 @@ import { privilegedClient, standaloneControllers } from "../loops/index.js";
 import { STORE_WAIT_MS_MAX, untilStoreAnswers } from "../store-wait.js";
 import { authenticationOf } from "./authentication.js";
 import { admissionFrom, auditorOf, authorizersOf } from "./policy.js";
-import { addressesOf, checkRuntimeConfig, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";
+import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";
 import { between, blame, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
 
 type Parts = Pick<Host, "clock" | "log" | "random">;
@@ -78,7 +78,7 @@ function filesOf(flags: Flags): ReturnType<typeof readFiles> {
 
 /** Reads and checks all that the flags name. The first file is written only after that. */
 function configure(flags: Flags, host: Parts) {
-  checkRuntimeConfig(flags);
+  checkSwitches(flags, host.log);
   const files = filesOf(flags);
   const addresses = addressesOf(flags);
   const authentication = authenticationOf(flags, files.authentication?.value);

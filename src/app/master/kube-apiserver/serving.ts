@@ -3,10 +3,11 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { type Advertised, type ApiServerOptions, apiAddressIn, builtinRows } from "../../../control-plane/apiserver/index.js";
 import { formatIp, isV6, masked, parseCidr } from "../../../lib/base/ip/index.js";
+import type { Log } from "../../../lib/host/index.js";
 import { CIPHER_SUITES, opensslCiphers } from "../../../lib/host/index.js";
 import { hostPort } from "../../../lib/http/index.js";
 import { selfSigned } from "../../../lib/pki/index.js";
-import { FlagError, type Flags, readBoolean } from "../../apiserver-flags/index.js";
+import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switch } from "../../apiserver-flags/index.js";
 import { replaceFile } from "../../cluster/index.js";
 import { advertisedBy, identityOf } from "../api.js";
 import { between, blame, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
@@ -99,14 +100,16 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
   return () => readPair(certFile, keyFile);
 }
 
-/** The values of these keys that change nothing: all stable versions are served, and no other. */
-const LEVELS: ReadonlyMap<string, boolean> = new Map([
-  ["api/ga", true],
-  ["api/beta", false],
-  ["api/alpha", false],
+/** Keys that stand for many APIs, with what each value means here: all stable versions are served, and no other. */
+const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missing?: string }> = new Map([
+  ["api/all", { hasServed: true, missing: "alpha and beta APIs" }],
+  ["api/ga", { hasServed: true }],
+  ["api/beta", { hasServed: false, missing: "beta APIs" }],
+  ["api/alpha", { hasServed: false, missing: "alpha APIs" }],
 ]);
-/** Refuses every entry of --runtime-config that would change what is served. */
-export function checkRuntimeConfig(flags: Flags): void {
+const API_KEY = /^[^/]*\/v\d+((alpha|beta)\d+)?(\/[a-z0-9]+)?$/;
+/** The APIs that --runtime-config asks for in vain. Switching one off is refused, since that may be meant to close it. */
+function missingApis(flags: Flags): readonly string[] {
   const served = new Set(
     builtinRows.flatMap(({ group, resource, versions }) =>
       versions.flatMap(({ name }) =>
@@ -114,11 +117,20 @@ export function checkRuntimeConfig(flags: Flags): void {
       ),
     ),
   );
-  for (const entry of flags.list("runtime-config").filter((one) => one !== "")) {
-    const [key = "", value = ""] = entry.split("=").map((part) => part.trim());
+  return missingOf("runtime-config", flags.list("runtime-config"), (key, value): Switch => {
     const isOn = readBoolean(value || "true");
-    if (isOn === undefined) throw new FlagError(`--runtime-config=${entry}: write ${key}=true or ${key}=false`);
-    if (key === "api/all" || isOn !== (LEVELS.get(key) ?? served.has(key)))
-      throw new FlagError(`--runtime-config=${entry} is not supported: exactly the APIs that are on by default in 1.36 are served`);
-  }
+    if (isOn === undefined) return { kind: "refused", why: `write ${key}=true or ${key}=false` };
+    const { hasServed, missing } = LEVELS.get(key) ?? (served.has(key) ? { hasServed: true } : { hasServed: false, missing: key });
+    if (!isOn && hasServed) return { kind: "refused", why: "switching off an API that is on by default in 1.36 is not supported" };
+    if (!isOn || missing === undefined) return { kind: "unchanged" };
+    if (LEVELS.has(key) || API_KEY.test(key)) return { kind: "missing", what: missing };
+    return { kind: "refused", why: "write GROUP/VERSION, GROUP/VERSION/RESOURCE or api/all" };
+  });
+}
+/** Logs one warning for all APIs and gates that the flags ask for and that are not there. Throws FlagError for what is refused. */
+export function checkSwitches(flags: Flags, log: Pick<Log, "warn">): void {
+  const lists = Object.entries({ apis: missingApis(flags), gates: missingGates(flags) }).filter(([, names]) => names.length > 0);
+  if (lists.length === 0) return;
+  const named = Object.fromEntries(lists.map(([field, names]) => [field, names.join(", ")]));
+  log.warn("not served, although the flags ask for it: only the default APIs and feature gates of 1.36 exist", named);
 }
