@@ -117,7 +117,7 @@ export class Definitions {
     const shape = JSON.stringify([crd.metadata.uid, crd.metadata.generation, acceptedNames(crd), definition === undefined]);
     const signature = `${shape} ${definition?.isTerminating}`;
     const isTerminating = isTrue(crd, "Terminating");
-    const retirement = old?.shape === shape ? old.retirement : new Retirement();
+    const retirement = old?.shape === shape ? old.retirement : new Retirement(object.revision);
     const row = old?.signature === signature ? old.row : definition && customRow(definition, this.#parts.rules, retirement);
     this.#known.set(name, {
       name,

@@ -82,6 +82,7 @@ export function customRow(definition: CustomDefinition, rules: CustomRules, reti
     views,
     stored: { group: definition.group, version: stored?.name ?? "", kind: definition.names.kind },
     shownVerbs: definition.isTerminating ? TERMINATING_VERBS : VERBS,
+    sinceRevision: retirement.sinceRevision,
     onRetired: (f) => retirement.subscribe(f),
   };
   const versions = served.map((v) => servedVersion(definition, v, kinds));

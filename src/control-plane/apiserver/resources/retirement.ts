@@ -2,6 +2,12 @@
 export class Retirement {
   readonly #listeners = new Set<() => void>();
   #isOver = false;
+  /** The revision of the definition in which this form was first seen. */
+  readonly sinceRevision: number;
+
+  constructor(sinceRevision: number) {
+    this.sinceRevision = sinceRevision;
+  }
 
   /** Calls `retired` once; at once if that has happened, since a request may hold a row while it waits. Returns what unsubscribes. */
   subscribe(retired: () => void): () => void {

@@ -211,6 +211,8 @@ export interface CustomFacts {
   readonly stored: GroupVersionKind;
   /** Verbs that discovery tells of. */
   readonly shownVerbs: readonly Verb[];
+  /** What clients read before this revision may have had another schema: they cannot watch from there, and list again. */
+  readonly sinceRevision?: number;
   /** `f` is called once the definition has another spec or other names, or is gone; at once if that is so. Watches then end. */
   onRetired(f: () => void): () => void;
 }

@@ -130,10 +130,11 @@ class Watch {
     this.#outlet?.begin();
     if (!this.#over) this.#followKind();
     if (this.#over) return handlers;
-    const missed = begin.kind === "after" ? cacher.changesAfter(begin.revision, prefix) : [];
+    const since = this.#x.found.row.custom?.sinceRevision ?? 0;
+    const missed = begin.kind === "state" ? [] : begin.revision < since ? undefined : cacher.changesAfter(begin.revision, prefix);
     if (missed === undefined) {
       const revision = begin.kind === "after" ? begin.revision : 0;
-      this.#error(expired(`too old resource version: ${revision} (${cacher.oldest(prefix)})`));
+      this.#error(expired(`too old resource version: ${revision} (${Math.max(since, cacher.oldest(prefix))})`));
       return handlers;
     }
     if (begin.kind === "state") this.#initial = [...cacher.now(prefix, prefix, filter.term).objects];

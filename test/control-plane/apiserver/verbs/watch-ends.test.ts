@@ -91,6 +91,21 @@ describe("a watch of a custom kind", () => {
   });
 });
 
+test("a watch resumes across a label on its definition, but not across another spec", async () => {
+  const { name, saws } = await define("resumed.example");
+  const { resourceVersion } = await saws.listAll();
+  const first = async () => {
+    const stream = await client.stream({ method: "GET", path: "/apis/resumed.example/v1/saws", query: { watch: true, resourceVersion } });
+    for await (const bytes of stream) return JSON.parse(utf8Text(bytes).split("\n")[0] ?? "");
+  };
+  await definitions().patch(name, "merge", { metadata: { labels: { a: "b" } } });
+  await saws.create({ metadata: { name: "b" } });
+  expect(await first()).toMatchObject({ type: "ADDED", object: { metadata: { name: "b" } } });
+  await definitions().patch(name, "merge", { spec: { versions: [V1] } });
+  await saws.listAll();
+  expect(await first()).toMatchObject({ type: "ERROR", object: { code: 410 } });
+});
+
 describe("a watch that waits for a conversion webhook while its definition is deleted", () => {
   const PATH = "/apis/ex.dev/v2/namespaces/default/doors";
   let webhook: Converter;
