@@ -109,6 +109,8 @@ const MORE = "; ";
 export class EtcdError extends Error {
   override readonly name = "EtcdError";
   readonly code: EtcdCode;
+  /** The write is in no log, although the error's text does not say so. Ask `outcomeOf`. */
+  declare readonly isUnsent?: true;
   /** `more`: what to do about it. Clients know an error by its whole text, so this is for errors that only people read. */
   constructor(code: EtcdCode, { more, ...options }: ErrorOptions & { readonly more?: string } = {}) {
     super(more === undefined ? ETCD_ERRORS[code].text : `${ETCD_ERRORS[code].text}${MORE}${more}`, options);
@@ -129,6 +131,8 @@ export const etcdCodeOf = (text: string): EtcdCode | undefined => BY_TEXT.get(te
 export class RemoteError extends Error {
   override readonly name = "RemoteError";
   readonly code: number;
+  /** As in `EtcdError`. */
+  declare readonly isUnsent?: true;
   constructor(code: number, message: string) {
     super(message);
     this.code = code;

@@ -4,7 +4,7 @@ import type { Backend } from "../../backend/types.js";
 import type { Mvcc } from "../../mvcc/types.js";
 import type { HardState, Message, Raft, RaftStatus } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
-import { type CallContext, type EtcdCode, EtcdError, Later, type ResponseHeader, type WatchSink } from "../api/index.js";
+import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later, type ResponseHeader, type WatchSink } from "../api/index.js";
 import { ROOT } from "../auth/index.js";
 import { type PeerFault, Peers } from "../peer/index.js";
 import { type Applied, Applier, type State } from "./applier.js";
@@ -378,7 +378,7 @@ export class StoreMember {
 
   /** `ProposePort` says more. */
   propose(command: LogCommand, context: CallContext): Later<Applied> {
-    if (this.stopped) return Later.failed(new EtcdError("stopped"));
+    if (this.stopped) return Later.failed(asUnsent(new EtcdError("stopped")));
     return this.#proposals.submit(command, context, this.#deadline(context));
   }
   /** `DecidePort` says more. */

@@ -92,12 +92,13 @@ export class Turn {
   /** Carries out what raft decided. `batch`: the requests that were proposed in the same step. */
   perform(effects: Effects, batch: readonly Waiter<Applied>[], nowMs: number): void {
     const { raft, writer, peers, proposals, reads, state, loop, sendSnapshot } = this.#parts;
+    // First of all: a request that raft has taken must never be reported as not stored.
+    proposals.settle(batch, effects, raft.status().term);
     if (effects.contradicted !== undefined) return this.#parts.contradicted(effects.contradicted);
     if (effects.persist?.hardState) this.#hardState = effects.persist.hardState;
     writer.write(effects.persist, effects.sendAfterPersist);
     if (effects.sendNow.length > 0) peers.send(effects.sendNow);
     if (effects.status !== null) this.#updateStatus(effects.status, nowMs);
-    proposals.settle(batch, effects, raft.status().term);
     if (effects.apply.length > 0) this.#apply(effects.apply, nowMs);
     for (const read of effects.reads) reads.answered(read.context, read.index, state.appliedIndex);
     // Reads that arrived during this round need the next one: it starts now.

@@ -1,5 +1,5 @@
 import { Bug, type Bytes, NumberMap, type Term } from "../../../lib/base/index.js";
-import { type EtcdCode, EtcdError, Later } from "../api/index.js";
+import { asUnsent, type EtcdCode, EtcdError, Later } from "../api/index.js";
 import type { LogCommand } from "./commands.js";
 
 /** A request that waits for its entry to be applied, and the answer that it waits for: one object, because there is one a write. */
@@ -75,12 +75,13 @@ export class Waiters<R> {
     }
   }
 
-  /** Rejects what waited too long. The entry may still be applied later: the error says "timed out", never "failed". */
+  /** Rejects what waited too long. An entry that was sent may still be applied later, so its outcome is unknown. */
   expire(nowMs: number, code: EtcdCode): void {
     for (const waiter of this.#bySequence.values()) {
       if (waiter.deadlineMs > nowMs) continue;
       this.#bySequence.delete(waiter.sequence);
-      waiter.reject(new EtcdError(code));
+      const error = new EtcdError(code);
+      waiter.reject(waiter.sentIn === undefined ? asUnsent(error) : error);
     }
   }
 

@@ -1,7 +1,7 @@
 import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type AuthenticateResponse, AuthService } from "../../../lib/wire/gen/etcd-rpc.js";
 import { Reader } from "../../../lib/wire/index.js";
-import { type CallContext, type Credentials, Later } from "../api/index.js";
+import { asUnsent, type CallContext, type Credentials, Later } from "../api/index.js";
 import { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../rpc/stub/index.js";
 import { type Frame, openNumber } from "./frames.js";
 import { TAKEN_BYTES_MIN } from "./limits.js";
@@ -157,6 +157,8 @@ export class ThreadCalls implements Calls {
     if (receiver === undefined) return;
     if (kind === "data") return receiver.data(body);
     this.#calls.delete(call);
-    receiver.closed(kind === "fail" ? errorOf(number, utf8Text(body)) : undefined);
+    if (kind === "end") return receiver.closed(undefined);
+    const error = errorOf(number, utf8Text(body));
+    receiver.closed(kind === "unsent" ? asUnsent(error) : error);
   }
 }

@@ -12,11 +12,12 @@ import { asBuffer, type Bytes, NO_BYTES } from "../../../lib/base/index.js";
  * | end     | both   | -                                       | -                    |
  * | cancel  | caller | -                                       | -                    |
  * | fail    | store  | gRPC code                               | message of the error |
+ * | unsent  | store  | the same, of a write that is in no log  | message of the error |
  * | taken   | caller | bytes of the stream that were handled   | -                    |
  *
- * A unary call is answered by one `data`, or by `fail`.
+ * A unary call is answered by one `data`, `fail` or `unsent`.
  */
-export const KINDS = ["token", "open", "openLed", "data", "end", "cancel", "fail", "taken"] as const;
+export const KINDS = ["token", "open", "openLed", "data", "end", "cancel", "fail", "unsent", "taken"] as const;
 export type FrameKind = (typeof KINDS)[number];
 export interface Frame {
   readonly kind: FrameKind;

@@ -1,5 +1,5 @@
 import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js";
-import { type CallContext, Later } from "../api/index.js";
+import { type CallContext, Later, outcomeOf } from "../api/index.js";
 import type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "../rpc/index.js";
 import { type Frame, openedBy } from "./frames.js";
 import { STREAM_WINDOW_BYTES } from "./limits.js";
@@ -74,7 +74,7 @@ class OpenCall {
   }
   fail(error: unknown): void {
     const { code, message } = this.#statusOf(error);
-    if (this.isOpen) this.#outbox.add("fail", this.#id, code, utf8(message));
+    if (this.isOpen) this.#outbox.add(outcomeOf(error) === "notStored" ? "unsent" : "fail", this.#id, code, utf8(message));
     this.close();
   }
   close(): void {

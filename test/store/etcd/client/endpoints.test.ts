@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { EtcdError } from "../../../../src/store/etcd/api/index.js";
+import { EtcdError, outcomeOf } from "../../../../src/store/etcd/api/index.js";
 import { Endpoints } from "../../../../src/store/etcd/rpc/client/endpoints.js";
 import { type Outcome, UnaryCall } from "../../../../src/store/etcd/rpc/client/unary.js";
 import { fakeTime } from "./fake-time.js";
@@ -60,6 +60,16 @@ test("at an endpoint that falls silent a read moves on, and a write ends without
   await vi.advanceTimersByTimeAsync(PROMISE_MS);
   expect([write, read]).toEqual([[{ error: new EtcdError("timeoutConnectionLost") }], [{ answer: "b" }]]);
   expect([servers[1].calls, servers[2].calls]).toEqual([["read"], []]);
+});
+
+test("a write that was never sent ends as not stored, and one that was as unknown", async () => {
+  const [held, sent] = [world("a", "b", "c"), world("a", "b", "c")];
+  sent.call("write");
+  await vi.advanceTimersByTimeAsync(10);
+  for (const server of [...held.servers, sent.servers[0]]) server.fromMs = NEVER;
+  const writes = [held.call("write", 100), sent.call("write")];
+  await vi.advanceTimersByTimeAsync(PROMISE_MS);
+  expect(writes.flat().map((write) => "error" in write && outcomeOf(write.error))).toEqual(["notStored", "unknown"]);
 });
 
 test("an election ends no write at a follower, though another member answers first", async () => {

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
-import { EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
+import { asUnsent, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
 import type { Endpoints } from "./endpoints.js";
 import { LINGER_MS, TRIES_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_SILENCE_MS_MAX } from "./limits.js";
 
@@ -30,6 +30,8 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #abort = (): void => this.#end({ error: new RemoteError(GRPC.cancelled, "Cancelled on client") });
   #deadline: Timer | undefined;
   #tries = 0;
+  /** Tries that never left. */
+  #unsent = 0;
   #isOver = false;
 
   constructor(options: UnaryOptions<Channel, A>, settle: (outcome: Outcome<A>) => void) {
@@ -71,6 +73,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     const call = send(endpoint.channel, (outcome) => {
       forget();
       if (this.#isOver || "answer" in outcome) return this.#end(outcome);
+      if (neverSent(outcome.error)) this.#unsent++;
       // A later try decides.
       if (number < this.#tries) return;
       if (!this.#mayTryAgain || !isUnavailable(outcome.error) || !(isRepeatable || neverSent(outcome.error))) return this.#end(outcome);
@@ -104,6 +107,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     this.#deadline?.cancel();
     this.#options.signal?.removeEventListener("abort", this.#abort);
     for (const stop of [...this.#running]) stop();
-    this.#settle(outcome);
+    const isUnsent = "error" in outcome && !this.#options.isRepeatable && this.#unsent === this.#tries;
+    this.#settle(isUnsent ? { error: asUnsent(outcome.error) } : outcome);
   }
 }

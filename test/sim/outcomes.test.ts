@@ -1,0 +1,54 @@
+import { MessageChannel } from "node:worker_threads";
+import { expect, test } from "vitest";
+import { utf8 } from "../../src/lib/base/index.js";
+import {
+  asUnsent,
+  type EtcdApi,
+  EtcdError,
+  GRPC,
+  outcomeOf,
+  putRequest,
+  RemoteError,
+  rangeRequest,
+} from "../../src/store/etcd/api/index.js";
+import { etcdMethods, statusOf } from "../../src/store/etcd/rpc/index.js";
+import { EtcdStub } from "../../src/store/etcd/rpc/stub/index.js";
+import { serveThread, ThreadCalls } from "../../src/store/etcd/thread/index.js";
+import { violation } from "../kit/violation.js";
+import { cluster } from "./three-members.js";
+
+const put = (key: string) => putRequest({ key: utf8(key), value: utf8("x") });
+
+test("without a quorum, a write that the leader took is unknown, and a later one is not stored", async () => {
+  const { world, leader, follower, other, outcome, cutOff } = await cluster();
+  const failure = (key: string) => outcome(leader.api.put({}, put(key)).catch((error) => ({ is: outcomeOf(error) })));
+  for (const node of [follower, other]) cutOff(node);
+  expect([await failure("taken"), await failure("later")]).toEqual([{ is: "unknown" }, { is: "notStored" }]);
+  for (const from of world.nodes) for (const to of world.nodes) world.net.setHole(from.name, to.name, false);
+  await outcome(leader.api.put({}, put("after")));
+  const { count } = await outcome(leader.api.range({}, rangeRequest({ key: utf8("later") })));
+  expect(count, violation("a write that was reported as not stored is stored")).toBe(0);
+});
+
+test.each([
+  [asUnsent(new EtcdError("timeoutLeaderFail")), "notStored"],
+  [new EtcdError("timeoutLeaderFail"), "unknown"],
+  [new EtcdError("timeout"), "unknown"],
+  [new EtcdError("stopped"), "unknown"],
+  [new EtcdError("noSpace"), "unknown"],
+  [new EtcdError("noLeader"), "notStored"],
+  [new EtcdError("tooManyRequests"), "notStored"],
+  [new EtcdError("requestTooLarge"), "notStored"],
+  [new EtcdError("permissionDenied"), "notStored"],
+  [new RemoteError(GRPC.unavailable, "Connection dropped"), "unknown"],
+  [new Error("a bug"), "unknown"],
+])("%s is %s, also for the API's thread", async (error, expected) => {
+  const { port1, port2 } = new MessageChannel();
+  const methods = etcdMethods({ put: () => Promise.reject(error) } as unknown as EtcdApi);
+  const server = serveThread({ port: port1, methods, nowMs: () => 0, statusOf });
+  const api = new EtcdStub(new ThreadCalls({ port: port2, paths: methods.map(({ path }) => path), nowMs: () => 0 }));
+  const passedOn = await api.put({}, put("a")).catch(outcomeOf);
+  api.close();
+  server.close();
+  expect([outcomeOf(error), passedOn]).toEqual([expected, expected]);
+});
