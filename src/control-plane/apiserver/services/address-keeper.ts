@@ -1,10 +1,11 @@
-import type { IPAddress, Service } from "../../../kube/api/index.js";
-import type { KubeObject } from "../../../kube/meta/index.js";
+import type { IPAddress } from "../../../kube/api/index.js";
+import type { JsonObject, KubeObject } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { storedObjects } from "../registry/index.js";
 import type { ObjectReader, ResourceTable } from "../resources/index.js";
-import type { CacheChange, Cacher } from "../storage/index.js";
-import { type Claims, canonical } from "./claims.js";
+import type { CacheChange, Cacher, Stored } from "../storage/index.js";
+import { type Claims, canonical, PORTS } from "./claims.js";
+import { heldBy } from "./hooks.js";
 
 const GROUP = "networking.k8s.io";
 const ADDRESSES = "ipaddresses";
@@ -13,7 +14,7 @@ const ALLOCATOR = "ipallocator.k8s.io";
 /** All are looked at when the start is over. */
 const FIRST_LOOK_MS = 5_000;
 const AGAIN_MS = 1_000;
-/** An address is written before its service. Source: the limit of a request, after which Kubernetes' repair loop takes it for left behind. */
+/** A claim is written before its service. Source: the limit of a request, after which Kubernetes' repair loop takes it for left behind. */
 const BIRTH_MS_MAX = 60_000;
 
 export interface AddressKeeperParts {
@@ -26,8 +27,8 @@ export interface AddressKeeperParts {
 }
 
 /**
- * Keeps an IPAddress for each address of a service, since another service could get the address otherwise. One that is deleted is made
- * again at once; all are looked at after a start, because data of older clusters has none. Masters do so together: only one can make it.
+ * Keeps a claim for each address and node port of a service, since another service could get it otherwise, and releases claims without a
+ * service. An IPAddress that is deleted is made again at once; all are looked at each minute. Masters do so together: only one can succeed.
  */
 export class AddressKeeper {
   readonly #x: AddressKeeperParts;
@@ -36,6 +37,8 @@ export class AddressKeeper {
   readonly #repairing: DelayedTask;
   /** Services that lost an address, as NAMESPACE/NAME. */
   readonly #robbed = new Set<string>();
+  /** Since when claims have had no service, by revision and key. */
+  #unused: ReadonlyMap<string, number> = new Map();
   #unsubscribe: (() => void) | undefined;
 
   constructor(parts: AddressKeeperParts) {
@@ -68,36 +71,66 @@ export class AddressKeeper {
     for (const owner of this.#robbed) {
       const [namespace = "", name = ""] = owner.split("/");
       const service = await this.#x.reader.get("", "services", namespace, name);
-      if (service !== undefined) await this.#keepAddresses(service);
+      if (service !== undefined) await this.#keepClaims(service);
       this.#robbed.delete(owner);
     }
     return true;
   }
   async #lookAtAll(): Promise<boolean> {
-    const { reader, clock, claims, cacher } = this.#x;
+    const { reader, cacher } = this.#x;
+    // A cache that lags may have a claim, and not yet its service.
+    if (this.#unused.size > 0 && !(await cacher.current())) return false;
     const services = await reader.list("", "services", "");
-    for (const service of services) await this.#keepAddresses(service);
-    const used = new Set(services.flatMap(addressesOf));
-    for (const { metadata } of await reader.list(GROUP, ADDRESSES, "")) {
-      const { name = "", labels, creationTimestamp } = metadata;
-      const isOld = clock.wallMs() - Date.parse(creationTimestamp ?? "") > BIRTH_MS_MAX;
-      if (labels?.[MANAGED_BY] !== ALLOCATOR || used.has(name) || !isOld) continue;
-      // A master ended between writing the address and its service.
-      if (cacher.get(`${this.#prefix}${name}`) !== undefined) await claims.releaseIp(name);
-    }
+    for (const service of services) await this.#keepClaims(service);
+    const used = new Set(services.flatMap((service) => this.#keysOf(service)));
+    await this.#releaseAbandoned((await this.#allClaims()).filter(({ key }) => !used.has(key)));
+    this.#looking.after(BIRTH_MS_MAX);
     return true;
   }
-  async #keepAddresses(service: KubeObject): Promise<void> {
+  async #allClaims(): Promise<readonly Claim[]> {
+    const { reader, cacher } = this.#x;
+    const addresses = (await reader.list(GROUP, ADDRESSES, "")).filter(({ metadata }) => metadata.labels?.[MANAGED_BY] === ALLOCATOR);
+    const ofAddress = ({ metadata }: KubeObject): Claim => ({
+      key: `${this.#prefix}${metadata.name}`,
+      revision: Number(metadata.resourceVersion),
+    });
+    return [...addresses.map(ofAddress), ...cacher.below(PORTS)];
+  }
+  /** The write of their service had an unknown outcome and did not land, or its master ended. */
+  async #releaseAbandoned(unused: readonly Claim[]): Promise<void> {
+    const { clock, claims, log } = this.#x;
+    const [before, nowMs] = [this.#unused, clock.monotonicMs()];
+    this.#unused = new Map(unused.map((claim) => [idOf(claim), before.get(idOf(claim)) ?? nowMs]));
+    for (const claim of unused) {
+      if (nowMs - (before.get(idOf(claim)) ?? nowMs) < BIRTH_MS_MAX) continue;
+      await claims.releaseSeen(claim);
+      log.info("released an address or node port without a service", { key: claim.key });
+    }
+  }
+  async #keepClaims(service: KubeObject): Promise<void> {
     const { claims, cacher, log } = this.#x;
     const { name = "", namespace = "" } = service.metadata;
-    for (const ip of addressesOf(service)) {
+    const [owner, about] = [{ name, namespace }, { service: `${namespace}/${name}` }];
+    const { ips, ports } = claimsOf(service);
+    for (const ip of ips) {
       if (cacher.get(`${this.#prefix}${ip}`) !== undefined) continue;
-      if (await claims.takeIp(ip, { name, namespace })) log.info("service address repaired", { ip, service: `${namespace}/${name}` });
+      if (await claims.takeIp(ip, owner)) log.info("service address repaired", { ip, ...about });
     }
+    for (const port of ports) {
+      if (cacher.get(`${PORTS}${port}`) !== undefined) continue;
+      if (await claims.takePort(port, owner, false)) log.info("node port repaired", { port, ...about });
+    }
+  }
+  #keysOf(service: KubeObject): readonly string[] {
+    const { ips, ports } = claimsOf(service);
+    return [...ips.map((ip) => `${this.#prefix}${ip}`), ...ports.map((port) => `${PORTS}${port}`)];
   }
 }
 
-function addressesOf(service: KubeObject): readonly string[] {
-  const { type, clusterIPs = [] } = (service as unknown as Service).spec;
-  return type === "ExternalName" ? [] : clusterIPs.filter((ip) => ip !== "" && ip !== "None").map(canonical);
+type Claim = Pick<Stored, "key" | "revision">;
+const idOf = ({ key, revision }: Claim): string => `${revision} ${key}`;
+
+function claimsOf(service: KubeObject): ReturnType<typeof heldBy> {
+  const { ips, ports } = heldBy((service["spec"] ?? {}) as JsonObject);
+  return { ips: ips.map(canonical), ports };
 }

@@ -3,13 +3,13 @@ import { encodeJson } from "../../../kube/schema/index.js";
 import { utf8 } from "../../../lib/base/index.js";
 import { formatIp, parseIp } from "../../../lib/base/ip/index.js";
 import type { Clock, Identifiers } from "../../../lib/host/index.js";
-import type { ObjectStore } from "../storage/index.js";
+import type { ObjectStore, Stored } from "../storage/index.js";
 import { apiAddressIn, candidateIps, candidatePorts, NODE_PORTS, type PortRange, type ServiceRange } from "./ranges.js";
 
 /** Random tries before all are gone through in order. */
 const RANDOM_TRIES = 32;
 const IPS = "/registry/ipaddresses/";
-const PORTS = "/registry/ranges/servicenodeports/";
+export const PORTS = "/registry/ranges/servicenodeports/";
 
 export interface Owner {
   readonly name: string;
@@ -73,6 +73,10 @@ export class Claims {
   }
   releasePort(port: number): Promise<void> {
     return this.#release(`${PORTS}${port}`);
+  }
+  /** Unless it was taken anew since it was seen at this revision. */
+  async releaseSeen({ key, revision }: Pick<Stored, "key" | "revision">): Promise<void> {
+    await this.#store.delete(key, revision);
   }
   async #release(key: string): Promise<void> {
     const { found } = await this.#store.get(key);

@@ -212,7 +212,7 @@ function keepAllocated(spec: JsonObject, old: JsonObject): void {
   }
 }
 
-function heldBy(spec: JsonObject): { readonly ips: readonly string[]; readonly ports: readonly number[] } {
+export function heldBy(spec: JsonObject): { readonly ips: readonly string[]; readonly ports: readonly number[] } {
   const ips = isExternalName(spec) ? [] : clusterIps(spec).filter((ip) => ip !== "None" && ip !== "");
   const ports = wantsNodePorts(spec) ? portsOf(spec).map((p) => Number(p["nodePort"] ?? 0)) : [];
   const health = needsHealthCheck(spec) ? [Number(spec["healthCheckNodePort"] ?? 0)] : [];
