@@ -247,6 +247,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "kube/meta",
       "kube/schema",
       "kube/patch",
+      "store/etcd/api",
       "control-plane/apiserver/resources",
       "control-plane/apiserver/validation",
       "control-plane/apiserver/storage",

@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import type { Clock } from "../../lib/host/index.js";
+import { type Clock, unlessAborted } from "../../lib/host/index.js";
 
 /** A signal that also aborts with its parents. Not AbortSignal.any, whose results stay with a long-lived parent on Node.js 20. */
 export class Scope {
@@ -37,18 +37,6 @@ export class Scope {
   }
 }
 
-/** Settles as `promise` does, or rejects with the signal's reason. */
-export function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason);
-    if (signal.aborted) abort();
-    else signal.addEventListener("abort", abort);
-    void Promise.resolve(promise)
-      .then(resolve, reject)
-      .finally(() => signal.removeEventListener("abort", abort));
-  });
-}
-
 /** Rejects with the signal's reason if that aborts first. */
 export async function sleep(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
   let cancel = (): void => {};
@@ -56,5 +44,5 @@ export async function sleep(clock: Clock, ms: number, signal: AbortSignal): Prom
     const timer = clock.after(ms, resolve);
     cancel = () => timer.cancel();
   });
-  await untilAborted(elapsed, signal).finally(cancel);
+  await unlessAborted(elapsed, signal).finally(cancel);
 }

@@ -1,10 +1,10 @@
 import type { Random } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import { type Clock, unlessAborted } from "../../lib/host/index.js";
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import { neverSent } from "../../store/etcd/rpc/client/index.js";
 import { hasCode, isRefusal, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
 import { CALL_MS_MAX, CLOSE_MS_MAX, RETRY_PAUSE_MS, TRY_MS_MAX } from "./limits.js";
-import { Scope, sleep, untilAborted } from "./scope.js";
+import { Scope, sleep } from "./scope.js";
 
 export interface SessionParts {
   readonly api: EtcdApi;
@@ -57,7 +57,7 @@ export class Session {
   /** Sends again only what certainly was not applied. */
   async write<T>(call: Call, send: Send<T>): Promise<T> {
     return this.#retry(call, async (signal) => {
-      if (this.#startingWatches.size > 0) await untilAborted(Promise.allSettled(this.#startingWatches), signal);
+      if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
       try {
         return await this.#try(send, signal, CALL_MS_MAX);
@@ -91,7 +91,7 @@ export class Session {
   async #try<T>(send: Send<T>, signal: AbortSignal, limitMs: number): Promise<T> {
     const scope = new Scope(signal).abortAfter(this.clock, limitMs, () => new EtcdError("contextDeadline"));
     try {
-      return await untilAborted(send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs }), scope.signal);
+      return await unlessAborted(send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs }), scope.signal);
     } finally {
       scope.detach();
     }
@@ -111,7 +111,7 @@ export class Session {
     this.#closing.abort(new StoreClosed());
     const limit = new Scope(this.#ended.signal).abortAfter(this.clock, CLOSE_MS_MAX, () => new StoreClosed());
     while (this.#cleanups.size > 0 && !limit.signal.aborted)
-      await untilAborted(Promise.allSettled(this.#cleanups), limit.signal).catch(() => {});
+      await unlessAborted(Promise.allSettled(this.#cleanups), limit.signal).catch(() => {});
     this.end(new StoreClosed());
   }
 

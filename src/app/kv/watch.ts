@@ -1,3 +1,4 @@
+import { unlessAborted } from "../../lib/host/index.js";
 import {
   EtcdError,
   etcdCodeOf,
@@ -11,7 +12,7 @@ import {
 import { isTransient, StoreClosed } from "./errors.js";
 import { readRange, toEntry, toText } from "./keys.js";
 import { RETRY_PAUSE_MS, WATCH_BUFFER_EVENTS_MAX } from "./limits.js";
-import { Scope, sleep, untilAborted } from "./scope.js";
+import { Scope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Change, Watch } from "./types.js";
 
@@ -66,7 +67,7 @@ async function* streamFrom(session: Session, range: KeyRange, startRevision: num
         stream.resume();
       } else {
         state.events = 0;
-        await untilAborted(new Promise<void>((resolve) => (wake = resolve)), signal);
+        await unlessAborted(new Promise<void>((resolve) => (wake = resolve)), signal);
       }
     }
   } finally {

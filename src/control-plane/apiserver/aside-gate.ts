@@ -1,4 +1,4 @@
-import { failure, tooManyRequests } from "../../kube/meta/index.js";
+import { failure, type StatusError, tooManyRequests } from "../../kube/meta/index.js";
 import { Slots } from "../../lib/base/index.js";
 import {
   type ApiRequest,
@@ -7,11 +7,14 @@ import {
   EndingSink,
   isLongRunning,
   type RequestInfo,
+  type RequestWork,
   requestInfo,
+  Work,
 } from "./chain/index.js";
 import { refusedResponse } from "./refused.js";
+import { withUnknownOutcome } from "./store-error.js";
 
-/** Tells Trimast's clients that another master serves, so they need not wait for Retry-After. */
+/** Tells Trimast's clients that another master serves, so they send the request there at once. Only for requests that stored nothing. */
 const ASIDE_HEADERS = new Map([["trimast-aside", "true"]]);
 const RETRY_SECONDS = 1;
 const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
@@ -19,6 +22,7 @@ const NO_SINK: ByteSink = { write: () => true, end: () => {}, queuedBytes: 0 };
 type Stream = Extract<ApiResponse, { readonly kind: "stream" }>;
 interface Waiting {
   readonly request: ApiRequest;
+  readonly work: RequestWork;
   readonly resolve: (response: ApiResponse) => void;
   isRefused: boolean;
 }
@@ -41,8 +45,15 @@ export class AsideGate {
       const info = infoOf(waiting.request);
       // Logs, exec and proxies wait for a node or a pod, not for the store.
       if (waiting.isRefused || !info.isResource || (isLongRunning(info) && info.verb !== "watch")) continue;
+      const { request, work } = waiting;
+      const error = refusal(info, why);
       waiting.isRefused = true;
-      waiting.resolve(refusal(waiting.request, info, why));
+      work.end(error);
+      waiting.resolve(
+        work.mayHaveStored
+          ? refusedResponse(request, info, withUnknownOutcome(error))
+          : refusedResponse(request, info, error, ASIDE_HEADERS),
+      );
     }
     this.endWatches();
   }
@@ -57,10 +68,12 @@ export class AsideGate {
   pass(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
     if (this.#why !== undefined) {
       const info = infoOf(request);
-      if (info.isResource) return Promise.resolve(refusal(request, info, this.#why));
+      if (info.isResource) return Promise.resolve(refusedResponse(request, info, refusal(info, this.#why), ASIDE_HEADERS));
     }
     return new Promise((resolve, reject) => {
-      const waiting: Waiting = { request, resolve, isRefused: false };
+      const work = new Work(request);
+      request.work = work;
+      const waiting: Waiting = { request, work, resolve, isRefused: false };
       const slot = this.#waiting.add(waiting);
       handle(request).then(
         (response) => {
@@ -97,9 +110,8 @@ export class AsideGate {
 const infoOf = ({ method, url }: ApiRequest): RequestInfo => requestInfo(method, url);
 
 /** client-go repeats both. If that does not help, its reflector lists again after any refusal of a watch but 429. */
-function refusal(request: ApiRequest, info: RequestInfo, why: string): ApiResponse {
+function refusal(info: RequestInfo, why: string): StatusError {
   const message = `the store has no quorum or no leader at the moment for this master (${why}); another master is ready`;
   const details = { retryAfterSeconds: RETRY_SECONDS };
-  const error = info.verb === "watch" ? tooManyRequests(message, RETRY_SECONDS) : failure("ServiceUnavailable", message, { details });
-  return refusedResponse(request, info, error, ASIDE_HEADERS);
+  return info.verb === "watch" ? tooManyRequests(message, RETRY_SECONDS) : failure("ServiceUnavailable", message, { details });
 }

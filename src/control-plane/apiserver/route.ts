@@ -1,6 +1,6 @@
 import { badRequest, failure, methodNotSupported, notFound, type StatusError, serverNotFound } from "../../kube/meta/index.js";
-import type { Clock } from "../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, NO_PAGE, type RequestInfo } from "./chain/index.js";
+import { type Clock, unlessAborted } from "../../lib/host/index.js";
+import { type ApiRequest, type ApiResponse, NO_PAGE, type RequestInfo, type RequestWork } from "./chain/index.js";
 import type { Found, PartSubresource, User } from "./resources/index.js";
 import {
   type Api,
@@ -38,10 +38,11 @@ interface Asking {
   readonly request: ApiRequest;
   readonly info: RequestInfo;
   readonly user: User;
+  readonly work: RequestWork;
   readonly trail: { annotate(key: string, value: string): void } | undefined;
 }
 /** Finds the kind that a path names, and carries out what is asked of it. */
-export async function toResource({ request, info, user, trail }: Asking, parts: RouteParts): Promise<ApiResponse> {
+export async function toResource({ request, info, user, work, trail }: Asking, parts: RouteParts): Promise<ApiResponse> {
   const { api, clock } = parts;
   const known = api.table.find(info.group, info.version, info.resource);
   const found = known ?? (info.group.includes(".") ? await findAnew(api, info) : undefined);
@@ -50,10 +51,11 @@ export async function toResource({ request, info, user, trail }: Asking, parts: 
   const part = found.row.subresources.find((s) => s.name === info.subresource);
   if (info.subresource !== "" && !part) throw found.row.custom ? notFound(found.row, info.name) : serverNotFound();
   const loading = api.cacher.loading(found.row.stored?.prefix ?? "");
-  if (loading !== undefined) await loading;
+  if (loading !== undefined) await unlessAborted(loading, work.signal);
   const x: Exchange = {
     api,
     request,
+    work,
     info: found.row.namespaced ? info : { ...info, namespace: "" },
     found,
     part: part?.kind === "part" ? (part as PartSubresource) : undefined,

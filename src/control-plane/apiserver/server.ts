@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { internalError, StatusError } from "../../kube/meta/index.js";
 import type { Log } from "../../lib/host/index.js";
-import { EtcdError, isUnavailable } from "../../store/etcd/api/index.js";
 import {
   type ApiRequest,
   type ApiResponse,
@@ -24,7 +23,7 @@ import { refusedResponse } from "./refused.js";
 import type { User } from "./resources/index.js";
 import { RefusedWithWarnings } from "./route.js";
 import { Passage, STAGES, type StageParts } from "./stages.js";
-import { storeAway, storeError } from "./store-error.js";
+import { storeError, withUnknownOutcome } from "./store-error.js";
 import { asExpired, warningHeaders } from "./verbs/index.js";
 
 export type { PathHandler } from "./stages.js";
@@ -108,7 +107,7 @@ export class ApiServer {
 
   async #answered(passage: Passage): Promise<ApiResponse> {
     try {
-      return await this.#deadlines.within(passage.info, () => this.#pass(passage));
+      return await this.#deadlines.within(passage.info, passage.work, () => this.#pass(passage));
     } catch (error) {
       if (error instanceof Terminated) this.#options.terminated?.(passage.request, passage.info, error.status.code ?? 0);
       if (error instanceof RefusedWithWarnings) return this.#failed(passage, error.cause, error.headers);
@@ -117,11 +116,14 @@ export class ApiServer {
   }
   async #pass(passage: Passage): Promise<ApiResponse> {
     try {
+      // It may have waited for this server's start.
+      passage.work.check();
       for (const { run, isNeeded } of STAGES) {
         if (isNeeded !== undefined && !isNeeded(passage.request)) continue;
         const outcome = run(passage, this.#parts);
         const response = outcome instanceof Promise ? await outcome : (outcome as ApiResponse | undefined);
         if (response !== undefined) return this.#counted(passage, endAt(response, passage.untilMs, this.#options.clock));
+        if (outcome instanceof Promise) passage.work.check();
       }
       return NO_PAGE;
     } finally {
@@ -136,14 +138,16 @@ export class ApiServer {
   }
 
   #failed(passage: Passage, error: unknown, headers?: Headers): ApiResponse {
-    const known = this.#statusOf(asExpired(error));
+    const status = this.#statusOf(asExpired(error));
+    // Parts of the request may still run, such as other webhooks: they must not store anything after this answer.
+    passage.work.end(status);
+    const known = passage.work.mayHaveStored ? withUnknownOutcome(status) : status;
     passage.why = known.message;
     return refusedResponse(passage.request, passage.info, known, headers);
   }
   #statusOf(error: unknown): StatusError {
-    if (error instanceof StatusError) return error;
-    if (error instanceof EtcdError) return storeError(error);
-    if (isUnavailable(error)) return storeAway(error);
+    const known = error instanceof StatusError ? error : storeError(error);
+    if (known !== undefined) return known;
     this.#options.log.error("internal error", {
       why: error instanceof Error ? (error.stack ?? error.message) : String(error),
     });

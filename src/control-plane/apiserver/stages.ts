@@ -15,7 +15,9 @@ import {
   isImpersonating,
   NO_PAGE,
   type RequestInfo,
+  type RequestWork,
   refusal,
+  Work,
 } from "./chain/index.js";
 import type { Fairness, SchemaFlows } from "./flowcontrol/index.js";
 import { refusedResponse } from "./refused.js";
@@ -42,7 +44,7 @@ export interface StageParts extends RouteParts {
   /** Undefined: no request is audited. */
   readonly audit?: AuditParts | undefined;
   /** The response of another server; undefined: not its group. */
-  readonly elsewhere?: (request: ApiRequest, info: RequestInfo, user: User) => Promise<ApiResponse> | undefined;
+  readonly elsewhere?: (request: ApiRequest, info: RequestInfo, user: User, work: RequestWork) => Promise<ApiResponse> | undefined;
 }
 
 /** A request on its way through the stages, with what they learned of it. */
@@ -50,6 +52,7 @@ export class Passage {
   request: ApiRequest;
   readonly info: RequestInfo;
   readonly auditId: string;
+  readonly work: RequestWork;
   /** Undefined: this request is not audited. */
   trail: Trail | undefined;
   user: User = ANONYMOUS;
@@ -68,6 +71,7 @@ export class Passage {
     this.request = request;
     this.info = info;
     this.auditId = auditId;
+    this.work = request.work ?? new Work(request);
   }
 }
 
@@ -117,13 +121,13 @@ const impersonateUser: Stage = async (passage, { authorizers }) => {
 };
 
 const queueRequest: Stage = (passage, { fairness }) => {
-  const { request, info, user } = passage;
+  const { work, info, user } = passage;
   passage.flows = fairness.flowsOf(user, info);
   if (passage.flows === undefined) return undefined;
   const settle = (leave: () => void): undefined => {
     passage.leave = leave;
   };
-  const place = fairness.enter(passage.flows, user, info, request);
+  const place = fairness.enter(passage.flows, user, info, work);
   return place instanceof Promise ? place.then(settle) : settle(place);
 };
 
@@ -138,8 +142,8 @@ const authorizeRequest: Stage = (passage, { authorizers }) => {
 };
 
 /** No path begins with two slashes. Rights were judged without them. */
-const aggregateRequest: Stage = ({ request, info, user }, { elsewhere }) =>
-  info.path.startsWith("//") ? NO_PAGE : elsewhere?.(request, info, user);
+const aggregateRequest: Stage = ({ request, info, user, work }, { elsewhere }) =>
+  info.path.startsWith("//") ? NO_PAGE : elsewhere?.(request, info, user, work);
 
 const routeRequest: Stage = (passage, parts) => {
   const { request, info, user } = passage;

@@ -372,7 +372,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
     api,
     clock,
     log,
-    elsewhere: (request, info, user) => aggregator.answer(request, info, user),
+    elsewhere: (request, info, user, work) => aggregator.answer(request, info, user, work),
     audit: options.audit,
     authenticators,
     anonymous,

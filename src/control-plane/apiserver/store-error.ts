@@ -1,15 +1,23 @@
-import { failure, internalError, StatusError } from "../../kube/meta/index.js";
-import type { EtcdError } from "../../store/etcd/api/index.js";
+import { failure, internalError, StatusError, timeout } from "../../kube/meta/index.js";
+import { EtcdError, GRPC, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
 
-/** Converts an error of the store to the error for the client. */
-export function storeError(error: EtcdError): StatusError {
-  // Kubernetes passes this store error on without a reason of its own.
-  if (error.code === "requestTooLarge")
-    return new StatusError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message: error.message, code: 500 });
-  const reason = ["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost", "leaderChanged", "stopped"].includes(error.code)
-    ? "ServiceUnavailable"
-    : "InternalError";
-  if (reason === "InternalError") return internalError(error.message, error);
+const PASSING = ["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost", "leaderChanged", "stopped"];
+const TOO_MANY_REQUESTS = 429;
+const SERVER_ERROR = 500;
+
+/** Kubernetes passes errors of its store on without a reason of their own. */
+const unreasoned = (message: string): StatusError =>
+  new StatusError({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, code: SERVER_ERROR });
+
+/** Converts an error of the store to the error for a client whose request has stored nothing; undefined for any other error. */
+export function storeError(error: unknown): StatusError | undefined {
+  if (error instanceof RemoteError && error.code === GRPC.deadlineExceeded) return timeout("the store did not answer in time");
+  if (!(error instanceof EtcdError)) {
+    if (!isUnavailable(error)) return undefined;
+    return failure("ServiceUnavailable", "the store cannot be reached at the moment", { details: { retryAfterSeconds: 1 }, cause: error });
+  }
+  if (error.code === "requestTooLarge") return unreasoned(error.message);
+  if (!PASSING.includes(error.code)) return internalError(error.message, error);
   // The store's client has left a silent endpoint for a healthy one: a pause would only lengthen the outage.
   const retryAfterSeconds = error.code === "timeoutConnectionLost" ? 0 : 1;
   return failure("ServiceUnavailable", `the store has no quorum or no leader at the moment: ${error.message}`, {
@@ -18,6 +26,12 @@ export function storeError(error: EtcdError): StatusError {
   });
 }
 
-/** The error for a remote store that cannot be reached: it may have carried out the last calls. */
-export const storeAway = (error: Error): StatusError =>
-  failure("ServiceUnavailable", "the store cannot be reached at the moment", { details: { retryAfterSeconds: 1 }, cause: error });
+/**
+ * The error for a client whose request may have stored something. client-go sends any request again after 429 or 5xx with Retry-After,
+ * so these promise that nothing was stored.
+ */
+export function withUnknownOutcome(error: StatusError): StatusError {
+  const { code = SERVER_ERROR, details, message } = error.status;
+  const invitesRetry = code === TOO_MANY_REQUESTS || (code >= SERVER_ERROR && details?.retryAfterSeconds !== undefined);
+  return invitesRetry ? unreasoned(`${message}; the write may or may not be stored: read before you send it again`) : error;
+}

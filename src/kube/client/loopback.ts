@@ -151,6 +151,9 @@ class Request implements LoopbackRequest {
   get signal(): AbortSignal {
     return this.#gone.signal;
   }
+  get isGone(): boolean {
+    return this.#sent.signal?.aborted === true;
+  }
   get unread(): boolean {
     return this.#sent.unread === true;
   }

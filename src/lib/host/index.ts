@@ -1,3 +1,4 @@
+export { unlessAborted } from "./abort.js";
 export type { Clock, Timer } from "./clock.js";
 export { DelayedTask } from "./delayed-task.js";
 export { descriptorOf } from "./descriptor.js";

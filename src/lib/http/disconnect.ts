@@ -3,6 +3,9 @@ export class Disconnect {
   #controller: AbortController | undefined;
   #over = false;
 
+  get isOver(): boolean {
+    return this.#over;
+  }
   get signal(): AbortSignal {
     this.#controller ??= new AbortController();
     if (this.#over) this.#controller.abort();

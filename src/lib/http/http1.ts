@@ -150,6 +150,9 @@ function incomingRequest(rules: BodyRules, request: http.IncomingMessage, to: ht
     get signal() {
       return gone.signal;
     },
+    get isGone() {
+      return gone.isOver;
+    },
     reset: () => void request.socket.destroy(),
     get raw() {
       return { headers: request.rawHeaders, body: request, ...(upgrade === undefined ? {} : { upgrade }) };

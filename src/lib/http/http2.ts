@@ -130,6 +130,9 @@ class Http2Request implements IncomingRequest, HttpHandler, Drained, ByteSink {
   get signal(): AbortSignal {
     return this.#gone.signal;
   }
+  get isGone(): boolean {
+    return this.#gone.isOver;
+  }
   header(name: string): string | undefined {
     return headersOf(this.#exchange.head).get(name);
   }

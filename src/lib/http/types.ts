@@ -40,6 +40,8 @@ export interface IncomingRequest {
   readonly serverName?: string | undefined;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
+  /** The same as `signal.aborted`, without the cost of creating the signal. */
+  readonly isGone?: boolean;
   /** Breaks off the response, whether it has begun or not: resets the HTTP/2 stream, or closes the HTTP/1.1 connection. */
   readonly reset?: () => void;
   /** For requests that are forwarded unchanged: proxies and upgraded connections. Missing without a socket. */

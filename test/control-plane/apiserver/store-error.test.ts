@@ -1,13 +1,18 @@
 import { expect, test } from "vitest";
 import { errorResponse } from "../../../src/control-plane/apiserver/chain/responses.js";
-import { storeError } from "../../../src/control-plane/apiserver/store-error.js";
-import { EtcdError } from "../../../src/store/etcd/api/index.js";
+import { storeError, withUnknownOutcome } from "../../../src/control-plane/apiserver/store-error.js";
+import { present } from "../../../src/lib/base/index.js";
+import { EtcdError, GRPC, RemoteError } from "../../../src/store/etcd/api/index.js";
 
 test.each([
-  ["noLeader", 503, "1"],
-  ["timeoutConnectionLost", 503, "0"],
-  ["corrupt", 500, undefined],
-] as const)("the store's %s is answered with %i and Retry-After %s", (cause, code, retryAfter) => {
-  const response = errorResponse(storeError(new EtcdError(cause)), false);
-  expect([response.code, response.headers.get("retry-after")]).toEqual([code, retryAfter]);
+  { error: new EtcdError("noLeader"), notStored: [503, "1"], unknown: [500, undefined] },
+  { error: new EtcdError("timeout"), notStored: [503, "1"], unknown: [500, undefined] },
+  { error: new EtcdError("timeoutConnectionLost"), notStored: [503, "0"], unknown: [500, undefined] },
+  { error: new EtcdError("corrupt"), notStored: [500, undefined], unknown: [500, undefined] },
+  { error: new RemoteError(GRPC.unavailable, "Connection dropped"), notStored: [503, "1"], unknown: [500, undefined] },
+  { error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded"), notStored: [504, undefined], unknown: [504, undefined] },
+])("the store's $error.message gets Retry-After only if nothing is stored", ({ error, notStored, unknown }) => {
+  const status = present(storeError(error), "an error of the store");
+  const answers = [status, withUnknownOutcome(status)].map((each) => errorResponse(each, false));
+  expect(answers.map(({ code, headers }) => [code, headers.get("retry-after")])).toEqual([notStored, unknown]);
 });

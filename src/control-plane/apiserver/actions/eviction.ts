@@ -13,7 +13,7 @@ import {
   secondsText,
 } from "../../../kube/meta/index.js";
 import type { ApiResponse } from "../chain/index.js";
-import { checkPreconditions, deleteObject } from "../registry/index.js";
+import { checkPreconditions, deleteObject, type Writer } from "../registry/index.js";
 import type { DeleteOptions, ObjectReader } from "../resources/index.js";
 import {
   admitMutating,
@@ -93,6 +93,9 @@ async function evictWithin(eviction: Eviction, pod: KubeObject): Promise<void> {
   }
 }
 
+/** The outcome of an eviction is that of its deletion: as in Kubernetes, a client may be told to repeat it after the writes before that. */
+const preparing = (x: Exchange, dryRun: boolean): Writer => ({ ...writerOf(x, { dryRun, fieldManager: "" }), tally: undefined });
+
 /** Marks the pod, and deletes it. */
 async function remove({ x, options, dryRun }: Eviction, resourceVersion: string | undefined): Promise<void> {
   const { uid } = options.preconditions ?? {};
@@ -114,7 +117,7 @@ async function markDisrupted(x: Exchange, options: DeleteOptions): Promise<strin
     const status = (pod["status"] ?? {}) as JsonObject;
     return { ...pod, status: { ...status, conditions: [...withPodCondition(pod, condition, x.nowMs)] } };
   };
-  const saved = await x.api.registry.write(target, { on: "object", merge }, writerOf(x, { dryRun: false, fieldManager: "" }));
+  const saved = await x.api.registry.write(target, { on: "object", merge }, preparing(x, false));
   return saved.object.metadata.resourceVersion;
 }
 
@@ -143,7 +146,7 @@ async function takeFromBudget(
     isExempt = isUnprotected(object, pod);
     return isExempt ? object : decremented(object, pod, x.nowMs);
   };
-  await x.api.registry.write(targetOf(budget), { on: "object", merge }, writerOf(budget, { dryRun, fieldManager: "" }));
+  await x.api.registry.write(targetOf(budget), { on: "object", merge }, preparing(budget, dryRun));
   return { name, isExempt };
 }
 const statusOf = (budget: KubeObject): JsonObject => (budget["status"] ?? {}) as JsonObject;

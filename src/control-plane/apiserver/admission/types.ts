@@ -28,11 +28,21 @@ export interface AdmissionRequest {
   readonly dryRun: boolean;
   readonly user: User;
   readonly nowMs: number;
+  /** The request's work: it ends calls and waits. Absent: nothing does. */
+  readonly work?: AdmittedWork | undefined;
   warn(text: string): void;
   /** For the record of this request, where one is kept. */
   annotate?(key: string, value: string): void;
   /** For a CREATE: the object is stored only while `parent` allows it, in the same transaction. Plugins read from a cache that may lag. */
   createWithin?(parent: ParentObject): void;
+}
+
+export interface AdmittedWork {
+  readonly dueMs: number;
+  /** Throws if the request has ended. */
+  check(): void;
+  /** Aborts with the same error. Costly: read it only for something that has to wait. */
+  readonly signal: AbortSignal;
 }
 
 /** An object of a cluster-wide kind that others must not outlive: their namespace, or the definition of their kind. */

@@ -10,6 +10,7 @@ import {
   NO_PAGE,
   pathSegments,
   type RequestInfo,
+  type RequestWork,
   textResponse,
 } from "../chain/index.js";
 import type { RemoteGroup, RemoteResource } from "../discovery/index.js";
@@ -28,7 +29,7 @@ import {
 } from "./availability.js";
 import { CHECK_MS, LOSSES_MAX, SETTLE_MS } from "./limits.js";
 import { answerLocally, discoveryOf, type LocalGroup } from "./local-group.js";
-import { ask, type FrontProxyTls, passOn, passUpgradeOn } from "./outgoing.js";
+import { ask, type FrontProxyTls, type Incoming, passOn, passUpgradeOn } from "./outgoing.js";
 import { authorizedPath } from "./path.js";
 import { LOCAL, Routes } from "./routes.js";
 import { STAND_IN, standInOf } from "./stand-in.js";
@@ -116,7 +117,7 @@ export class Aggregator {
     return local !== undefined && this.#known.get(`${local.version}.${local.group}`)?.object === undefined ? local : undefined;
   }
   /** Returns undefined for a group that is served here. */
-  answer(request: ApiRequest, info: RequestInfo, user: User): Promise<ApiResponse> | undefined {
+  answer(request: ApiRequest, info: RequestInfo, user: User, work: RequestWork): Promise<ApiResponse> | undefined {
     if (this.#known.size === 0 && this.#local === undefined) return undefined;
     const segments = pathSegments(info.path);
     const local = this.#servedLocally();
@@ -129,7 +130,7 @@ export class Aggregator {
     if (known === undefined) return undefined;
     const path = authorizedPath(request.url, info);
     if (path === undefined) return Promise.resolve(NO_PAGE);
-    const passed = this.#pass(request, user, known.remote, path);
+    const passed = this.#pass({ request, user, work }, known.remote, path);
     if (info.verb !== "watch") return passed;
     return passed.then((response) => endWhen(response, (end) => this.#routes.follow(known.remote.name, routeOf(known), end)));
   }
@@ -137,7 +138,7 @@ export class Aggregator {
   onTakenOver(group: string, version: string, taken: () => void): () => void {
     return this.#routes.follow(`${version}.${group}`, LOCAL, taken);
   }
-  async #pass(request: ApiRequest, user: User, asked: Remote, path: string): Promise<ApiResponse> {
+  async #pass(incoming: Incoming, asked: Remote, path: string): Promise<ApiResponse> {
     const { remote, reached } = await this.#route(asked);
     // Return a Status, because clients show its message, but not a plain text.
     if (reached.kind === "refused" && reached.isHollow)
@@ -146,9 +147,10 @@ export class Aggregator {
     const place = reached.places[this.#x.pick(reached.places.length)] as Place;
     try {
       const to = { client: this.#x.client, tls: this.#x.tls, remote, place, path };
-      const upgrade = request.raw?.upgrade;
-      return await (upgrade === undefined ? passOn(request, user, to) : passUpgradeOn(request, user, upgrade, to));
+      const upgrade = incoming.request.raw?.upgrade;
+      return await (upgrade === undefined ? passOn(incoming, to) : passUpgradeOn(incoming, upgrade, to));
     } catch (error) {
+      incoming.work.check();
       return textResponse(503, `error trying to reach service: ${(error as Error).message}\n`, NO_SNIFF);
     }
   }

@@ -5,6 +5,7 @@ import {
   type ApiResponse,
   forwardedFor,
   type Headers,
+  type RequestWork,
   textResponse,
   tunnel,
   type Upgrade,
@@ -84,24 +85,30 @@ function fieldsOf(request: ApiRequest, user: User): readonly Field[] {
 }
 
 type Passed = RemoteServer & { readonly path: string };
+export interface Incoming {
+  readonly request: ApiRequest;
+  readonly user: User;
+  readonly work: RequestWork;
+}
 /** Passes an upgrade on: then bytes go both ways. An answer that is no upgrade goes back as it is. */
-export async function passUpgradeOn(request: ApiRequest, user: User, client: Upgrade, to: Passed): Promise<ApiResponse> {
-  const { method, signal } = request;
+export async function passUpgradeOn({ request, user, work }: Incoming, client: Upgrade, to: Passed): Promise<ApiResponse> {
+  const { method } = request;
   const fields: readonly Field[] = [...fieldsOf(request, user), ["Connection", "Upgrade"], ["Upgrade", request.header("upgrade") ?? ""]];
-  const sent = await to.client.send({ target: targetOf(to), method, path: to.path, headers: fields.flat(), signal });
+  const sent = await to.client.send({ target: targetOf(to), method, path: to.path, headers: fields.flat(), signal: work.signal });
   if (sent.kind === "answer") return passedBack(sent.response);
   const headers = Object.entries(sent.response.headers).filter((h): h is [string, string | string[]] => h[1] !== undefined);
   return tunnel(new Map(headers), client, sent);
 }
 
 /** Passes a request on and its answer back, as both come. Rejects when nothing answers. */
-export async function passOn(request: ApiRequest, user: User, to: Passed): Promise<ApiResponse> {
+export async function passOn({ request, user, work }: Incoming, to: Passed): Promise<ApiResponse> {
   const hasBody = request.method !== "GET" && request.method !== "HEAD";
   const body = hasBody ? await request.body() : undefined;
   const length: readonly Field[] = body === undefined ? [] : [["content-length", String(body.length)]];
   const fields = [...fieldsOf(request, user), ...length];
-  const { method, signal } = request;
-  return passedBack(await exchange(to, { method, path: to.path, headers: fields.flat(), body, signal }));
+  work.check();
+  if (hasBody) work.sent();
+  return passedBack(await exchange(to, { method: request.method, path: to.path, headers: fields.flat(), body, signal: work.signal }));
 }
 
 function passedBack(response: IncomingMessage): ApiResponse {

@@ -1,18 +1,20 @@
-import { badRequest, parseDuration, timeout } from "../../../kube/meta/index.js";
+import { badRequest, parseDuration } from "../../../kube/meta/index.js";
 import { Slots } from "../../../lib/base/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import type { Clock, Timer } from "../../../lib/host/index.js";
 import { isLongRunning } from "./long-running.js";
-import { Terminated } from "./terminated.js";
-import type { ApiResponse, RequestInfo } from "./types.js";
+import type { ApiResponse, RequestInfo, RequestWork } from "./types.js";
+import { tooLate } from "./work.js";
 
 /** Kubernetes --request-timeout. */
 export const REQUEST_MS_MAX = 60_000;
-/** How often overdue requests are looked for. Ours. */
-const LOOK_MS = 1_000;
+/** Overdue requests are looked for at least this often while any request waits: a longer timer would outlive the server. Ours. */
+const LOOK_MS_MAX = 1_000;
+/** And at most this often, because each look goes through all of them. Ours. */
+const LOOK_MS_MIN = 20;
 const NANOSECONDS = 1_000_000n;
 
 interface Waiting {
-  /** Infinite after it was refused: its work may go on. */
+  /** Infinite after it was refused: a call that is under way may still return. */
   dueMs: number;
   readonly giveUp: () => void;
 }
@@ -21,19 +23,25 @@ interface Waiting {
 export class Deadlines {
   readonly #clock: Pick<Clock, "monotonicMs" | "after">;
   readonly #waiting = new Slots<Waiting>();
-  #isLooking = false;
+  #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   constructor(clock: Pick<Clock, "monotonicMs" | "after">) {
     this.#clock = clock;
   }
 
-  /** Settles as `answer` does; rejects with 504 when the time is over. What the request began goes on, and may still be done. */
-  async within(info: RequestInfo, answer: () => Promise<ApiResponse>): Promise<ApiResponse> {
+  /** Settles as `answer` does. When the time is over, it ends `work` and rejects with 504. */
+  async within(info: RequestInfo, work: RequestWork, answer: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (isLongRunning(info)) return answer();
-    const dueMs = this.#clock.monotonicMs() + allowedMs(info.query);
+    const nowMs = this.#clock.monotonicMs();
+    const dueMs = nowMs + allowedMs(info.query);
+    work.endAt(dueMs, this.#clock);
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => reject(new Terminated(timeout("request did not complete within the allotted timeout")));
+      const giveUp = (): void => {
+        const why = tooLate();
+        reject(why);
+        work.end(why);
+      };
       const slot = this.#waiting.add({ dueMs, giveUp });
-      if (!this.#isLooking) this.#look();
+      this.#lookBy(dueMs, nowMs);
       answer().then(
         (response) => {
           this.#waiting.remove(slot);
@@ -47,18 +55,25 @@ export class Deadlines {
     });
   }
 
+  #lookBy(dueMs: number, nowMs: number): void {
+    const inMs = Math.max(LOOK_MS_MIN, Math.min(dueMs - nowMs, LOOK_MS_MAX));
+    if (this.#next !== undefined && this.#next.atMs <= nowMs + inMs) return;
+    this.#next?.timer.cancel();
+    this.#next = { atMs: nowMs + inMs, timer: this.#clock.after(inMs, () => this.#look()) };
+  }
   /** An overdue request is refused once. */
   #look(): void {
+    this.#next = undefined;
     const nowMs = this.#clock.monotonicMs();
-    let waits = false;
+    let firstMs = Number.POSITIVE_INFINITY;
     for (const waiting of this.#waiting) {
       if (waiting.dueMs <= nowMs) {
         waiting.dueMs = Number.POSITIVE_INFINITY;
         waiting.giveUp();
-      } else if (waiting.dueMs !== Number.POSITIVE_INFINITY) waits = true;
+      }
+      firstMs = Math.min(firstMs, waiting.dueMs);
     }
-    this.#isLooking = waits;
-    if (waits) this.#clock.after(LOOK_MS, () => this.#look());
+    if (firstMs !== Number.POSITIVE_INFINITY) this.#lookBy(firstMs, nowMs);
   }
 }
 

@@ -26,10 +26,12 @@ export type {
   NonResourceRule,
   RawRequest,
   RequestInfo,
+  RequestWork,
   ResourceRule,
   Rules,
   StreamHandlers,
   Upgrade,
 } from "./types.js";
 export { ANONYMOUS, AUTHENTICATED, authenticate, certificates, loopback, MASTERS, UNAUTHENTICATED, userOf } from "./users.js";
+export { Work } from "./work.js";
 export { EndingSink, requestWith, whenEnded } from "./wrapped.js";

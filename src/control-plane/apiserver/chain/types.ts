@@ -16,6 +16,29 @@ export interface ApiRequest extends IncomingRequest {
   readonly unread?: boolean;
   /** Called with the object in the body as soon as it is decoded, whatever format it came in. It may change afterwards. */
   readonly noteObject?: (object: KubeObject) => void;
+  /** Set by a gate before the server, which may have to end the request. Absent: the server keeps its own. */
+  work?: RequestWork;
+}
+
+/**
+ * What the server does for one request. It ends at the deadline, when the client goes away, or when the master steps aside. After that
+ * nothing more is started for it, but clean-up.
+ */
+export interface RequestWork {
+  /** On the monotonic clock; infinite for a long-running request. */
+  readonly dueMs: number;
+  /** Throws a StatusError if it has ended. Cheap. */
+  check(): void;
+  /** Aborts with that error. Costly: read it only for something that has to wait. */
+  readonly signal: AbortSignal;
+  end(why: StatusError): void;
+  endAt(dueMs: number, clock: { monotonicMs(): number }): void;
+  /** A write of the request leaves for the store, or for another server. */
+  sent(): void;
+  /** That write is certainly not stored. */
+  refused(): void;
+  /** False is a proof, once the work has ended: nothing of the request is stored, now or later. */
+  readonly mayHaveStored: boolean;
 }
 
 export interface ByteSink extends HttpSink {

@@ -9,7 +9,7 @@ import {
 import { type KindSchema, kindSchema } from "../../../kube/schema/index.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission/index.js";
 import { fromStored, toStored } from "../registry/index.js";
-import type { Found, ResourceTable } from "../resources/index.js";
+import type { Abortable, Found, ResourceTable } from "../resources/index.js";
 import type { Subject } from "./evaluation.js";
 import { type MatchParts, type Seen, seenAs } from "./matching.js";
 
@@ -36,11 +36,11 @@ export async function inVersion(
   if (object !== undefined && request.operation === "CONNECT") return withoutMetadata(object);
   if (object === undefined || request.kind.kind !== request.row.kind) return object;
   const found = table.find(resource.group, kind.version, resource.resource);
-  return found === undefined ? object : shown((await objectsIn(found, [object]))[0]);
+  return found === undefined ? object : shown((await objectsIn(found, [object], request.work))[0]);
 }
 /** Rows of custom kinds take objects of any of their versions for stored ones: without a conversion only the name differs. */
-export async function objectsIn({ row, version }: Found, objects: readonly KubeObject[]): Promise<readonly KubeObject[]> {
-  const found = await fromStored(row, version, objects);
+export async function objectsIn({ row, version }: Found, objects: readonly KubeObject[], work?: Abortable): Promise<readonly KubeObject[]> {
+  const found = await fromStored(row, version, objects, work);
   if (row.custom === undefined || version.conversion !== undefined) return found;
   const apiVersion = apiVersionOf({ group: row.group, version: version.name });
   return found.map((o) => (o.apiVersion === apiVersion ? o : { ...o, apiVersion }));
@@ -57,9 +57,9 @@ export async function putBack(table: ResourceTable, request: AdmissionRequest, s
 async function asRequested(table: ResourceTable, request: AdmissionRequest, seen: Seen, object: KubeObject): Promise<KubeObject> {
   if (request.kind.kind !== request.row.kind) return object;
   const asked = request.row.stored?.convert?.asked;
-  if (asked !== undefined) return (await asked.toShown([object]))[0] as KubeObject;
+  if (asked !== undefined) return (await asked.toShown([object], request.work))[0] as KubeObject;
   const found = table.find(seen.resource.group, seen.kind.version, seen.resource.resource);
-  const stored = found === undefined ? object : await toStored(found.row, found.version, object);
+  const stored = found === undefined ? object : await toStored(found.row, found.version, object, request.work);
   const own = request.object?.apiVersion;
   return request.row.custom === undefined || own === undefined || stored.apiVersion === own ? stored : { ...stored, apiVersion: own };
 }

@@ -5,23 +5,20 @@ import { planDeletion } from "./deletion.js";
 import { readSoon, storedObjects, writeOptions } from "./objects.js";
 import { groupResource } from "./refusals.js";
 import type { Registry } from "./registry.js";
+import { tallied } from "./tally.js";
 import type { Deleted, Lost, Target, Writer } from "./types.js";
 import type { Admit } from "./write.js";
 
 /** Deletes an object, or marks it as being deleted; repeated if it was changed in between. */
-export async function deleteObject(
-  registry: Registry,
-  target: Target,
-  options: DeleteOptions,
-  writer: Writer,
-  admit: Admit,
-): Promise<Deleted> {
+export async function deleteObject(registry: Registry, target: Target, options: DeleteOptions, by: Writer, admit: Admit): Promise<Deleted> {
+  const writer = tallied(by);
   let marked: KubeObject | undefined;
-  return registry.onStored<Deleted>(target, async (found): Promise<Once> => {
-    // A kubelet or a controller that saw the mark may remove the object first. This request has deleted it all the same.
+  return registry.onStored<Deleted>(target, writer, async (found): Promise<Once> => {
+    // A kubelet or a controller that saw the mark may remove the object first, and make another under its name. This request has deleted it all the same.
     if (!found && marked) return { kind: "gone", object: marked };
     if (!found) throw notFound(groupResource(target), target.name);
     const old = await readSoon(target.row, found);
+    if (marked && old.metadata.uid !== marked.metadata.uid) return { kind: "gone", object: marked };
     const plan = planDeletion(target, old, options, writer.nowMs);
     if (plan.kind === "pending") return { kind: "pending", object: old };
     await admit({ operation: "DELETE", object: undefined, old });
@@ -54,7 +51,7 @@ async function store(
   object: KubeObject,
   writer: Writer,
 ): Promise<Lost | { readonly revision: number }> {
-  const encoding = storedObjects(target.row).encode(object);
+  const encoding = storedObjects(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   if (Buffer.compare(value, found.value) === 0) return { revision: found.revision };

@@ -10,7 +10,7 @@ import {
 import { decodeStoredJson, encodeJson, type FieldSchema, type KindSchema, mirrorAliases, zeroOf } from "../../../kube/schema/index.js";
 import { asBuffer, type Bytes, utf8 } from "../../../lib/base/index.js";
 import { onceThere, type Soon } from "../../../lib/host/index.js";
-import type { ResourceRow, ServedVersion, StoredAs } from "../resources/index.js";
+import type { Abortable, ResourceRow, ServedVersion, StoredAs } from "../resources/index.js";
 import {
   CachedObject,
   COMPLETE,
@@ -82,11 +82,11 @@ class StoredObjects {
     mirrorAliases(schema, object);
     for (const field of alwaysPrinted(schema)) if (object[field.name] === undefined) object[field.name] = zeroOf(field.schema);
   }
-  encode(object: KubeObject): Soon<Encoded> {
+  encode(object: KubeObject, work?: Abortable): Soon<Encoded> {
     if (this.#convert === undefined) return this.#encoded(object);
     const { asked, write } = this.#convert;
     const own = withoutRevision(object);
-    return asked === undefined ? this.#encoded(write(own)) : onceThere(asked.toStorage(own), (stored) => this.#encoded(stored));
+    return asked === undefined ? this.#encoded(write(own)) : onceThere(asked.toStorage(own, work), (stored) => this.#encoded(stored));
   }
   #encoded(from: KubeObject): Encoded {
     // Kind, version and metadata come first: items of a list start after the first two, and the revision is inserted into the third.
@@ -151,6 +151,8 @@ export const writeOptions = (target: Target, writer: Writer, encoded?: Encoded):
   ttlSeconds: target.row.stored?.ttlSeconds,
   fence: writer.fence,
   wrote: writer.wrote,
+  work: writer.work,
+  tally: writer.tally,
   encoded: encoded && reusable(target, encoded),
 });
 /** What was encoded reads as the object that it was made of, unless it is stored in another version. */
@@ -190,17 +192,22 @@ const isStored = (row: ResourceRow, version: ServedVersion): boolean => {
 const renamed = (o: KubeObject, apiVersion: string): KubeObject => ({ ...o, apiVersion });
 
 /** To the version that was asked for. */
-export function fromStored(row: ResourceRow, version: ServedVersion, objects: readonly KubeObject[]): Soon<readonly KubeObject[]> {
+export function fromStored(
+  row: ResourceRow,
+  version: ServedVersion,
+  objects: readonly KubeObject[],
+  work?: Abortable,
+): Soon<readonly KubeObject[]> {
   const asked = row.stored?.convert?.asked;
-  if (asked !== undefined) return asked.toShown(objects);
+  if (asked !== undefined) return asked.toShown(objects, work);
   if (version.conversion) return version.conversion.fromStored(objects);
   if (isStored(row, version)) return objects;
   return objects.map((o) => renamed(o, apiVersionOf({ group: row.group, version: version.name })));
 }
 /** To the stored version; of a custom kind, to that of the row. */
-export function toStored(row: ResourceRow, version: ServedVersion, object: KubeObject): Soon<KubeObject> {
+export function toStored(row: ResourceRow, version: ServedVersion, object: KubeObject, work?: Abortable): Soon<KubeObject> {
   const asked = row.stored?.convert?.asked;
-  if (asked !== undefined) return onceThere(asked.toShown([object]), ([shown]) => shown as KubeObject);
+  if (asked !== undefined) return onceThere(asked.toShown([object], work), ([shown]) => shown as KubeObject);
   if (version.conversion) return onceThere(version.conversion.toStored([object]), ([stored]) => stored as KubeObject);
   if (isStored(row, version)) return object;
   return renamed(object, apiVersionOf((row.stored as NonNullable<typeof row.stored>).schema().gvk));

@@ -8,12 +8,12 @@ const SYSTEM = { name: "system:apiserver", uid: "", groups: ["system:masters"], 
 
 /** Writes what a quota has used, as one more update of its status: racing requests are counted one after the other. */
 export function quotaCharger(table: ResourceTable, registry: Registry, nowMs: () => number): ChargeQuota {
-  return async (namespace, name, used) => {
+  return async ({ namespace, work }, name, used) => {
     const row = table.row("", "resourcequotas");
     if (!row) return;
     const part = { kind: "part", name: "status", verbs: ["update"], strategy: {} } as const;
     const target = { row, version: row.versions[0] as ServedVersion, namespace, name, part };
-    const writer: Writer = { user: SYSTEM, fieldManager: "", dryRun: false, nowMs: nowMs(), warn: () => {} };
+    const writer: Writer = { user: SYSTEM, fieldManager: "", dryRun: false, nowMs: nowMs(), work, warn: () => {} };
     const charged = (live: KubeObject | undefined): KubeObject => {
       const quota = live as KubeObject;
       return {

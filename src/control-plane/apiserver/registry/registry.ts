@@ -1,5 +1,6 @@
 import { conflict, type KubeObject, MODIFIED, notFound, StatusError } from "../../../kube/meta/index.js";
 import type { Identifiers } from "../../../lib/host/index.js";
+import { isUnavailable } from "../../../store/etcd/api/index.js";
 import type { CachedObject, ObjectStore, Stored } from "../storage/index.js";
 import { SharedParts } from "./crowds.js";
 import { keyOf } from "./keys.js";
@@ -8,6 +9,7 @@ import { SYSTEM_IDENTIFIERS } from "./names.js";
 import { readSoon, storedObject, storedObjects } from "./objects.js";
 import { prepareNew } from "./prepare.js";
 import { groupResource, taken } from "./refusals.js";
+import type { TalliedWriter } from "./tally.js";
 import { Turns } from "./turns.js";
 import type { Lost, RowHooks, Saved, Target, Writer } from "./types.js";
 import { attempt, type Change, Write, type WriteParts } from "./write.js";
@@ -17,6 +19,7 @@ interface Outcome {
   readonly kind: string;
   readonly object: KubeObject;
 }
+type Once<T> = (found: Stored | undefined) => Promise<T | Lost>;
 export interface NewObject {
   readonly target: Target;
   /** Whole, in the stored version. It is completed in place. */
@@ -60,7 +63,7 @@ export class Registry {
     const write = new Write(target, change, writer);
     const parts: WriteParts = { store: this.store, hooks: this.hooksOf(target), shared: this.#shared, ids: this.ids };
     if (change.on === "nothing") return this.#create(write, parts);
-    return this.onStored<Saved>(target, (found) => {
+    return this.onStored<Saved>(target, write.writer, (found) => {
       write.found = found;
       return attempt(write, parts);
     });
@@ -95,18 +98,22 @@ export class Registry {
    * Computes a write from the stored object, and repeats it if another write was faster. Starts with the cached object: usually it is
    * current, and the write's own comparison detects if not. Results without a write are only returned for what is really stored.
    */
-  async onStored<T extends Outcome>(target: Target, once: (found: Stored | undefined) => Promise<T | Lost>): Promise<T> {
+  async onStored<T extends Outcome>(target: Target, writer: TalliedWriter, compute: Once<T>): Promise<T> {
+    const once: Once<T> = async (found) => {
+      writer.work?.check();
+      return compute(found);
+    };
     const key = keyOf(target);
     const { clock } = this.store;
     const untilMs = clock.monotonicMs() + UPDATE_MS_MAX;
-    let outcome = this.#turns.isTaken(key) ? undefined : await this.#firstAttempt(key, once);
+    let outcome = this.#turns.isTaken(key) ? undefined : await this.#firstAttempt(key, writer, once);
     if (outcome !== undefined && outcome.kind !== "lost") return outcome as T;
     // What the lost attempt saw is outdated after the turns of others.
     if (this.#turns.isTaken(key)) outcome = undefined;
-    const endTurn = await this.#turns.take(key);
+    const endTurn = await this.#turns.take(key, writer.work?.signal);
     try {
       for (let tries = 1; tries < UPDATE_ATTEMPTS_MAX && clock.monotonicMs() < untilMs; tries++) {
-        outcome = await (outcome === undefined ? this.#firstAttempt(key, once) : once((outcome as Lost).current));
+        outcome = await (outcome === undefined ? this.#firstAttempt(key, writer, once) : once((outcome as Lost).current));
         if (outcome.kind !== "lost") return outcome as T;
       }
     } finally {
@@ -114,15 +121,18 @@ export class Registry {
     }
     throw conflict(groupResource(target), target.name, MODIFIED);
   }
-  #firstAttempt<T extends Outcome>(key: string, once: (found: Stored | undefined) => Promise<T | Lost>): Promise<T | Lost> {
+  #firstAttempt<T extends Outcome>(key: string, writer: TalliedWriter, once: Once<T>): Promise<T | Lost> {
     const recent = this.#recent(key);
-    return recent ? this.#onRecent(recent, once) : this.store.get(key).then(({ found }) => once(found));
+    return recent ? this.#onRecent(recent, writer, once) : this.store.get(key).then(({ found }) => once(found));
   }
-  async #onRecent<T extends Outcome>(recent: CachedObject, once: (found: Stored) => Promise<T | Lost>): Promise<T | Lost> {
+  async #onRecent<T extends Outcome>(recent: CachedObject, { work, tally }: TalliedWriter, once: Once<T>): Promise<T | Lost> {
     let outcome: T | Lost | { readonly kind: "failed"; readonly error: unknown };
     try {
       outcome = await once(recent);
     } catch (error) {
+      // Only a verdict on the cached object is checked. If the write itself has changed the revision, it would be computed a second time.
+      if (tally.mayBeStored || isUnavailable(error)) throw error;
+      work?.check();
       outcome = { kind: "failed", error };
     }
     const wrote = "object" in outcome && outcome.object.metadata.resourceVersion !== String(recent.revision);

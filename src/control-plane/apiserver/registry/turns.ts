@@ -1,4 +1,4 @@
-import type { Clock } from "../../../lib/host/index.js";
+import { type Clock, unlessAborted } from "../../../lib/host/index.js";
 import { TURN_MS_MAX } from "./limits.js";
 
 /**
@@ -16,19 +16,27 @@ export class Turns {
   isTaken(key: string): boolean {
     return this.#lines.has(key);
   }
-  /** Resolves with what ends the turn. */
-  async take(key: string): Promise<() => void> {
+  /** Resolves with what ends the turn. If the signal aborts, it leaves the line and rejects. */
+  async take(key: string, signal?: AbortSignal): Promise<() => void> {
     const before = this.#lines.get(key);
     let next = (): void => {};
     const own = new Promise<void>((resolve) => {
       next = resolve;
     });
     this.#lines.set(key, own);
-    await before;
-    const end = (): void => {
-      timer.cancel();
+    const pass = (): void => {
       if (this.#lines.get(key) === own) this.#lines.delete(key);
       next();
+    };
+    try {
+      await (before === undefined || signal === undefined ? before : unlessAborted(before, signal));
+    } catch (error) {
+      void before?.then(pass);
+      throw error;
+    }
+    const end = (): void => {
+      timer.cancel();
+      pass();
     };
     const timer = this.#clock.after(TURN_MS_MAX, end);
     return end;

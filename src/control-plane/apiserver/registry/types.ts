@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../kube/meta/index.js";
 import type { DeleteOptions, PartSubresource, ResourceRow, ServedVersion, User } from "../resources/index.js";
-import type { CachedObject, Stored, StoredWrite, WriteFence } from "../storage/index.js";
+import type { CachedObject, Stored, StoredWrite, WriteFence, WriteTally, WriteWork } from "../storage/index.js";
 
 /** What a request is about: a row in the version that was asked for, and where. */
 export interface Target {
@@ -24,6 +24,10 @@ export interface Writer {
   /** The writes count only while this holds. */
   readonly fence?: WriteFence | undefined;
   readonly wrote?: ((write: StoredWrite) => void) | undefined;
+  /** Absent: the server's own write, which no request ends. */
+  readonly work?: WriteWork | undefined;
+  /** Absent: the write does not count towards the outcome of a request. */
+  readonly tally?: WriteTally | undefined;
   warn(text: string): void;
 }
 

@@ -7,6 +7,7 @@ import { keyOf } from "./keys.js";
 import { fromStored, parseStored, readSoon, reusable, storedObjects, toStored, writeOptions } from "./objects.js";
 import { diesWithUpdate, type NewParts, nameNew, prepareChanged, prepareNew } from "./prepare.js";
 import { checkRevision, echoed, groupResource, revisionOnCreate } from "./refusals.js";
+import { type TalliedWriter, tallied } from "./tally.js";
 import type { Lost, Reservation, RowHooks, Saved, Target, Writer } from "./types.js";
 
 /** Validating admission, called with the complete object; throws a StatusError to refuse it. */
@@ -39,7 +40,7 @@ export interface WriteParts extends NewParts {
 export class Write {
   readonly target: Target;
   readonly change: Change;
-  readonly writer: Writer;
+  readonly writer: TalliedWriter;
   /** What is stored: the bytes, the object, and the object in the version of the target. */
   found: Stored | undefined;
   live: KubeObject | undefined;
@@ -53,7 +54,7 @@ export class Write {
   constructor(target: Target, change: Change, writer: Writer) {
     this.target = target;
     this.change = change;
-    this.writer = writer;
+    this.writer = tallied(writer);
   }
 }
 
@@ -70,7 +71,7 @@ const show = (write: Write, object: KubeObject | undefined): Soon<undefined> => 
     return undefined;
   }
   const own = change.keepsLive ? object : (copyJson(object as Json) as KubeObject);
-  return onceThere(fromStored(target.row, target.version, [own]), ([shown]) => {
+  return onceThere(fromStored(target.row, target.version, [own], write.writer.work), ([shown]) => {
     write.shown = shown;
     return undefined;
   });
@@ -79,7 +80,9 @@ const show = (write: Write, object: KubeObject | undefined): Soon<undefined> => 
 const merge: Stage = (write) => onceThere(write.change.merge(write.shown), (object) => wants(write, object));
 
 const convert: Stage = (write) =>
-  onceThere(toStored(write.target.row, write.target.version, write.wanted as KubeObject), (object) => wants(write, object));
+  onceThere(toStored(write.target.row, write.target.version, write.wanted as KubeObject, write.writer.work), (object) =>
+    wants(write, object),
+  );
 
 const mutate: Stage = ({ change, wanted, live: old }) => next(change.mutate?.(wanted as KubeObject, old));
 
@@ -127,10 +130,11 @@ const STAGES = [
   { name: "store", run: store, together: true },
 ] as const satisfies readonly { readonly name: string; readonly run: Stage; readonly together?: true }[];
 
-/** Tries the write once, from a stage on. What was reserved for it stays reserved only if it happened. */
+/** Tries the write once, from a stage on. What was reserved for it stays reserved only if it happened, or may have. */
 export async function attempt(write: Write, parts: WriteParts, from: (typeof STAGES)[number]["name"] = "live"): Promise<Saved | Lost> {
   const outcome = await through(write, parts, from).catch(async (error: unknown) => {
-    await write.reserved?.revert();
+    // If the store cannot take it back either, the owner of the resource finds it later, and the first error is the one that counts.
+    if (!write.writer.tally.mayBeStored) await write.reserved?.revert().catch(nothing);
     throw error;
   });
   if (write.reserved !== undefined) await (outcome.kind === "saved" ? write.reserved.commit() : write.reserved.revert());
@@ -144,6 +148,7 @@ async function through(write: Write, parts: WriteParts, from: string): Promise<S
     const { run, together } = STAGES[i] as { readonly run: Stage; readonly together?: true };
     if (pause !== undefined) await pause();
     else if (together) await stage;
+    write.writer.work?.check();
     const ended = run(write, parts);
     const outcome = ended instanceof Promise ? await ended : ended;
     if (outcome !== undefined) return outcome;
@@ -177,7 +182,7 @@ async function storeNew({ target, change, writer, wanted }: Write, object: KubeO
     return found ? { kind: "lost", current: found } : { kind: "saved", object: echoed(object, given), created: true };
   }
   if (given !== "" && given !== "0") throw revisionOnCreate();
-  const encoding = storedObjects(target.row).encode(object);
+  const encoding = storedObjects(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   const outcome = await store.create(key, value, writeOptions(target, writer, encoded), [...(change.parents?.values() ?? [])]);
@@ -193,7 +198,7 @@ async function storeNew({ target, change, writer, wanted }: Write, object: KubeO
 
 async function storeChanged(write: Write, found: Stored, object: KubeObject, { store }: WriteParts): Promise<Saved | Lost> {
   const { target, writer, live: old } = write;
-  const encoding = storedObjects(target.row).encode(object);
+  const encoding = storedObjects(target.row).encode(object, writer.work);
   const encoded = encoding instanceof Promise ? await encoding : encoding;
   const { value } = encoded;
   // What is equal is not written: no new revision, no event. Unless it is to be encrypted anew.

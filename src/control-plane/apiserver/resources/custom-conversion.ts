@@ -1,6 +1,6 @@
 import { apiVersionOf, copyJson, type Json, type JsonObject, type KubeObject } from "../../../kube/meta/index.js";
 import { asVersion, type CustomKind, inKeyOrder, settleStored } from "../../../kube/schema/index.js";
-import type { AskConverter, AskedConversion, StoredAs } from "./types.js";
+import type { Abortable, AskConverter, AskedConversion, StoredAs } from "./types.js";
 
 /** The versions of a custom kind, by name. */
 export type Kinds = ReadonlyMap<string, CustomKind>;
@@ -35,9 +35,9 @@ function askedConversion(
   return {
     apiVersion: apiVersionOf(kind.gvk),
     settle,
-    toShown: (objects) => inVersion(kind, objects, ask),
-    toStorage: (object) => {
-      const made = inVersion(storage, [object], ask);
+    toShown: (objects, work) => inVersion(kind, objects, ask, work),
+    toStorage: (object, work) => {
+      const made = inVersion(storage, [object], ask, work);
       return made instanceof Promise ? made.then(([o]) => o as KubeObject) : object;
     },
   };
@@ -48,11 +48,12 @@ function inVersion(
   kind: CustomKind,
   objects: readonly KubeObject[],
   ask: AskConverter,
+  work: Abortable | undefined,
 ): readonly KubeObject[] | Promise<readonly KubeObject[]> {
   const apiVersion = apiVersionOf(kind.gvk);
   const others = objects.filter((o) => o.apiVersion !== apiVersion);
   if (others.length === 0) return objects;
-  return ask(others, apiVersion).then((answer) => {
+  return ask(others, apiVersion, work).then((answer) => {
     const made = (answer ?? others.map((o) => asVersion(kind, copyJson(o as Json) as KubeObject))).values();
     return objects.map((o) => (o.apiVersion === apiVersion ? o : asAnswered(kind, made.next().value as KubeObject)));
   });

@@ -5,6 +5,7 @@ export { type EndpointOrigin, hollowText, isHollowPod, isMadeUp } from "./hollow
 export { Retirement } from "./retirement.js";
 export { type Found, ResourceTable } from "./table.js";
 export type {
+  Abortable,
   AskConverter,
   AskedConversion,
   ConnectSubresource,

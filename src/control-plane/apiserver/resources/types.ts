@@ -138,7 +138,15 @@ export interface Conversion {
  * Asks a program for objects of one custom kind in another version, without changing them. Resolves to undefined if nobody is there to
  * decide; rejects with a StatusError.
  */
-export type AskConverter = (objects: readonly KubeObject[], apiVersion: string) => Promise<readonly KubeObject[] | undefined>;
+export type AskConverter = (
+  objects: readonly KubeObject[],
+  apiVersion: string,
+  work?: Abortable,
+) => Promise<readonly KubeObject[] | undefined>;
+/** The request that a webhook is called for. Its signal is read only if there is a call, and that ends with the signal's reason. */
+export interface Abortable {
+  readonly signal?: AbortSignal | undefined;
+}
 /** Conversions of a custom kind whose definition names a webhook. Arguments stay as they are, unless said otherwise. */
 export interface AskedConversion {
   /** That of the row. */
@@ -146,9 +154,9 @@ export interface AskedConversion {
   /** A stored object as its own version has it today. Changes its argument. */
   settle(object: KubeObject): KubeObject;
   /** To the version of the row. Objects that are in it already are returned as they are, and need no question. */
-  toShown(objects: readonly KubeObject[]): readonly KubeObject[] | Promise<readonly KubeObject[]>;
+  toShown(objects: readonly KubeObject[], work?: Abortable): readonly KubeObject[] | Promise<readonly KubeObject[]>;
   /** To the version in which objects are stored. */
-  toStorage(object: KubeObject): KubeObject | Promise<KubeObject>;
+  toStorage(object: KubeObject, work?: Abortable): KubeObject | Promise<KubeObject>;
 }
 
 export interface ServedVersion {

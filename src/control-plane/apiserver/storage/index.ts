@@ -14,4 +14,4 @@ export { prefixedStore } from "./prefixed.js";
 export type { Snapshot } from "./snapshot.js";
 export { type Made, ObjectStore, type WriteOptions } from "./store.js";
 export { keyTerm, labelTerm, nodeTerm, type Term } from "./terms.js";
-export type { Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence } from "./types.js";
+export type { Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence, WriteTally, WriteWork } from "./types.js";

@@ -5,10 +5,14 @@ import {
   type CallContext,
   type Compare,
   EtcdError,
+  outcomeOf,
   prefixEnd,
   putRequest,
   type RangeResult,
   rangeRequest,
+  type TxnRequest,
+  type TxnResult,
+  type WithHeader,
 } from "../../../store/etcd/api/index.js";
 import { RevisionCompacted, RevisionInFuture } from "./errors.js";
 import { Fences } from "./fences.js";
@@ -16,7 +20,7 @@ import { type Encoded, Handover } from "./handover.js";
 import { LeasePool } from "./leases.js";
 import { FENCE_TRIES_MAX, PARENT_CHANGES_MS_MAX, storeCallMs } from "./limits.js";
 import { StoreTimes } from "./times.js";
-import type { Page, Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence, Written } from "./types.js";
+import type { Page, Parent, StoreCalls, Stored, StoredKeyValue, StoredWrite, WriteFence, WriteTally, WriteWork, Written } from "./types.js";
 
 const stored = (kv: StoredKeyValue): Stored => {
   const found = { key: utf8Text(kv.key), value: kv.value, revision: kv.modRevision };
@@ -129,13 +133,8 @@ export class ObjectStore {
   }
 
   /** `from` 0: the key must not be there. `value` undefined: it goes. */
-  async #write(
-    key: string,
-    from: number,
-    value: Bytes | undefined,
-    { ttlSeconds, fence, wrote }: WriteOptions,
-    within: readonly Parent[],
-  ): Promise<Written> {
+  async #write(key: string, from: number, value: Bytes | undefined, options: WriteOptions, within: readonly Parent[]): Promise<Written> {
+    const { ttlSeconds, fence, wrote } = options;
     const lease = !ttlSeconds ? NO_LEASE : await this.#leases.take(ttlSeconds);
     const own = utf8(key);
     const untilMs = this.clock.monotonicMs() + PARENT_CHANGES_MS_MAX;
@@ -146,7 +145,7 @@ export class ObjectStore {
       for (const parent of parents) compare.push(modIs(utf8(parent.key), parent.revision));
       if (fence !== undefined) compare.push(modIs(utf8(fence.key), held as number));
       const began = this.clock.monotonicMs();
-      const r = await this.etcd.txn(this.#context(), {
+      const r = await this.#transact(options, {
         kind: "txn",
         compare,
         success: [value === undefined ? deletion(own) : putRequest({ key: own, value, lease })],
@@ -167,6 +166,23 @@ export class ObjectStore {
       // The object is unchanged. If a parent changed and still allows it, or the Lease was only renewed, try again.
       if (changed !== undefined && this.clock.monotonicMs() > untilMs) throw changesTooOften(changed);
       if (changed === undefined && (fenceNow?.revision === held || renewals++ >= FENCE_TRIES_MAX)) return { kind: "lost", current: now };
+    }
+  }
+
+  /** The store gets the request's deadline, so that it does not propose a write for a request that has timed out meanwhile. */
+  async #transact({ work, tally }: WriteOptions, request: TxnRequest): Promise<WithHeader<TxnResult>> {
+    work?.check();
+    const deadlineMonotonicMs = Math.min(this.clock.monotonicMs() + this.callMs, work?.dueMs ?? Number.POSITIVE_INFINITY);
+    tally?.sent();
+    try {
+      const result = await this.etcd.txn({ deadlineMonotonicMs }, request);
+      if (!result.succeeded) tally?.refused();
+      return result;
+    } catch (error) {
+      if (outcomeOf(error) === "notStored") tally?.refused();
+      // The store's own timeout and the request's are one event: 504, whichever is noticed first.
+      work?.check();
+      throw error;
     }
   }
 }
@@ -191,6 +207,8 @@ export interface WriteOptions {
   /** What the value was made of: the cache need not read it again. */
   readonly encoded?: Encoded | undefined;
   readonly wrote?: ((write: StoredWrite) => void) | undefined;
+  readonly work?: WriteWork | undefined;
+  readonly tally?: WriteTally | undefined;
 }
 const deletion = (key: Bytes) => ({ kind: "deleteRange", key, rangeEnd: NO_BYTES, prevKv: false }) as const;
 const modIs = (key: Bytes, revision: number): Compare => ({

@@ -47,4 +47,19 @@ export interface Parent {
   /** Called if it has changed since; throws if it no longer allows the creation. */
   check(current: Stored | undefined): Soon<void>;
 }
+/** The request that a write is made for. No transaction leaves after its end. */
+export interface WriteWork {
+  /** On the monotonic clock. */
+  readonly dueMs: number;
+  /** Throws if the request has ended. */
+  check(): void;
+  /** Aborts with the same error. Costly: read it only for something that has to wait. */
+  readonly signal: AbortSignal;
+}
+/** Counts the transactions of a request that may be stored. */
+export interface WriteTally {
+  sent(): void;
+  /** That transaction is certainly not stored. */
+  refused(): void;
+}
 export type Written = { readonly kind: "ok"; readonly revision: number } | { readonly kind: "lost"; readonly current: Stored | undefined };

@@ -70,6 +70,9 @@ class Asked implements AdmissionRequest {
     this.#x = x;
     this.#about = about;
   }
+  get work(): AdmissionRequest["work"] {
+    return this.#x.work;
+  }
   get verb(): string {
     return this.#x.info.verb;
   }

@@ -1,3 +1,4 @@
+import { unlessAborted } from "../../../lib/host/index.js";
 import { convertedAhead, storedObjects } from "../registry/index.js";
 import { type CachedObject, decodeAhead, type Term } from "../storage/index.js";
 import type { Exchange } from "./exchange.js";
@@ -13,10 +14,11 @@ export async function readAhead(x: Exchange, prefix: string, term: Term | undefi
   return decodeAhead(cacher.now(prefix, prefix, term).objects, storedObjects(x.found.row).decode, clock);
 }
 /** `isFresh`: the webhook is asked also for what it answered before. */
-export async function convertAhead({ api: { cacher }, found: { row } }: Exchange, prefix: string, isFresh: boolean): Promise<void> {
-  // Objects may change while the webhook answers: those are asked for again.
+export async function convertAhead({ api: { cacher }, found: { row }, work }: Exchange, prefix: string, isFresh: boolean): Promise<void> {
+  work.check();
+  // Objects may change while the webhook answers: those are asked for again. A call serves all readers, so one that ends only stops waiting.
   for (let asked = convertedAhead(row, cacher.below(prefix), isFresh); asked; asked = convertedAhead(row, cacher.below(prefix)))
-    await asked;
+    await unlessAborted(asked, work.signal);
 }
 
 /** What a watch shows next, and in how many steps. */

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../kube/meta/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import type { AdmissionChain } from "../admission/index.js";
-import type { ApiRequest, RequestInfo } from "../chain/index.js";
+import type { ApiRequest, RequestInfo, RequestWork } from "../chain/index.js";
 import type { Registry, Target, Writer } from "../registry/index.js";
 import type { Found, PartSubresource, ResourceTable, User } from "../resources/index.js";
 import type { CachedObject, Cacher, StoredWrite } from "../storage/index.js";
@@ -39,6 +39,7 @@ export interface Ownership {
 export interface Exchange {
   readonly api: Api;
   readonly request: ApiRequest;
+  readonly work: RequestWork;
   readonly info: RequestInfo;
   readonly found: Found;
   readonly part: PartSubresource | undefined;
@@ -80,5 +81,7 @@ export function writerOf(x: Exchange, options: { readonly fieldManager: string; 
     warn: (text) => x.warnings.add(text),
     fence,
     wrote: x.wrote,
+    work: x.work,
+    tally: x.work,
   };
 }

@@ -113,6 +113,7 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
       row,
       version,
       items.map((item) => item.object(decode)),
+      x.work,
     );
     if (order !== undefined) objects = objects.toSorted(order);
   }
@@ -127,6 +128,7 @@ async function shownList(x: Exchange, items: readonly CachedObject[], output: Ou
 export async function list(x: Exchange, options: ListOptions): Promise<Listed> {
   const filter = filterOf(x, options);
   const listed = await select(x, options, filter);
+  x.work.check();
   // A client that asks for the newest state gets a conversion webhook's newest answers too; for selectors they were just given.
   const asked = convertedAhead(x.found.row, listed.items, filter.all && options.resourceVersion === "");
   if (asked !== undefined) await asked;
@@ -213,6 +215,7 @@ async function fromStore(x: Exchange, scan: Scan & { readonly revision: number }
   const items: CachedObject[] = [];
   let { revision } = scan;
   for await (const got of storePages(x, scan)) {
+    x.work.check();
     // The first page decides the revision of the others.
     revision = got.revision;
     const found = got.items.map((stored) => cachedOr(x, stored));

@@ -73,7 +73,7 @@ function answered(x: Exchange, asked: AskedConversion, object: KubeObject): Kube
   const key = `${asked.apiVersion} ${encodeJson(object)}`;
   const answer = known.get(key);
   if (answer !== undefined) return answer;
-  throw new Unanswered(async () => void known.set(key, (await asked.toShown([object]))[0] as KubeObject));
+  throw new Unanswered(async () => void known.set(key, (await asked.toShown([object], x.work))[0] as KubeObject));
 }
 
 /**

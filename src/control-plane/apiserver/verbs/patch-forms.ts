@@ -148,8 +148,8 @@ async function decodePatched(x: Exchange, outcome: Outcome, options: WriteOption
   applyDefaults(kind, object);
   keepEmptyOwners(outcome.value, object);
   if (version === asked) return object;
-  const stored = await toStored(x.found.row, version, object);
-  return (await fromStored(x.found.row, asked, [stored]))[0] as KubeObject;
+  const stored = await toStored(x.found.row, version, object, x.work);
+  return (await fromStored(x.found.row, asked, [stored], x.work))[0] as KubeObject;
 }
 function versionOf(x: Exchange, { value, shown }: Outcome) {
   const { row, version } = x.found;

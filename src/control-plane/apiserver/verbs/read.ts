@@ -13,8 +13,9 @@ export async function getVerb(x: Exchange): Promise<ApiResponse> {
   const asStored = storedResponse(x, found, output);
   if (asStored) return asStored;
   const { row, version } = x.found;
+  x.work.check();
   const stored = await readSoon(row, found, !x.info.query.get("resourceVersion"));
-  const [object] = await fromStored(row, version, [stored]);
+  const [object] = await fromStored(row, version, [stored], x.work);
   return objectResponse(x, object as KubeObject, output);
 }
 

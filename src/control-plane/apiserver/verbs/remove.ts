@@ -61,7 +61,7 @@ export async function deleteVerb(x: Exchange): Promise<ApiResponse> {
   if (deleted.kind === "gone" && x.found.row.strategy.deleteAnswers !== "object") {
     return valueResponse(x, success(x, deleted.object) as never, { ...output, as: "object" }, code);
   }
-  const [object] = await fromStored(x.found.row, x.found.version, [deleted.object]);
+  const [object] = await fromStored(x.found.row, x.found.version, [deleted.object], x.work);
   return objectResponse(x, object as KubeObject, output, code);
 }
 

@@ -4,7 +4,7 @@ import { onceThere, type Soon } from "../../../lib/host/index.js";
 import type { ParentObject } from "../admission/types.js";
 import type { ApiResponse } from "../chain/index.js";
 import { type Change, fromStored, groupResource, prefixOf, readSoon, type Saved, type Target } from "../registry/index.js";
-import type { AskedConversion, ResourceRow } from "../resources/index.js";
+import type { Abortable, AskedConversion, ResourceRow } from "../resources/index.js";
 import type { Parent } from "../storage/index.js";
 import { admitMutating, validating } from "./admit.js";
 import { bodyObject } from "./body.js";
@@ -86,22 +86,23 @@ export function saved(x: Exchange, result: Saved, output: ReturnType<typeof outp
   const asStored = result.stored && storedResponse(x, result.stored, output, code);
   if (asStored) return asStored;
   const { row, version } = x.found;
-  return onceThere(asReadBack(row, result), (read) =>
-    onceThere(fromStored(row, version, [read]), ([object]) => objectResponse(x, object as KubeObject, output, code)),
+  return onceThere(asReadBack(x, result), (read) =>
+    onceThere(fromStored(row, version, [read], x.work), ([object]) => objectResponse(x, object as KubeObject, output, code)),
   );
 }
 
 /** A custom object is answered as it will be read: stored in one version, with the defaults of what was left out of it. */
-function asReadBack(row: ResourceRow, { object, stored }: Saved): Soon<KubeObject> {
+function asReadBack({ found: { row }, work }: Exchange, { object, stored }: Saved): Soon<KubeObject> {
   const convert = row.stored?.convert;
   if (convert === undefined) return object;
   if (convert.asked === undefined) return convert.read(convert.write(copyJson(object as Json) as KubeObject));
-  return stored === undefined ? convertedBack(convert.asked, object) : readSoon(row, stored);
+  work.check();
+  return stored === undefined ? convertedBack(convert.asked, object, work) : readSoon(row, stored);
 }
 /** Converts an object to the stored version and back, for a write that stored nothing. */
-async function convertedBack({ toStorage, toShown }: AskedConversion, object: KubeObject): Promise<KubeObject> {
-  const stored = await toStorage(object);
-  return (await toShown([stored]))[0] as KubeObject;
+async function convertedBack({ toStorage, toShown }: AskedConversion, object: KubeObject, work: Abortable): Promise<KubeObject> {
+  const stored = await toStorage(object, work);
+  return (await toShown([stored], work))[0] as KubeObject;
 }
 
 /** Returns the object with its field owners after this write. The owners that the client sent count only as far as the tracker allows. */

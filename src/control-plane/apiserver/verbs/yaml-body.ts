@@ -1,4 +1,4 @@
-import { badRequest, tooManyRequests } from "../../../kube/meta/index.js";
+import { tooManyRequests } from "../../../kube/meta/index.js";
 import { type ParsedYaml, parseYaml, parseYamlSteps } from "../../../kube/schema/index.js";
 import type { Bytes, Steps } from "../../../lib/base/index.js";
 import { type Clock, JobQueue, RoundRobin, type Soon } from "../../../lib/host/index.js";
@@ -14,17 +14,17 @@ export function parseYamlInTurn(x: Exchange, body: Bytes | string): Soon<ParsedY
   const { clock } = x.api;
   const parsers = PARSERS.get(clock) ?? { ordinary: new RoundRobin(clock), large: new JobQueue(clock, LARGE_YAML_LIMITS) };
   PARSERS.set(clock, parsers);
-  const steps = whileWanted(parseYamlSteps(body), x.request.signal);
+  const steps = whileWanted(parseYamlSteps(body), x.work);
   if (body.length < LARGE_BODY_BYTES) return parsers.ordinary.finish(steps);
   if (parsers.large.isFull) throw tooManyRequests("Too many requests, please try again later.", 1);
   return parsers.large.finish(steps);
 }
 
-function* whileWanted<T>(steps: Steps<T>, signal: AbortSignal): Steps<T> {
-  while (!signal.aborted) {
+function* whileWanted<T>(steps: Steps<T>, work: Exchange["work"]): Steps<T> {
+  for (;;) {
+    work.check();
     const next = steps.next();
     if (next.done) return next.value;
     yield;
   }
-  throw badRequest("the client went away");
 }

@@ -41,13 +41,14 @@ export class WebhookClient implements Webhooks {
   get open(): number {
     return this.#http.open;
   }
-  async call(config: ClientConfig, body: Json, { timeoutMs, credentials }: CallOptions): Promise<Called> {
+  async call(config: ClientConfig, body: Json, options: CallOptions): Promise<Called> {
+    const { timeoutMs, credentials } = options;
     const query = `timeout=${Math.max(1, Math.ceil(timeoutMs / 1_000))}s`;
     const { service, url = "", caBundle } = config;
     const login = credentials && (await loginFor(config, credentials));
     const tls = this.#tlsOf(service === undefined ? undefined : `${service.name}.${service.namespace}.svc`, caBundle, login);
     const route = service === undefined ? urlRoute(url, tls, query) : await this.#serviceRoute(service, tls, query);
-    return route === undefined ? { kind: "hollow" } : { kind: "answer", body: await this.#ask(route, body, timeoutMs, login) };
+    return route === undefined ? { kind: "hollow" } : { kind: "answer", body: await this.#ask(route, body, options, login) };
   }
 
   #tlsOf(servername: string | undefined, caBundle = "", { cert, key: own }: Partial<Login> = {}): ClientTls {
@@ -64,13 +65,14 @@ export class WebhookClient implements Webhooks {
     return made;
   }
 
-  async #ask({ target, path, shown }: Route, body: Json, timeoutMs: number, login: Login | undefined): Promise<Json> {
+  async #ask({ target, path, shown }: Route, body: Json, { timeoutMs, signal }: CallOptions, login: Login | undefined): Promise<Json> {
     const silence = AbortSignal.timeout(timeoutMs);
+    const over = signal === undefined ? silence : AbortSignal.any([signal, silence]);
     try {
       const content = utf8(encodeJson(body));
       const usual = ["accept", "application/json, */*", "content-type", "application/json", "content-length", String(content.length)];
       const headers = [...usual, ...(login?.headers ?? [])];
-      const sent = await this.#http.send({ target, method: "POST", path, headers, body: content, signal: silence });
+      const sent = await this.#http.send({ target, method: "POST", path, headers, body: content, signal: over });
       if (sent.kind === "upgraded") {
         sent.socket.destroy();
         throw new CallError("the server switched protocols unasked");
@@ -78,6 +80,7 @@ export class WebhookClient implements Webhooks {
       login?.answered(sent.response.statusCode ?? 0);
       return contentOf(sent.response, await answerText(sent.response, ANSWER_BYTES_MAX));
     } catch (error) {
+      signal?.throwIfAborted();
       if (error instanceof CallError) throw error;
       throw failedPost(shown, silence.aborted ? "context deadline exceeded" : dialText(error as Error, target));
     }

@@ -33,6 +33,8 @@ export type Called =
 
 export interface CallOptions {
   readonly timeoutMs: number;
+  /** Ends the call with its reason, which is no CallError: no failure policy applies to it. */
+  readonly signal?: AbortSignal | undefined;
   /** The webhook's own of these are sent with the question. Absent: none. */
   readonly credentials?: NamedCredentials | undefined;
 }

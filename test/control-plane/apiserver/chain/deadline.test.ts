@@ -1,14 +1,15 @@
 import { expect, test } from "vitest";
-import { type ApiResponse, Deadlines, requestInfo, textResponse } from "../../../../src/control-plane/apiserver/chain/index.js";
+import { type ApiResponse, Deadlines, requestInfo, textResponse, Work } from "../../../../src/control-plane/apiserver/chain/index.js";
 import type { StatusError } from "../../../../src/kube/meta/index.js";
 import { MovableClock } from "../../../kit/movable-clock.js";
 
 const clock = new MovableClock();
 const deadlines = new Deadlines(clock);
+const newWork = (): Work => new Work(new AbortController());
 const never = (): Promise<ApiResponse> => new Promise(() => {});
 /** The answer's code, or "waiting" when there is none after so many seconds. */
 async function after(seconds: number, url: string, answer = never): Promise<number | "waiting"> {
-  const answered = deadlines.within(requestInfo("GET", url), answer).then(
+  const answered = deadlines.within(requestInfo("GET", url), newWork(), answer).then(
     (response) => response.code,
     (error: StatusError) => error.status.code,
   );
@@ -20,6 +21,7 @@ test.each([
   { name: "within a minute it may take its time", url: "/api/v1/pods", seconds: 59, code: "waiting" },
   { name: "then it is over", url: "/api/v1/pods", seconds: 62, code: 504 },
   { name: "a client may ask for less", url: "/api/v1/pods?timeout=5s", seconds: 7, code: 504 },
+  { name: "also for less than a second", url: "/api/v1/pods?timeout=300ms", seconds: 0.4, code: 504 },
   { name: "but not for more", url: "/api/v1/pods?timeout=1h", seconds: 62, code: 504 },
   { name: "zero is no limit of its own", url: "/api/v1/pods?timeout=0s", seconds: 50, code: "waiting" },
   { name: "a watch lasts", url: "/api/v1/pods?watch=1", seconds: 600, code: "waiting" },
@@ -35,7 +37,7 @@ test("what is no duration is refused before anything is done", async () => {
     begun.push("begun");
     return textResponse(200, "");
   };
-  await expect(deadlines.within(info, answer)).rejects.toThrow(
+  await expect(deadlines.within(info, newWork(), answer)).rejects.toThrow(
     'invalid timeout specified in the request URL - time: invalid duration "soon"',
   );
   expect(begun).toEqual([]);

@@ -29,7 +29,7 @@ import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest, WriteKind } from "../types.js";
 
 /** Changes a quota's status.used. Calls the function again if the quota was changed in between. */
-export type ChargeQuota = (namespace: string, name: string, used: (quota: KubeObject) => JsonObject) => Promise<void>;
+export type ChargeQuota = (request: AdmissionRequest, name: string, used: (quota: KubeObject) => JsonObject) => Promise<void>;
 
 /** Checks the namespace's quotas before an object is created. Runs last, so that refused requests are not charged. */
 export const resourceQuota = (reader: AdmissionReader, charge: ChargeQuota, limited: readonly LimitedResource[] = []): AdmissionPlugin => ({
@@ -46,7 +46,7 @@ export const resourceQuota = (reader: AdmissionReader, charge: ChargeQuota, limi
     for (const { quota, delta } of charges) exceededOr(request, quota, delta);
     if (request.dryRun) return;
     for (const { quota, delta } of charges)
-      await charge(request.namespace, quota.metadata.name ?? "", (now) => amountsJson(exceededOr(request, now, delta)));
+      await charge(request, quota.metadata.name ?? "", (now) => amountsJson(exceededOr(request, now, delta)));
   },
 });
 

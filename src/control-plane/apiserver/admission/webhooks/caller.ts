@@ -63,10 +63,12 @@ export class Caller {
       return failed("could not create admission objects: webhook does not accept known AdmissionReview versions (v1, v1beta1)", 400);
     const timeoutMs = Math.min(hook.timeoutMs, this.#msLeft(request));
     if (timeoutMs <= 0) return { kind: "refused", error: tooLate(), isOwn: false };
+    request.work?.check();
     const uid = randomUUID();
     try {
       const called = await this.#x.webhooks.call(hook.client, reviewOf(uid, fitting, request, objects), {
         timeoutMs,
+        signal: request.work?.signal,
         credentials: this.#x.credentials?.[this.#which],
       });
       if (called.kind === "hollow") return unasked(hook, request);

@@ -23,12 +23,12 @@ export const webhookConverters =
     const version = texts(webhook, "conversionReviewVersions")
       .map((name) => REVIEW_VERSIONS.find((known) => known === name))
       .find((known) => known !== undefined);
-    return async (objects, apiVersion) => {
+    return async (objects, apiVersion, work) => {
       if (version === undefined) throw refusal("no supported conversion review versions");
       const converted: KubeObject[] = [];
       for (const part of questions(objects)) {
         const question: Question = { version, uid: randomUUID(), desiredAPIVersion: apiVersion, objects: part };
-        const answer = await ask(webhooks, config, question);
+        const answer = await ask(webhooks, config, question, work?.signal);
         if (answer === undefined) return undefined;
         converted.push(...answer);
       }
@@ -36,11 +36,17 @@ export const webhookConverters =
     };
   };
 
-async function ask(webhooks: Webhooks, config: ClientConfig, question: Question): Promise<readonly KubeObject[] | undefined> {
+async function ask(
+  webhooks: Webhooks,
+  config: ClientConfig,
+  question: Question,
+  signal: AbortSignal | undefined,
+): Promise<readonly KubeObject[] | undefined> {
+  signal?.throwIfAborted();
   // The revision is the store's own, and its object has none yet.
   const sent: Question = { ...question, objects: question.objects.map(withoutRevision) };
   try {
-    const called = await webhooks.call(config, reviewOf(sent), { timeoutMs: CONVERSION_MS_MAX });
+    const called = await webhooks.call(config, reviewOf(sent), { timeoutMs: CONVERSION_MS_MAX, signal });
     return called.kind === "hollow" ? undefined : answeredObjects(question, called.body);
   } catch (error) {
     const about = `conversion webhook for ${kindText(question.objects[0] as JsonObject)}`;

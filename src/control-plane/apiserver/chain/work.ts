@@ -1,0 +1,65 @@
+import { type StatusError, timeout } from "../../../kube/meta/index.js";
+import type { Clock } from "../../../lib/host/index.js";
+import { Terminated } from "./terminated.js";
+import type { ApiRequest, RequestWork } from "./types.js";
+
+type Client = Pick<ApiRequest, "signal" | "isGone">;
+type Watch = Pick<Clock, "monotonicMs">;
+
+export const tooLate = (): StatusError => new Terminated(timeout("request did not complete within the allotted timeout"));
+/** Nothing reads it but logs and metrics, which show 504 as Kubernetes' do. */
+const clientGone = (): StatusError => timeout("the client went away before its request was complete");
+
+/** One is made for each request, so its signal is created only when something has to wait. */
+export class Work implements RequestWork {
+  dueMs = Number.POSITIVE_INFINITY;
+  readonly #client: Client;
+  #clock: Watch | undefined;
+  #why: StatusError | undefined;
+  #controller: AbortController | undefined;
+  /** Writes that were sent, and are not known to have failed. */
+  #writes = 0;
+
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  get mayHaveStored(): boolean {
+    return this.#writes > 0;
+  }
+  sent(): void {
+    this.#writes++;
+  }
+  refused(): void {
+    this.#writes--;
+  }
+
+  endAt(dueMs: number, clock: Watch): void {
+    this.dueMs = dueMs;
+    this.#clock = clock;
+  }
+  end(why: StatusError): void {
+    this.#why ??= why;
+    this.#controller?.abort(this.#why);
+  }
+  check(): void {
+    const why = this.#endedBy();
+    if (why !== undefined) throw why;
+  }
+  get signal(): AbortSignal {
+    const why = this.#endedBy();
+    if (this.#controller !== undefined) return this.#controller.signal;
+    this.#controller = new AbortController();
+    if (why === undefined) this.#client.signal.addEventListener("abort", () => this.end(clientGone()), { once: true });
+    else this.#controller.abort(why);
+    return this.#controller.signal;
+  }
+
+  /** Reads the clock: after a pause of this process, answers may be handled before the timer of the deadline. */
+  #endedBy(): StatusError | undefined {
+    if (this.#why !== undefined) return this.#why;
+    if (this.#client.isGone ?? this.#client.signal.aborted) this.end(clientGone());
+    else if (this.#clock !== undefined && this.#clock.monotonicMs() >= this.dueMs) this.end(tooLate());
+    return this.#why;
+  }
+}
