@@ -1,4 +1,4 @@
-import { apiVersionOf, type KubeObject, secondsText } from "../../../kube/meta/index.js";
+import { apiVersionOf, type KubeObject, StatusError, secondsText } from "../../../kube/meta/index.js";
 import { ownersAfterUpdate, type Write } from "../../../kube/patch/index.js";
 import { encodeJson, type KindSchema } from "../../../kube/schema/index.js";
 import type { Soon } from "../../../lib/host/index.js";
@@ -91,5 +91,31 @@ async function computeWithAnswers<T>(compute: () => T): Promise<T> {
       if (!(error instanceof Unanswered) || asked === OWNER_CONVERSIONS_MAX) throw error;
       await error.ask();
     }
+  }
+}
+
+/**
+ * The same for a write that is no apply, which its bookkeeping never fails: if a conversion webhook is down, users must still be able to
+ * remove a finalizer. The owners then stay as they were stored. Source: `UpdateNoErrors` of Kubernetes 1.36; earlier releases drop them.
+ */
+export function keepingOwners(
+  x: Exchange,
+  { live, object }: { readonly live: KubeObject | undefined; readonly object: KubeObject },
+  compute: () => KubeObject,
+): Soon<KubeObject> {
+  const untracked = (error: unknown): KubeObject => {
+    x.work.check();
+    const { managedFields: _, ...metadata } = object.metadata;
+    const fields = { resource: x.found.row.resource, name: metadata.name, why: String(error) };
+    // A webhook that is down would fill the log; anything else is a bug.
+    x.api.log[error instanceof StatusError ? "debug" : "error"]("cannot update managedFields", fields);
+    const managedFields = live?.metadata.managedFields;
+    return { ...object, metadata: managedFields === undefined ? metadata : { ...metadata, managedFields } };
+  };
+  try {
+    const owned = withOwnersOf(x, compute);
+    return owned instanceof Promise ? owned.catch(untracked) : owned;
+  } catch (error) {
+    return untracked(error);
   }
 }

@@ -11,7 +11,7 @@ import { bodyObject } from "./body.js";
 import { asSent } from "./emptied.js";
 import { type Exchange, managerOf, targetOf, writerOf } from "./exchange.js";
 import { type WriteOptions, writeOptions } from "./options.js";
-import { withOwnersOf } from "./ownership.js";
+import { keepingOwners } from "./ownership.js";
 import { isLarge, pause } from "./pieces.js";
 import { objectResponse, outputOf, storedResponse } from "./respond.js";
 
@@ -112,7 +112,7 @@ export function owners(x: Exchange, live: KubeObject | undefined, object: KubeOb
   const { ownership } = x.api;
   if (ownership) {
     const shown = asSent(x, settled);
-    const owned = withOwnersOf(x, () => ownership.updated({ live, object: shown, exchange: x, manager }));
+    const owned = keepingOwners(x, { live, object: shown }, () => ownership.updated({ live, object: shown, exchange: x, manager }));
     return shown === settled ? owned : onceThere(owned, ({ metadata }) => ({ ...settled, metadata }));
   }
   const { managedFields: _, ...metadata } = settled.metadata;

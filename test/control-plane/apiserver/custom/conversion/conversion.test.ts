@@ -195,6 +195,44 @@ describe("a watch in another version", () => {
   });
 });
 
+test("while the webhook fails, writes in the stored version pass and leave the managers as they are, but for an apply", async () => {
+  const metadata = { name: "stuck", finalizers: ["ex.dev/hold"] };
+  const { managedFields } = (await doors(V2).create({ metadata, spec: { host: "a.dev", port: 1 } } as never)).metadata;
+  expect(managedFields).toMatchObject([{ apiVersion: "ex.dev/v2" }]);
+  webhook.answer = () => ({});
+  const patched = await doors(V1).patch("stuck", "merge", { spec: { note: "patched" } });
+  const updated = await doors(V1).update({ ...patched, spec: { ...patched.spec, note: "updated" } });
+  expect(updated).toMatchObject({ metadata: { managedFields }, spec: { note: "updated" } });
+  const applied = client.json({
+    method: "PATCH",
+    path: "/apis/ex.dev/v1/namespaces/default/doors/stuck",
+    query: { fieldManager: "late" },
+    contentType: "application/apply-patch+yaml",
+    body: { apiVersion: "ex.dev/v1", kind: "Door", metadata: { name: "stuck" }, spec: { note: "applied" } },
+  });
+  await expect(applied).rejects.toThrow("conversion webhook");
+  await doors(V1).delete("stuck");
+  await doors(V1).patch("stuck", "merge", { metadata: { finalizers: null } });
+  await expect(doors(V1).get("stuck")).rejects.toThrow("not found");
+});
+
+test("a write that times out while the webhook is asked about its managers is not stored", async () => {
+  await doors(V2).create({ metadata: { name: "slow" }, spec: { host: "a.dev", port: 1 } } as never);
+  let fail = (): void => {};
+  webhook.answer = () =>
+    new Promise((resolve) => {
+      fail = () => resolve({});
+    });
+  const path = "/apis/ex.dev/v1/namespaces/default/doors/slow";
+  const patch = { method: "PATCH", path, contentType: "application/merge-patch+json" } as const;
+  await expect(client.json({ ...patch, query: { timeout: "200ms" }, body: { spec: { note: "late" } } })).rejects.toThrow();
+  webhook.answer = calm;
+  fail();
+  // Writes of one object take turns, so this one comes behind it.
+  expect((await client.json<Door>({ ...patch, body: { spec: { color: "blue" } } })).spec).not.toHaveProperty("note");
+  await doors(V1).delete("slow");
+});
+
 test("after a webhook was mended, a client that reads anew sees it", async () => {
   await create("mended");
   webhook.answer = (review) =>
