@@ -851,7 +851,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // What a cluster did, in a file. node: gzip.
   "app/recording": { may: ["lib/base", "store/etcd/api"], node: true },
   // node: the limit of a signal's listeners.
-  "app/kv": { may: ["lib/base", "lib/host", "store/etcd/api", "store/etcd/checked", "store/etcd/rpc/client", "app/cluster"], node: true },
+  "app/kv": { may: ["lib/base", "lib/host", "store/etcd/api", "store/etcd/checked", "app/cluster"], node: true },
   "app/master/memory": {
     may: [
       "lib/base",

@@ -41,7 +41,7 @@ async function enqueue(session: Session, lease: KeptLease, { name, value }: Clai
     success: [putRequest({ key: keyBytes, value, lease: lease.id }), oldestOf(name)],
     failure: [rangeRequest({ key: keyBytes }), oldestOf(name)],
   } as const;
-  const result = await session.repeat({ what: `lock "${name}"`, ...call }, (context) => session.api.txn(context, request));
+  const result = await session.repeatWrite({ what: `lock "${name}"`, ...call }, (context) => session.api.txn(context, request));
   const fence = result.succeeded ? result.header.revision : present(firstKeyOf(result.responses[0]), "a key that exists").createRevision;
   const held = new Scope();
   const lost = (cause: unknown): unknown =>

@@ -21,7 +21,7 @@ export class OutcomeUnknown extends Error {
   }
 }
 
-/** No majority of the store answered in time. Nothing was written. */
+/** No majority of the store answered in time. No key was written. */
 export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
   constructor(what: string, cause: unknown) {
@@ -57,6 +57,6 @@ export const hasCode = (error: unknown, code: EtcdError["code"]): boolean => err
 const INTERRUPTIONS: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
 /** Another try may succeed. */
 export const isTransient = (error: unknown): boolean => INTERRUPTIONS.includes(grpcOf(error)) || hasCode(error, "tooManyRequests");
-/** The store looked at the request and did not apply it. */
-export const isRefusal = (error: unknown): boolean =>
-  grpcOf(error) !== undefined && !INTERRUPTIONS.includes(grpcOf(error)) && !(error instanceof RemoteError && error.code === GRPC.unknown);
+/** These name a condition of the store or a limit that the caller has to mend, which matters more than the write's outcome. */
+const CONDITIONS: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
+export const isCondition = (error: unknown): boolean => CONDITIONS.includes(grpcOf(error));

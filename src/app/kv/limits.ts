@@ -2,6 +2,8 @@
 export const CALL_MS_MAX = 15_000;
 /** One try of a call that may be repeated: a silent server must not use up all of its time. */
 export const TRY_MS_MAX = 5_000;
+/** The store's deadline for a write is so much earlier than the call's, so that it can still say that the write is in no log. */
+export const VERDICT_MS = 500;
 export const RETRY_PAUSE_MS = 100;
 /** Keys in one read of a list. */
 export const PAGE_KEYS = 500;

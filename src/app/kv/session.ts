@@ -1,9 +1,8 @@
 import type { Random } from "../../lib/base/index.js";
 import { type Clock, unlessAborted } from "../../lib/host/index.js";
-import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
-import { neverSent } from "../../store/etcd/rpc/client/index.js";
-import { hasCode, isRefusal, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
-import { CALL_MS_MAX, CLOSE_MS_MAX, RETRY_PAUSE_MS, TRY_MS_MAX } from "./limits.js";
+import { type CallContext, type EtcdApi, EtcdError, outcomeOf } from "../../store/etcd/api/index.js";
+import { hasCode, isCondition, isTransient, OutcomeUnknown, StoreClosed, StoreUnavailable } from "./errors.js";
+import { CALL_MS_MAX, CLOSE_MS_MAX, RETRY_PAUSE_MS, TRY_MS_MAX, VERDICT_MS } from "./limits.js";
 import { Scope, sleep } from "./scope.js";
 
 export interface SessionParts {
@@ -49,20 +48,39 @@ export class Session {
     return this.#closing.signal;
   }
 
-  /** For reads, and writes that do no harm if they are applied twice. */
+  /** For reads, and for the calls of leases, which put no key and do no harm if they are applied twice. */
   async repeat<T>(call: Call, send: Send<T>): Promise<T> {
     return this.#retry(call, (signal) => this.#try(send, signal, call.tryMs ?? TRY_MS_MAX));
   }
 
+  /** For a write that does no harm if it is applied twice. It ends as `StoreUnavailable` only if no try can have been applied. */
+  async repeatWrite<T>(call: Call, send: Send<T>): Promise<T> {
+    let mayBeStored = false;
+    try {
+      return await this.#retry(call, (signal) =>
+        this.#try(send, signal, TRY_MS_MAX, VERDICT_MS).catch((error: unknown) => {
+          mayBeStored ||= isUnknown(error, signal);
+          throw error;
+        }),
+      );
+    } catch (error) {
+      throw mayBeStored && error instanceof StoreUnavailable ? new OutcomeUnknown(call.what, error.cause) : error;
+    }
+  }
+
   /** Sends again only what certainly was not applied. */
-  async write<T>(call: Call, send: Send<T>): Promise<T> {
+  async write<T>(call: Pick<Call, "what" | "signal">, send: Send<T>): Promise<T> {
+    const dueMs = this.clock.monotonicMs() + CALL_MS_MAX;
     return this.#retry(call, async (signal) => {
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
+      const leftMs = dueMs - this.clock.monotonicMs();
+      // A try that cannot be answered in time would make a certain outcome unknown.
+      if (leftMs <= VERDICT_MS) throw new EtcdError("contextDeadline");
       try {
-        return await this.#try(send, signal, CALL_MS_MAX);
+        return await this.#try(send, signal, leftMs, VERDICT_MS);
       } catch (error) {
-        throw isRefusal(error) || neverSent(error) ? error : new OutcomeUnknown(call.what, error);
+        throw isUnknown(error, signal) && !isCondition(error) ? new OutcomeUnknown(call.what, error) : error;
       }
     });
   }
@@ -88,10 +106,10 @@ export class Session {
     }
   }
 
-  async #try<T>(send: Send<T>, signal: AbortSignal, limitMs: number): Promise<T> {
+  async #try<T>(send: Send<T>, signal: AbortSignal, limitMs: number, verdictMs = 0): Promise<T> {
     const scope = new Scope(signal).abortAfter(this.clock, limitMs, () => new EtcdError("contextDeadline"));
     try {
-      return await unlessAborted(send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs }), scope.signal);
+      return await unlessAborted(send({ signal: scope.signal, deadlineMonotonicMs: this.#nowMs() + limitMs - verdictMs }), scope.signal);
     } finally {
       scope.detach();
     }
@@ -120,6 +138,9 @@ export class Session {
     this.#ended.abort(reason);
   }
 }
+
+/** The reason of an abort is not the store's answer, whatever its class. */
+const isUnknown = (error: unknown, signal: AbortSignal): boolean => error === signal.reason || outcomeOf(error) === "unknown";
 
 function keepWhilePending(set: Set<Promise<unknown>>, promise: Promise<unknown>): void {
   const forget = (): void => void set.delete(promise);

@@ -17,6 +17,8 @@ export class FaultyLink {
   readonly calls: string[] = [];
   /** Runs after each response of this method. */
   readonly after = new Map<keyof EtcdApi, () => Promise<unknown>>();
+  /** What these methods fail with, without reaching the store. */
+  readonly fails = new Map<keyof EtcdApi, () => Error>();
   pauses = 0;
   #isCut = false;
   readonly #streams = new Set<() => void>();
@@ -25,6 +27,8 @@ export class FaultyLink {
     const call = (name: keyof EtcdApi) => async (_context: unknown, request: unknown) => {
       this.calls.push(name);
       if (this.#isCut) throw new EtcdError("timeoutConnectionLost");
+      const failure = this.fails.get(name)?.();
+      if (failure !== undefined) throw failure;
       const response: unknown = await Reflect.apply(api[name] as () => unknown, api, [{}, request]);
       await this.after.get(name)?.();
       if (this.loses.delete(name)) throw new EtcdError("timeoutConnectionLost");

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import * as library from "../../../src/app/master/kv.js";
 import { type MemoryMember, openInMemory } from "../../../src/app/master/memory/index.js";
+import { asUnsent, EtcdError, GRPC, RemoteError } from "../../../src/store/etcd/api/index.js";
 import { folderFor } from "../../kit/folder.js";
 import { freePorts } from "../../kit/ports.js";
 import { until } from "../../kit/until.js";
@@ -47,6 +48,26 @@ describe("over a link that breaks", () => {
     await expect(link.kv.put("a", "1")).rejects.toThrow(OutcomeUnknown);
     expect((await link.kv.get("a"))?.text).toBe("1");
     expect(link.calls).toEqual(["txn", "range", "range"]);
+  });
+  test("a write that is in no log is repeated, and a lock's key that may be stored is not called unwritten", async () => {
+    fast.fails.set("txn", () => asUnsent(new EtcdError("timeout")));
+    const put = fast.kv.put("a", "1");
+    await until("a second try", () => fast.calls.length > 1);
+    fast.fails.clear();
+    await put;
+    fast.fails.set("txn", () => new EtcdError("timeout"));
+    await expect(fast.kv.tryLock("l", { ttl: "10m" })).rejects.toThrow(OutcomeUnknown);
+  });
+  test.each([
+    [new EtcdError("noLeader"), "StoreUnavailable"],
+    [new EtcdError("timeout"), "OutcomeUnknown"],
+    [new EtcdError("timeoutLeaderTransfer"), "OutcomeUnknown"],
+    [new EtcdError("noSpace"), "EtcdError"],
+    [new RemoteError(GRPC.permissionDenied, "not for you"), "RemoteError"],
+  ])("a put that meets %s ends as %s", async (error, name) => {
+    fast.fails.set("txn", () => error);
+    await expect(fast.kv.put("a", "1")).rejects.toMatchObject({ name });
+    expect(fast.calls.length > 1).toBe(name === "StoreUnavailable");
   });
   test("a read gives up at its limit", async () => {
     fast.cut();

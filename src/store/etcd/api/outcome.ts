@@ -15,7 +15,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
 
 /** "notStored" needs a reason: the write never left, was refused, or cannot commit any more. Only then is it safe to send it again. */
 export function outcomeOf(error: unknown): FailedOutcome {
-  if (error instanceof RemoteError) return error.isUnsent ? "notStored" : "unknown";
+  if (error instanceof RemoteError) return error.isUnsent || REFUSALS.has(error.code) ? "notStored" : "unknown";
   if (!(error instanceof EtcdError)) return "unknown";
   // Members, and etcd, report these two before they propose.
   const isRefused = REFUSALS.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";

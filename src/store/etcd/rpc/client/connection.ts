@@ -3,7 +3,7 @@ import { asBuffer, utf8 } from "../../../../lib/base/index.js";
 import type { Clock } from "../../../../lib/host/index.js";
 import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.js";
 import { Reader as ReaderClass } from "../../../../lib/wire/index.js";
-import { type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
+import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
 import { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
 import { type ChannelOptions, clientOf } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
@@ -77,10 +77,10 @@ export class Connection implements Calls {
     const login = this.#loginOf(context);
     for (let attempt = 1; ; attempt++) {
       try {
-        return await call(login ? await login.of(context) : context);
+        return await call(login ? await login.of(context).catch(beforeSending) : context);
       } catch (error) {
         if (attempt >= LOGIN_ATTEMPTS || !isStaleLogin(error, login)) throw error;
-        await login?.refresh(context);
+        await login?.refresh(context).catch(beforeSending);
       }
     }
   }
@@ -278,4 +278,9 @@ function isUnfit(error: unknown): boolean {
   if (isUnavailable(error)) return true;
   if (error instanceof EtcdError) return error.code === "corrupt" || error.code === "notForLearner" || error.code === "contextDeadline";
   return error instanceof RemoteError && (error.code === GRPC.deadlineExceeded || error.code === GRPC.cancelled);
+}
+
+/** A call whose login fails has not been carried out. */
+function beforeSending(error: unknown): never {
+  throw asUnsent(error);
 }

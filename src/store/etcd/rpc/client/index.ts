@@ -2,4 +2,3 @@ export { RemoteError } from "../../api/index.js";
 export { RemoteAdmin } from "./admin.js";
 export type { RemoteTls } from "./channel.js";
 export { RemoteEtcd, type RemoteOptions } from "./client.js";
-export { neverSent } from "./unary.js";
