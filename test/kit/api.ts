@@ -104,8 +104,12 @@ export class TestApi {
   async request(method: string, path: string, body?: unknown, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
     for (const deadline = performance.now() + LEADERLESS_MS_MAX; ; await new Promise((done) => setTimeout(done, AGAIN_MS))) {
       const answer = await this.requestAt(this.#access.server, method, path, body, headers);
-      const isLeaderless = answer.code === 503 && answer.text.includes("the store has no quorum or no leader at the moment");
-      if (!isLeaderless || performance.now() > deadline) return answer;
+      const isLeaderless = answer.text.includes("the store has no quorum or no leader at the moment");
+      if (!isLeaderless) return answer;
+      // After 500 the write may be stored. Tests have no other writer, so a second one sets the same values, or is refused with 404 or 409.
+      const addsUp = JSON.stringify(body ?? {}).includes('"generateName"') || Array.isArray(body);
+      const isRepeatable = answer.code === 503 || (answer.code === 500 && !addsUp);
+      if (!isRepeatable || performance.now() > deadline) return answer;
     }
   }
   /** Requests share connections from now on, for a test that makes thousands: each would shake hands otherwise. Masters must stay up then. */

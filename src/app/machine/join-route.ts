@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../kube/client/index.js";
+import { isConflict, isNotFound, type RestClient, repeatIfUnknown } from "../../kube/client/index.js";
 import { badRequest, failure } from "../../kube/meta/index.js";
 import { filled, hexId, utf8Text } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -99,7 +99,15 @@ async function useToken({ client }: JoinParts, secret: TokenSecret, request: Mas
   const { name, resourceVersion } = secret.metadata;
   const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashOf(request) };
   const body = { metadata: { resourceVersion }, stringData };
-  await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
+  await repeatIfUnknown(async (mayBeStored) => {
+    try {
+      await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
+    } catch (error) {
+      if (!mayBeStored || !isConflict(error)) throw error;
+      const now = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
+      if (tokenField(now, TOKEN_KEYS.claim) !== hashOf(request)) throw error;
+    }
+  });
 }
 
 interface Entering {

@@ -1,5 +1,5 @@
 import { type CertificateSigningRequest, RESOURCES } from "../../kube/api/index.js";
-import { isNotFound, type RestClient } from "../../kube/client/index.js";
+import { deleteByName, isNotFound, type RestClient, repeatIfUnknown } from "../../kube/client/index.js";
 import { bindingName, bindingObject, canBind, NODE_BINDINGS, readBinding } from "../../kube/meta/index.js";
 import { REVOKED_KEYS_MAX } from "./limits.js";
 
@@ -15,11 +15,13 @@ export async function isNameBound(client: RestClient, node: string): Promise<boo
 /** Revokes all client certificates of this node, and lets another machine take its name. */
 export async function freeName(client: RestClient, node: string): Promise<void> {
   if (!canBind(node)) return;
-  const { keys, revokedKeys } = await bindingOf(client, node);
-  const freed = bindingObject(node, { keys: [], wasRemoved: true, revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX) });
-  await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
+  await repeatIfUnknown(async () => {
+    const { keys, revokedKeys } = await bindingOf(client, node);
+    const freed = bindingObject(node, { keys: [], wasRemoved: true, revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX) });
+    await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
+  });
   // A pending request would be taken for one of the name's next owner.
   const requests = client.resource<CertificateSigningRequest>(RESOURCES.certificateSigningRequests);
   for (const { metadata, spec, status } of (await requests.listAll()).items)
-    if (spec.username === `system:node:${node}` && !status?.certificate) await requests.delete(metadata.name).catch(unlessMissing);
+    if (spec.username === `system:node:${node}` && !status?.certificate) await deleteByName(requests, metadata.name);
 }

@@ -1,8 +1,8 @@
-import { createPrivateKey, X509Certificate } from "node:crypto";
+import { createPrivateKey, randomBytes, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CertificateSigningRequest } from "../../kube/api/index.js";
-import { pause, type RestClient } from "../../kube/client/index.js";
+import { createOnce, pause, type RestClient } from "../../kube/client/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { keyPemOf, makeRequest, newKeyPair } from "../../lib/pki/index.js";
 import { CLUSTER_LIMITS, replaceFile } from "../cluster/index.js";
@@ -60,6 +60,8 @@ const ASK_MS = 500;
 /** Approval by hand takes longer: the pauses grow to this. */
 const ASK_MS_MAX = 15_000;
 const ASK_GROWTH = 1.1;
+/** The node names its request itself, so that it can send it again after an unknown outcome. */
+const NAME_BYTES = 5;
 
 export class CertificateRefused extends Error {
   override readonly name = "CertificateRefused";
@@ -82,20 +84,19 @@ export async function requestCertificate(client: RestClient, wanted: Wanted): Pr
   const { signerName, names, purpose, key, annotations = {}, waitMs, requested, signal } = wanted;
   const clock = createNodeClock();
   const { requestPem, keyPem } = makeRequest(names, key);
-  const made = await client.json<CertificateSigningRequest>({
-    method: "POST",
-    path: REQUESTS,
-    body: {
-      apiVersion: "certificates.k8s.io/v1",
-      kind: "CertificateSigningRequest",
-      metadata: { generateName: "node-csr-", annotations },
-      spec: { request: Buffer.from(requestPem).toString("base64"), signerName, usages: ["digital signature", purpose] },
-    },
-  });
+  const name = `node-csr-${randomBytes(NAME_BYTES).toString("hex")}`;
+  const read = () => client.json<CertificateSigningRequest>({ method: "GET", path: `${REQUESTS}/${name}` });
+  const body = {
+    apiVersion: "certificates.k8s.io/v1",
+    kind: "CertificateSigningRequest",
+    metadata: { name, annotations },
+    spec: { request: Buffer.from(requestPem).toString("base64"), signerName, usages: ["digital signature", purpose] },
+  };
+  const made = await createOnce(() => client.json<CertificateSigningRequest>({ method: "POST", path: REQUESTS, body }), read);
   await requested?.(made);
   let askMs = ASK_MS;
   for (const deadline = clock.monotonicMs() + waitMs; clock.monotonicMs() < deadline && signal?.aborted !== true; ) {
-    const { status } = await client.json<CertificateSigningRequest>({ method: "GET", path: `${REQUESTS}/${made.metadata.name}` });
+    const { status } = await read();
     const refusal = status?.conditions?.find(({ type }) => type === "Denied" || type === "Failed");
     if (refusal !== undefined)
       throw new CertificateRefused(`the cluster refused the node's certificate: ${refusal.message ?? refusal.reason ?? ""}`);

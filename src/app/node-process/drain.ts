@@ -1,5 +1,13 @@
 import { type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
-import { type HttpsOptions, isNotFound, isTooManyRequests, type RestClient } from "../../kube/client/index.js";
+import {
+  type HttpsOptions,
+  isConflict,
+  isNotFound,
+  isTooManyRequests,
+  outcomeOf,
+  type RestClient,
+  repeatIfUnknown,
+} from "../../kube/client/index.js";
 import { withClient } from "./with-client.js";
 
 const MIRROR = "kubernetes.io/config.mirror";
@@ -11,7 +19,7 @@ const DRAIN_MS_MAX = 60_000;
 export async function drainNode(access: HttpsOptions, name: string): Promise<string | undefined> {
   return withClient(access, "trimast", async (client) => {
     const close = (unschedulable: true | null): Promise<Node> =>
-      client.resource<Node>(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } });
+      repeatIfUnknown(() => client.resource<Node>(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } }));
     try {
       await close(true);
     } catch (error) {
@@ -42,15 +50,17 @@ async function moveAll(client: RestClient, node: string): Promise<string | undef
 const ownerOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences?.find(({ controller }) => controller === true)?.kind;
 
 /** Returns why it has to stay for now. */
-async function evict(client: RestClient, { metadata: { name, namespace, deletionTimestamp } }: Pod): Promise<string | undefined> {
+async function evict(client: RestClient, { metadata: { name, namespace, uid, deletionTimestamp } }: Pod): Promise<string | undefined> {
   if (deletionTimestamp !== undefined) return undefined;
-  const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
+  const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace }, deleteOptions: { preconditions: { uid } } };
   try {
     await client.resource<Pod>(RESOURCES.pods, namespace).subresource("POST", name, "eviction", body);
     return undefined;
   } catch (error) {
-    if (isNotFound(error)) return undefined;
-    if (isTooManyRequests(error)) return `${name}: ${(error as Error).message}`;
+    // Gone, or another pod has its name.
+    if (isNotFound(error) || isConflict(error)) return undefined;
+    // The next round reads what became of it.
+    if (isTooManyRequests(error) || outcomeOf(error) === "unknown") return `${name}: ${(error as Error).message}`;
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
-import { isNotFound, readKubeconfig } from "../../kube/client/index.js";
+import { deleteByName, isNotFound, readKubeconfig, repeatIfUnknown } from "../../kube/client/index.js";
 import { withClient } from "./with-client.js";
 
 export interface FormerNodesOptions {
@@ -20,12 +20,12 @@ export async function deleteFormerNodes({ kubeconfig, root, machineNodes }: Form
   if (former.length === 0) return;
   await withClient(readKubeconfig(kubeconfig), "trimast", async (client) => {
     for (const name of former) {
-      await client.resource<Node>(RESOURCES.nodes).delete(name).catch(unlessGone);
+      await deleteByName(client.resource<Node>(RESOURCES.nodes), name);
       const { items } = await client.resource<Pod>(RESOURCES.pods).listAll({ fieldSelector: `spec.nodeName=${name}` });
       for (const { metadata } of items) {
         const preconditions = { uid: metadata.uid };
         const pods = client.resource<Pod>(RESOURCES.pods, metadata.namespace);
-        await pods.delete(metadata.name, { gracePeriodSeconds: 0, preconditions }).catch(unlessGone);
+        await repeatIfUnknown(() => pods.delete(metadata.name, { gracePeriodSeconds: 0, preconditions }).catch(unlessGone));
       }
     }
   });

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { type HttpsOptions, type RestClient, readKubeconfig } from "../../kube/client/index.js";
+import { createOnce, type HttpsOptions, type RestClient, readKubeconfig, repeatIfUnknown } from "../../kube/client/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { JOIN_PATH } from "../cluster/index.js";
 import { withClient } from "./with-client.js";
@@ -59,22 +59,24 @@ export async function createBootstrapToken(access: HttpsOptions, fields: Readonl
         subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
       });
     await applyRbac(client, "clusterrolebindings", { kind: "ClusterRoleBinding", ...SERVING });
-    await client.json({
-      method: "POST",
-      path: "/api/v1/namespaces/kube-system/secrets",
-      body: {
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: `bootstrap-token-${id}` },
-        type: "bootstrap.kubernetes.io/token",
-        stringData: {
-          "token-id": id,
-          "token-secret": secret,
-          "usage-bootstrap-authentication": "true",
-          ...fields,
+    const create = () =>
+      client.json({
+        method: "POST",
+        path: "/api/v1/namespaces/kube-system/secrets",
+        body: {
+          apiVersion: "v1",
+          kind: "Secret",
+          metadata: { name: `bootstrap-token-${id}` },
+          type: "bootstrap.kubernetes.io/token",
+          stringData: {
+            "token-id": id,
+            "token-secret": secret,
+            "usage-bootstrap-authentication": "true",
+            ...fields,
+          },
         },
-      },
-    });
+      });
+    await createOnce(create, () => undefined);
   });
   return `${id}.${secret}`;
 }
@@ -84,13 +86,15 @@ interface Named {
   readonly [key: string]: unknown;
 }
 const applyRbac = (client: RestClient, resource: string, object: Named): Promise<unknown> =>
-  client.json({
-    method: "PATCH",
-    path: `/apis/${RBAC}/v1/${resource}/${object.metadata.name}`,
-    query: { fieldManager: MANAGER, force: true },
-    contentType: "application/apply-patch+yaml",
-    body: { apiVersion: `${RBAC}/v1`, ...object },
-  });
+  repeatIfUnknown(() =>
+    client.json({
+      method: "PATCH",
+      path: `/apis/${RBAC}/v1/${resource}/${object.metadata.name}`,
+      query: { fieldManager: MANAGER, force: true },
+      contentType: "application/apply-patch+yaml",
+      body: { apiVersion: `${RBAC}/v1`, ...object },
+    }),
+  );
 
 /** Each value ends its line. */
 export const kubeconfigText = (server: string, ca: string, token: string): string => `apiVersion: v1

@@ -3,9 +3,10 @@ import { Http2Connections } from "./http2.js";
 import type { HttpsOptions } from "./https-options.js";
 import { FAILOVERS_MAX } from "./limits.js";
 import { Lookout } from "./lookout.js";
+import { outcomeOf } from "./outcome.js";
 import { findReady } from "./readiness.js";
 import { ApiServers, type Doubt } from "./servers.js";
-import { NotSentError, type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
+import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
 /** A master sends it with its refusal when it knows that another one is ready. */
 const ASIDE_HEADER = "trimast-aside";
@@ -49,7 +50,7 @@ export class FailoverTransport implements Transport {
         await this.#doubt(server, "aside");
       } catch (error) {
         if (!(error instanceof TransportError) || request.signal?.aborted || failovers >= FAILOVERS_MAX) throw error;
-        const isUnsent = error instanceof NotSentError || error.code === "ECONNREFUSED";
+        const isUnsent = outcomeOf(error) === "notStored";
         const wasCut = lookout.cuts !== cuts;
         if (isUnsent && !wasCut) await this.#doubt(server, "unreachable");
         const hasOtherWay = wasCut || this.#servers.current !== server;

@@ -1,5 +1,7 @@
 /** Retries after responses that ask to try later (429, or any with Retry-After), before the caller gets the error. client-go: 10. */
 export const RETRIES_MAX = 10;
+/** Repetitions of a write that is harmless twice, after an unknown outcome. */
+export const UNKNOWN_REPEATS_MAX = 3;
 /** Longest single wait that a Retry-After may ask for, in seconds. */
 export const RETRY_AFTER_SECONDS_MAX = 60;
 /** Objects a page of a list. client-go's pager: 500. */

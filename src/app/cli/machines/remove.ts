@@ -1,5 +1,5 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { type HttpsOptions, isNotFound } from "../../../kube/client/index.js";
+import { deleteByName, type HttpsOptions } from "../../../kube/client/index.js";
 import { filled, nearest } from "../../../lib/base/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import type { CallContext, Member } from "../../../store/etcd/api/index.js";
@@ -144,8 +144,6 @@ async function removeMember({ members, quorum }: ClusterView, master: MemberView
 }
 
 async function deleteNode(admin: HttpsOptions, name: string, out: Out): Promise<void> {
-  await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).delete(name)).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  });
+  await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
   out.print(ok(out.style, `node ${name} is deleted`));
 }

@@ -1,4 +1,5 @@
-import { type HttpsOptions, isNotFound } from "../../../kube/client/index.js";
+import { RESOURCES } from "../../../kube/api/index.js";
+import { deleteByName, type HttpsOptions } from "../../../kube/client/index.js";
 import { isLoopback, parseDuration } from "../../cluster/index.js";
 import {
   hostOf,
@@ -99,10 +100,8 @@ function expiryText(expires: string | null): string {
 
 /** False if there is no such token. */
 export function deleteToken(access: HttpsOptions, id: string): Promise<boolean> {
-  const path = `${SECRETS}/${TOKEN_SECRETS.prefix}${encodeURIComponent(id)}`;
-  return withClient(access, "trimast", (client) => client.json({ method: "DELETE", path })).then(
-    () => true,
-    (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
+  return withClient(access, "trimast", (client) =>
+    deleteByName(client.resource(RESOURCES.secrets, TOKEN_SECRETS.namespace), `${TOKEN_SECRETS.prefix}${id}`),
   );
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes, X509Certificate } from "node:crypto";
-import { httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../../kube/client/index.js";
+import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../../lib/pki/index.js";
 import { adminAccess, kubeconfigPath, kubeconfigText, parseDuration, pkiDirectory, readPki } from "../../cluster/index.js";
@@ -104,17 +104,19 @@ async function bind({ dataDir, role, namespace, group, binding, until }: Binding
   try {
     await mustExist("clusterrole", `/apis/${RBAC}/v1/clusterroles`, role);
     if (namespace !== undefined) await mustExist("namespace", "/api/v1/namespaces", namespace);
-    await client.json({
-      method: "POST",
-      path: `/apis/${RBAC}/v1/${namespace === undefined ? "clusterrolebindings" : `namespaces/${namespace}/rolebindings`}`,
-      body: {
-        apiVersion: `${RBAC}/v1`,
-        kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
-        metadata: { name: binding, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": until } },
-        roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: role },
-        subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
-      },
-    });
+    const create = () =>
+      client.json({
+        method: "POST",
+        path: `/apis/${RBAC}/v1/${namespace === undefined ? "clusterrolebindings" : `namespaces/${namespace}/rolebindings`}`,
+        body: {
+          apiVersion: `${RBAC}/v1`,
+          kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
+          metadata: { name: binding, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": until } },
+          roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: role },
+          subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
+        },
+      });
+    await createOnce(create, () => undefined);
   } catch (error) {
     if (error instanceof CliError) throw error;
     throw new CliError("TE0113", `cannot create the binding at ${access.server}: ${(error as Error).message}`, {

@@ -1,5 +1,13 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import { InformerFactory, isConflict, isNotFound, type Lease, type RestClient, releasedLease } from "../../../kube/client/index.js";
+import {
+  InformerFactory,
+  isConflict,
+  isNotFound,
+  type Lease,
+  type RestClient,
+  releasedLease,
+  repeatIfUnknown,
+} from "../../../kube/client/index.js";
 import type { Host } from "../../../lib/host/index.js";
 
 const NAMESPACE = "kube-system";
@@ -23,7 +31,7 @@ export async function releaseLeases(client: RestClient, identity: string): Promi
       if (!isNotFound(error)) throw error;
     }
   };
-  await Promise.all(LEASES.map((name) => release(name, 1)));
+  await Promise.all(LEASES.map((name) => repeatIfUnknown(() => release(name, 1))));
 }
 
 /** Calls `released` when a loop's Lease was given back: standbys would notice only at their next try, seconds later. */

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { httpsTransport, pause, RestClient, readKubeconfig } from "../../../kube/client/index.js";
+import { httpsTransport, pause, RestClient, readKubeconfig, repeatIfUnknown } from "../../../kube/client/index.js";
 import { hexId } from "../../../lib/base/index.js";
 import type { Clock } from "../../../lib/host/index.js";
 import { publicKeyHash, writeBundle } from "../../../lib/pki/index.js";
@@ -128,12 +128,12 @@ class Driver {
       etcd.close();
     }
   }
-  /** Undefined in a cluster without an API. */
+  /** Undefined in a cluster without an API. `work` brings objects to the state of the phase, so it may run twice. */
   async #withApi<T>(work: (client: RestClient) => Promise<T>): Promise<T | undefined> {
     const { dataDir, clock } = this.#o;
     if (!new KeyRing(dataDir, "ca").isUsed) return undefined;
     const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfigPath(dataDir))), clock, userAgent: "trimast" });
-    return work(client).finally(() => client.close());
+    return repeatIfUnknown(() => work(client)).finally(() => client.close());
   }
 
   async #open({ record, seen, members }: Store): Promise<Rotation> {

@@ -1,5 +1,5 @@
 import { type CronJob, type Job, RESOURCES } from "../../../kube/api/index.js";
-import { controllerOf, isAlreadyExists, isNamespaceTerminating, isNotFound, keyOf } from "../../../kube/client/index.js";
+import { controllerOf, isAlreadyExists, isConflict, isNamespaceTerminating, isNotFound, keyOf } from "../../../kube/client/index.js";
 import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
 import { createNamed } from "../shared/create.js";
 import { ifGone } from "../shared/gone.js";
@@ -28,10 +28,12 @@ function create({ informers, client, clock, events }: ControllerContext): Runnin
 
   const remove = async (cron: CronJob, job: Job): Promise<void> => {
     try {
-      await client.resource<Job>(RESOURCES.jobs, job.metadata.namespace).delete(job.metadata.name, BACKGROUND);
+      await client
+        .resource<Job>(RESOURCES.jobs, job.metadata.namespace)
+        .delete(job.metadata.name, { ...BACKGROUND, preconditions: { uid: job.metadata.uid } });
       events.event(cron, "Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
     } catch (error) {
-      if (isNotFound(error)) return;
+      if (isNotFound(error) || isConflict(error)) return;
       events.event(cron, "Warning", "FailedDelete", `Deleted job: ${(error as Error).message}`);
       throw error;
     }

@@ -4,7 +4,7 @@ import { Expectations } from "../framework/expectations.js";
 import { BURST_REPLICAS_MAX } from "../framework/limits.js";
 import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
-import { ifGone } from "../shared/gone.js";
+import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
 import { type KeptRevision, keepRevision } from "../shared/keep-revision.js";
 import { PodControl, type PodDraft } from "../shared/pod-control.js";
@@ -132,7 +132,7 @@ class DaemonSetController implements RunningController {
     const surplus = idle.slice(0, Math.max(0, old.length - (set.spec.revisionHistoryLimit ?? 10)));
     const client = this.#x.client.resource(RESOURCES.controllerRevisions, set.metadata.namespace);
     for (const revision of surplus) {
-      await client.delete(revision.metadata.name).catch(ifGone);
+      await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ifGoneOrChanged);
     }
   }
 

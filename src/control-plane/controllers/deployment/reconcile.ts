@@ -9,7 +9,7 @@ import {
 } from "../../../kube/client/index.js";
 import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claim } from "../shared/claim.js";
-import { ifGone } from "../shared/gone.js";
+import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
@@ -102,7 +102,7 @@ class DeploymentController implements RunningController {
     const set = latest.get(action.name);
     switch (action.kind) {
       case "delete":
-        await client.delete(action.name).catch(ifGone);
+        await client.delete(action.name, set && { preconditions: { uid: set.metadata.uid } }).catch(ifGoneOrChanged);
         return true;
       case "annotate": {
         if (set === undefined) return true;

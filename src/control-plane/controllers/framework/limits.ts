@@ -9,8 +9,6 @@ export const SLOW_START_BATCH = 1;
 export const POD_WRITES_MAX = 64;
 /** Changes that a loop waits to see in its cache are given up after this. Kubernetes: 5 min. */
 export const EXPECTATIONS_MS = 300_000;
-/** Retries of a create whose response was lost, under the same name. */
-export const LOST_CREATES_MAX = 3;
 /** Longest generated name: the base is cut so that the random end fits. */
 export const GENERATED_BASE_MAX = 58;
 /**

@@ -2,6 +2,7 @@ import { type Pod, RESOURCES, type ResourceClaim, type ResourceClaimTemplate } f
 import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
 import { CLAIM_IN_USE } from "../../../kube/meta/index.js";
 import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { createNamed, generatedName } from "../shared/create.js";
 import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
 import { isBeingDeleted, isOver } from "../shared/pods.js";
 import { claimFor, claimNames, isUnreserved, planClaim, planPod } from "./plan.js";
@@ -87,7 +88,9 @@ class ResourceClaims implements RunningController {
         continue;
       }
       const claims = this.#x.client.resource<ResourceClaim>(RESOURCES.resourceClaims, namespace);
-      all[use] = (await claims.create(claimFor(pod, use, template))).metadata.name;
+      const claim = claimFor(pod, use, template);
+      const metadata = { ...claim.metadata, name: generatedName(claim.metadata.generateName, this.#x.random) };
+      all[use] = (await createNamed(claims, { ...claim, metadata }, pod.metadata.uid)).metadata.name;
     }
     await this.#record(pod, all);
     if (pod.spec.nodeName) await this.#reserve(pod);

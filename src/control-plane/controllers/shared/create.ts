@@ -1,13 +1,13 @@
 import type { PodTemplateSpec } from "../../../kube/api/index.js";
-import { type ApiObject, controllerOf, isAlreadyExists, type ResourceClient, TransportError } from "../../../kube/client/index.js";
+import { type ApiObject, controllerOf, isAlreadyExists, type ResourceClient, repeatIfUnknown } from "../../../kube/client/index.js";
 import type { Random } from "../../../lib/base/index.js";
-import { GENERATED_BASE_MAX, LOST_CREATES_MAX } from "../framework/limits.js";
+import { GENERATED_BASE_MAX } from "../framework/limits.js";
 import { ownerReference } from "./claim.js";
 
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 const SUFFIX = 5;
 /**
- * Generates a name like the apiserver's generateName. It is generated here, so that a create whose response was lost can be repeated
+ * Generates a name like the apiserver's generateName. It is generated here, so that a create whose outcome is unknown can be repeated
  * without creating a second object.
  */
 export function generatedName(base: string, random: Random): string {
@@ -17,28 +17,24 @@ export function generatedName(base: string, random: Random): string {
 }
 
 /**
- * Creates an object under a generated name. After a lost response it tries the same name again; if an object of this owner exists there,
+ * Creates an object under a generated name. After an unknown outcome it tries the same name again; if an object of this owner exists there,
  * the first attempt succeeded.
  */
-export async function createNamed<T extends ApiObject>(
+export function createNamed<T extends ApiObject>(
   client: ResourceClient<T>,
   object: { readonly metadata: { readonly name: string } },
   ownerUid: string | undefined,
 ): Promise<T> {
-  for (let lost = 0; ; ) {
+  return repeatIfUnknown(async (mayBeStored) => {
     try {
       return await client.create(object);
     } catch (error) {
-      if (error instanceof TransportError && lost < LOST_CREATES_MAX) {
-        lost++;
-        continue;
-      }
-      if (lost === 0 || !isAlreadyExists(error)) throw error;
+      if (!mayBeStored || !isAlreadyExists(error)) throw error;
       const there = await client.get(object.metadata.name);
       if (controllerOf(there)?.uid !== ownerUid) throw error;
       return there;
     }
-  }
+  });
 }
 
 /** A pod of a template, owned. */

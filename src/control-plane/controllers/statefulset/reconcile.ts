@@ -10,7 +10,7 @@ import { controllerOf, type Informer, isAlreadyExists, keyOf } from "../../../ku
 import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { createNamed, podFrom } from "../shared/create.js";
-import { ifGone } from "../shared/gone.js";
+import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
 import { keepRevision } from "../shared/keep-revision.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
@@ -224,6 +224,6 @@ class StatefulSetController implements RunningController {
     const idle = old.filter((r) => !used.has(r.metadata.name));
     const client = this.#x.client.resource(RESOURCES.controllerRevisions, set.metadata.namespace);
     for (const revision of idle.slice(0, Math.max(0, idle.length - (set.spec.revisionHistoryLimit ?? 10))))
-      await client.delete(revision.metadata.name).catch(ifGone);
+      await client.delete(revision.metadata.name, { preconditions: { uid: revision.metadata.uid } }).catch(ifGoneOrChanged);
   }
 }

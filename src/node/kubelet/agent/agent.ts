@@ -1,5 +1,13 @@
 import { type Node, type NodeAddress, RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, isAlreadyExists, isNotFound, microTimeText, type RestClient, timeText } from "../../../kube/client/index.js";
+import {
+  type ApiObject,
+  isAlreadyExists,
+  isNotFound,
+  microTimeText,
+  type RestClient,
+  repeatIfUnknown,
+  timeText,
+} from "../../../kube/client/index.js";
 import { PROVIDED_ADDRESS, UNINITIALIZED } from "../../../kube/meta/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import type { CriApi } from "../../cri/api/index.js";
@@ -60,12 +68,14 @@ export class NodeAgent {
     const facts = await this.#facts();
     const nodes = client.resource<Node>(RESOURCES.nodes);
     const labels = nodeLabels(facts);
-    const created = await nodes.create(this.#first(labels, facts)).catch((error: unknown) => {
-      if (!isAlreadyExists(error)) throw error;
-      return nodes.patch(name, "strategic", { metadata: { labels } });
-    });
+    const created = await repeatIfUnknown(() =>
+      nodes.create(this.#first(labels, facts)).catch((error: unknown) => {
+        if (!isAlreadyExists(error)) throw error;
+        return nodes.patch(name, "strategic", { metadata: { labels } });
+      }),
+    );
     this.#uid = created.metadata.uid;
-    await this.#keep();
+    await repeatIfUnknown(() => this.#keep());
     this.#again();
   }
   #first(labels: Readonly<Record<string, string>>, facts: NodeFacts) {

@@ -7,6 +7,7 @@ import {
   isNotFound,
   type RestClient,
   referenceTo,
+  repeatIfUnknown,
   runWorkers,
   WorkQueue,
 } from "../../../kube/client/index.js";
@@ -39,7 +40,7 @@ const QUIET_TRIES = 10;
 /** Makes volumes for claims whose pods run on these nodes, and grows and removes them with their claims. A cluster without storage classes gets one. */
 export async function startProvisioner(options: ProvisionerOptions): Promise<Provisioner> {
   const { client, clock, log, places } = options;
-  await ensureClass(client, options.hollow);
+  await repeatIfUnknown(() => ensureClass(client, options.hollow));
   const informers = new InformerFactory(options);
   const claims = informers.of<PersistentVolumeClaim>(RESOURCES.persistentVolumeClaims);
   const volumes = informers.of<PersistentVolume>(RESOURCES.persistentVolumes);

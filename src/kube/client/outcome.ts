@@ -1,0 +1,60 @@
+import type { ApiObject } from "../api/index.js";
+import { StatusError } from "../meta/index.js";
+import { isAlreadyExists, isConflict, isNotFound, reasonOf } from "./errors.js";
+import { UNKNOWN_REPEATS_MAX } from "./limits.js";
+import type { ResourceClient } from "./resource-client.js";
+import { NotSentError, TransportError } from "./transport.js";
+
+/** What a failed write did. */
+export type FailedOutcome = "notStored" | "unknown";
+
+const SERVER_ERROR = 500;
+const UNAVAILABLE = 503;
+
+/** Judges the error of one request. "notStored" needs a reason: the request never left, or was refused. */
+export function outcomeOf(error: unknown): FailedOutcome {
+  if (error instanceof TransportError) return error instanceof NotSentError || error.code === "ECONNREFUSED" ? "notStored" : "unknown";
+  if (!(error instanceof StatusError)) return "unknown";
+  const { code = SERVER_ERROR, details } = error.status;
+  return code < SERVER_ERROR || (code === UNAVAILABLE && details?.retryAfterSeconds !== undefined) ? "notStored" : "unknown";
+}
+
+const isOfRequest = (error: unknown): boolean => error instanceof StatusError || error instanceof TransportError;
+
+/**
+ * Runs `write` again after an unknown outcome, so it must be harmless twice. `mayBeStored` tells it that a conflict, "exists" or "not found"
+ * may be its own doing. If it throws such a refusal, the caller gets the error of the unknown outcome instead.
+ * There is no pause: a store without a quorum takes seconds to answer, and a master that has stepped aside sends Retry-After.
+ */
+export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
+  let unknown: unknown;
+  for (let repeats = 0; ; repeats++) {
+    try {
+      return await write(repeats > 0);
+    } catch (error) {
+      if (!isOfRequest(error)) throw error;
+      if (outcomeOf(error) === "notStored") throw unknown ?? error;
+      // A failing webhook or a full store: the next try would meet the same.
+      if (reasonOf(error) === "InternalError" || repeats >= UNKNOWN_REPEATS_MAX) throw error;
+      unknown = error;
+    }
+  }
+}
+
+/** Creates an object under a name that no other caller can have made up. `stored` answers for it if an earlier try has stored it. */
+export function createOnce<T>(create: () => Promise<T>, stored: () => T | Promise<T>): Promise<T> {
+  return repeatIfUnknown((mayBeStored) =>
+    create().catch((error: unknown) => (mayBeStored && isAlreadyExists(error) ? stored() : Promise.reject(error))),
+  );
+}
+
+/** Deletes the object that has this name now, and never its successor. False if there is none. */
+export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get" | "delete">, name: string): Promise<boolean> {
+  const unlessGone = (error: unknown): undefined => {
+    if (!isNotFound(error) && !isConflict(error)) throw error;
+  };
+  const found = await objects.get(name).catch(unlessGone);
+  if (found === undefined) return false;
+  await repeatIfUnknown(() => objects.delete(name, { preconditions: { uid: found.metadata.uid } }).catch(unlessGone));
+  return true;
+}
