@@ -42,6 +42,7 @@ jobs:
           - npm run sim -- --seeds 10000
           - npm run sim -- liveness --seeds 1000
           - npm run sim -- kubernetes --seeds 100
+          - npm run sim -- writes --seeds 1000
           - npm run chaos -- --minutes 5 --masters 5
           - npm run chaos -- disks --faults 1000
           - npm run chaos -- sick
@@ -49,6 +50,7 @@ jobs:
           - npm run chaos -- definitions
           - npm run chaos -- watches
           - npm run chaos -- webhooks
+          - npm run chaos -- writes --minutes 10
           - npm run chaos -- volumes
           - npm run chaos -- nodes
           - npm run chaos -- traffic

@@ -3,6 +3,7 @@ import "../kit/home.js";
 import { parseArgs } from "node:util";
 import { RUN_SEED } from "../kit/seeds.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
+import { EXERCISED } from "../sim/writes/exercised.js";
 import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { soakDefinitions } from "./definitions.js";
@@ -21,10 +22,11 @@ import { isGoodTraffic, runTrafficChaos, trafficReportText } from "./traffic/run
 import { isGoodVolumes, runVolumesChaos } from "./volumes/run.js";
 import { isGoodWatches, runWatchesChaos, watchesReportText } from "./watches/run.js";
 import { runWebhooksChaos } from "./webhooks/run.js";
+import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|nodes|traffic|lost-node|volumes|upgrade|disks|sick|clients|year] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|sick|clients|year] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there.
  */
@@ -59,6 +61,11 @@ async function webhooks(): Promise<void> {
   const load = { writers: Number(values.workers ?? 6), roundsMax: Number.POSITIVE_INFINITY };
   const report = await runWebhooksChaos({ ...common, ...load, calmMs: 1_500, faults: API_FAULTS });
   process.stdout.write(`${JSON.stringify(report, undefined, 2)}\n`);
+  process.exitCode = report.wrong.length === 0 ? 0 : 1;
+}
+async function writes(): Promise<void> {
+  const report = await runWritesChaos({ ...common, wanted: EXERCISED });
+  process.stdout.write(`${writesReportText(report)}\n`);
   process.exitCode = report.wrong.length === 0 ? 0 : 1;
 }
 async function nodes(): Promise<void> {
@@ -144,6 +151,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   definitions,
   watches,
   webhooks,
+  writes,
   nodes,
   traffic,
   "lost-node": lostNode,

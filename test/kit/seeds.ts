@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 
 /** Everything that plays a seed of the run: the scenarios of the simulators, and the campaigns of chaos. */
 export type Campaign =
-  | ("safety" | "liveness" | "kubernetes" | "raft")
-  | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks");
+  | ("safety" | "liveness" | "kubernetes" | "writes" | "raft")
+  | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks" | "real writes");
 
 /** Seeds that once found a bug, which every run plays again. A property keeps its counterexample as a test of its own instead. */
 const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; readonly found: string }[] = [];

@@ -9,7 +9,14 @@ export type Tier = "quick" | "rest" | "all";
 /** The quick tier, by the start of a path below test/. */
 const QUICK = [...GROUPS.map((group) => `${group}/`), "tidy/", "runner/", "oracle/player/", "sim/", "integration/leader-killed.test.ts"];
 /** Needs nothing but Node.js, but takes too long for the five minutes of the quick tier. */
-const LONG = ["sim/sim.test.ts", "sim/canaries.test.ts", "sim/raft/raft-sim.test.ts", "sim/late-followers.test.ts", "runner/runs.test.ts"];
+const LONG = [
+  "sim/sim.test.ts",
+  "sim/canaries.test.ts",
+  "sim/raft/raft-sim.test.ts",
+  "sim/late-followers.test.ts",
+  "sim/writes/writes.test.ts",
+  "runner/runs.test.ts",
+];
 /** Changes to a process that other files would see: replaced modules, the environment, measured memory. Spies are restored. */
 const NEEDS_OWN_PROCESS =
   /\bvi\.(mock|doMock|stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env/;

@@ -4,6 +4,7 @@ import type { MemberConfig, MemberParts, StoreMember } from "../../src/store/etc
 import type { MvccOptions } from "../../src/store/mvcc/index.js";
 import type { Raft, RaftConfig, RaftStart } from "../../src/store/raft/index.js";
 import type { Wal, WalContents } from "../../src/store/wal/index.js";
+import type { Handle } from "./masters.js";
 import type { Node, World } from "./world.js";
 
 /** Ways to break a member from outside: each must be caught by a checker within so many seeds, or the checkers are worth nothing. */
@@ -14,7 +15,7 @@ export interface BugHooks {
   /** A seed that catches it. Tests try it first, and then all from 1. */
   readonly seed: number;
   /** Whose seeds catch it. Default: safety. */
-  readonly scenario?: "liveness" | "kubernetes";
+  readonly scenario?: "liveness" | "kubernetes" | "writes";
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Raft;
@@ -24,6 +25,8 @@ export interface BugHooks {
   config?(node: number): Partial<MemberConfig>;
   clockRate?(node: number): number;
   member?(member: StoreMember, random: Random): void;
+  /** Between an apiserver and its sockets. */
+  readonly door?: (handle: Handle) => Handle;
 }
 
 export const delegate = <T extends object>(target: T, over: Partial<T>): T =>

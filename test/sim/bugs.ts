@@ -2,6 +2,7 @@ import { Later } from "../../src/store/etcd/api/index.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
 import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { RECOVERY_BUGS } from "./recovery-bugs.js";
+import { WRITES_BUGS } from "./writes/bugs.js";
 
 const TABLE = {
   none: { says: "nothing is wrong", seed: 1 },
@@ -105,6 +106,7 @@ const TABLE = {
   },
   ...RECOVERY_BUGS,
   ...LIVENESS_BUGS,
+  ...WRITES_BUGS,
 } as const satisfies Record<string, BugHooks>;
 
 export type Bug = keyof typeof TABLE;

@@ -7,6 +7,7 @@ test.each([
   { scenario: "safety", count: 36 },
   { scenario: "liveness", count: 12 },
   { scenario: "kubernetes", count: 2 },
+  { scenario: "writes", count: 2 },
 ] as const)(`$count seeds of $scenario from ${RUN_SEED}, and the pinned ones, run clean`, async ({ scenario, count }) => {
   await expectClean(scenario, seedsOf(scenario, count));
 });

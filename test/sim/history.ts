@@ -37,6 +37,8 @@ export class Truth {
   readonly changes: Change[] = [];
   /** The index of the entry that ended each lease. */
   readonly revocations = new Map<LeaseId, number>();
+  /** The index of the entry that made each revision. */
+  readonly indexes = new Map<number, number>();
   readonly #state: State;
   readonly #byKey = new Map<string, Change[]>();
   readonly #byValue = new Map<string, Change[]>();
@@ -60,6 +62,7 @@ export class Truth {
     for (const entry of log) {
       applySilently(this.#state, [entry]);
       mvcc.watches.catchUp(10_000);
+      if (!this.indexes.has(mvcc.revision())) this.indexes.set(mvcc.revision(), entry.index);
       for (const { kind, id } of mvcc.takeLeaseChanges()) if (kind === "revoked") this.revocations.set(id, entry.index);
     }
     for (const c of this.changes) {

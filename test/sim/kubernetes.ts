@@ -49,7 +49,7 @@ class Story {
     this.stage = stage;
     this.#random = random;
     this.#clock = new SimClock(world.schedule);
-    this.#masters = new Masters(stage);
+    this.#masters = new Masters(stage, { hasLoops: true });
     this.#operator = new Operator(stage, random.fork("operator"));
     const started = (node: Node): void => stage.spawn(() => this.#masters.start(node));
     world.observer = { started, died: () => {}, refused: () => false, reached: () => {} };

@@ -3,7 +3,8 @@ import { releaseLeases, startLoops } from "../../src/app/master/loops/index.js";
 import { StepAside } from "../../src/app/master/step-aside.js";
 import { identifiersOf } from "../../src/app/testing/virtual.js";
 import { AsideGate } from "../../src/control-plane/apiserver/aside-gate.js";
-import { type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
+import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
+import type { Webhooks } from "../../src/control-plane/apiserver/webhooks/index.js";
 import {
   ApiServers,
   loopbackTransport,
@@ -33,12 +34,24 @@ interface Master {
   readonly door: Transport;
 }
 
+export type Handle = (request: ApiRequest) => Promise<ApiResponse>;
+export interface MastersOptions {
+  /** Scheduler and controllers. */
+  readonly hasLoops: boolean;
+  readonly webhooksOf?: (node: Node) => Webhooks;
+  /** Stands between the sockets and the gate. */
+  readonly door?: ((handle: Handle) => Handle) | undefined;
+  readonly steppedAside?: () => void;
+}
+
 /** An apiserver with its loops on each member, put together as a master does. Sockets, TLS and HTTP/2 are left to chaos. */
 export class Masters {
   readonly #stage: Stage;
   readonly #masters = new Map<string, Master>();
+  readonly #options: MastersOptions;
 
-  constructor(stage: Stage) {
+  constructor(stage: Stage, options: MastersOptions) {
+    this.#options = options;
     this.#stage = stage;
   }
 
@@ -53,6 +66,7 @@ export class Masters {
       etcd,
       ids: identifiersOf(random.fork("ids")),
       dial: () => Promise.reject(new Error("nothing is dialled here")),
+      webhooks: this.#options.webhooksOf?.(node),
       tokenKey: keys.serviceAccountKey,
       kubeletClient: keys.kubeletClient,
       caPem: keys.ca,
@@ -63,17 +77,13 @@ export class Masters {
     });
     await api.ready;
     const gate = new AsideGate();
-    const door = loopbackTransport({ identity: ADMIN, handle: (request) => gate.pass(request, (passed) => api.server.handle(passed)) });
+    const handle: Handle = (request) => gate.pass(request, (passed) => api.server.handle(passed));
+    const door = loopbackTransport({ identity: ADMIN, handle: this.#options.door?.(handle) ?? handle });
     this.#masters.set(name, { life, api, door });
-    const loops = startLoops({
-      host,
-      loops: LOOPS.filter((loop) => loop !== "registry"),
-      api,
-      name,
-      links: linksOf(member),
-      caPem: keys.ca,
-      signer: signerOf(keys),
-    });
+    const parts = { host, api, name, links: linksOf(member), caPem: keys.ca };
+    const loops = this.#options.hasLoops
+      ? startLoops({ ...parts, loops: LOOPS.filter((loop) => loop !== "registry"), signer: signerOf(keys) })
+      : undefined;
     const others = this.#stage.world.nodes.map((each) => each.name).filter((other) => other !== name);
     let ready: string | undefined;
     new StepAside({
@@ -88,6 +98,8 @@ export class Masters {
       stepAside: (why) => {
         this.#stage.world.note(`${name} steps aside: ${why}`);
         gate.stepAside(why);
+        this.#options.steppedAside?.();
+        if (loops === undefined) return;
         loops.setAside(true);
         releaseLeases(this.client(clock, [present(ready, "a ready master")]), name).catch((error) =>
           this.#stage.world.note(`${name} keeps its Leases: ${error.message}`),
@@ -95,13 +107,18 @@ export class Masters {
       },
       comeBack: () => {
         gate.comeBack();
-        loops.setAside(false);
+        loops?.setAside(false);
       },
     });
   }
 
   isServing(node: Node): boolean {
     return this.#masters.get(node.name)?.life === node.life;
+  }
+
+  /** undefined while the master does not serve. */
+  doorOf(node: Node): Transport | undefined {
+    return this.isServing(node) ? this.#masters.get(node.name)?.door : undefined;
   }
 
   /** It chooses among the masters as a node does, and begins at the first. */

@@ -1,8 +1,9 @@
 import { runKubernetesSeed } from "./kubernetes.js";
 import { runSickSeed } from "./liveness.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
+import { runWritesSeed } from "./writes/run.js";
 
-export const SCENARIOS = { safety: runSeed, liveness: runSickSeed, kubernetes: runKubernetesSeed } as const;
+export const SCENARIOS = { safety: runSeed, liveness: runSickSeed, kubernetes: runKubernetesSeed, writes: runWritesSeed } as const;
 export type Scenario = keyof typeof SCENARIOS;
 
 export interface Found {

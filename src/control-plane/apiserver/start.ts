@@ -54,7 +54,7 @@ import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
 import { ISSUER, TokenTracking } from "./tokens/index.js";
 import { Tracer, type TracingConfig } from "./tracing/index.js";
 import { type Api, fieldOwnership } from "./verbs/index.js";
-import { WebhookClient } from "./webhooks/index.js";
+import { WebhookClient, type Webhooks } from "./webhooks/index.js";
 
 export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, AuthenticationChoices {
   /** PEM of the authority of users' certificates. */
@@ -73,6 +73,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly ids?: Identifiers;
   /** How nodes, pods and services are reached. Default: directly. */
   readonly dial?: Dial;
+  /** How admission and conversion webhooks are called. Default: over HTTPS, through `dial`. */
+  readonly webhooks?: Webhooks | undefined;
   readonly tls: ListenerOptions["tls"];
   readonly listen: readonly ListenAt[];
   /** Token issuers besides the cluster, and the paths that need no credentials. Absent: no issuers, all paths. */
@@ -208,11 +210,12 @@ const hooksOf = (claims: Claims, ranges: Parameters<typeof serviceHooks>[1], of:
   new Map([["/services", serviceHooks(claims, ranges, endpointsRemover(of))]]);
 
 /** All requests to nodes, pods and services leave through one client, those to webhooks through another that keeps its connections. */
-function outgoingOf({ dial }: ApiServerOptions, reader: ReturnType<typeof cachedReader>, ids: Identifiers) {
+function outgoingOf({ dial, webhooks: given }: ApiServerOptions, reader: ReturnType<typeof cachedReader>, ids: Identifiers) {
   const pick = (n: number): number => (n <= 1 ? 0 : ids.below(n));
   const client = new HttpClient(dial === undefined ? {} : { dial });
-  const webhooks = new WebhookClient({ dial, reader, pick });
-  return { pick, client, webhooks, converterOf: webhookConverters(webhooks), elsewhere: () => client.open + webhooks.open };
+  const overHttps = new WebhookClient({ dial, reader, pick });
+  const webhooks = given ?? overHttps;
+  return { pick, client, webhooks, converterOf: webhookConverters(webhooks), elsewhere: () => client.open + overHttps.open };
 }
 
 type Following = ConstructorParameters<typeof FlowSchemaStatuses>[0] &

@@ -1,0 +1,174 @@
+import { type Attempt, type Call, type Change, type History, type Review, SETUP_MARK, type State } from "./history.js";
+import { judgeReads } from "./judge-reads.js";
+
+export const RULES = ["twice", "refused", "lost", "late", "unexplained", "list", "watch", "backwards"] as const;
+export interface Finding {
+  readonly rule: (typeof RULES)[number];
+  readonly text: string;
+}
+/** A change with the state that it replaced. */
+export interface Step extends Change {
+  readonly before: State | undefined;
+}
+interface Author {
+  readonly call: Call;
+  readonly attempt: Attempt;
+}
+
+/** All that is wrong with a history of the API's writes, lists and watches. Pure. */
+export function judge(history: History): readonly Finding[] {
+  const steps = stepsOf(history.changes);
+  const writes = new Writes(history, steps);
+  return [...writes.storedTwice(), ...writes.forbidden(), ...writes.lost(), ...writes.lateReviews(), ...judgeReads(history, steps)];
+}
+
+const FINDINGS_TOLD = 3;
+/** The first few of each rule. */
+export const findingLines = (findings: readonly Finding[]): readonly string[] =>
+  RULES.flatMap((rule) => {
+    const texts = findings.filter((finding) => finding.rule === rule).map(({ text }) => text);
+    const more = texts.length > FINDINGS_TOLD ? [`and ${texts.length - FINDINGS_TOLD} more`] : [];
+    return [...texts.slice(0, FINDINGS_TOLD), ...more].map((text) => `${rule}: ${text}`);
+  });
+
+function stepsOf(changes: readonly Change[]): readonly Step[] {
+  const states = new Map<string, State | undefined>();
+  return changes.map((change) => {
+    const before = states.get(keyOf(change));
+    states.set(keyOf(change), change.state);
+    return { ...change, before };
+  });
+}
+
+type Named = Pick<Change, "kind" | "name">;
+const keyOf = ({ kind, name }: Named): string => `${kind}/${name}`;
+const versionOf = (object: Named, revision: number): string => `${keyOf(object)}@${revision}`;
+const describe = ({ call, attempt }: Author): string => `${call.verb} ${attempt.mark}`;
+/** A pod is first marked as terminating and then removed. The first of the two changes is the deletion; any later write may complete it. */
+const isDeletion = ({ before, state }: Step): boolean => before?.isTerminating === false && state?.isTerminating !== false;
+
+function push<T>(map: Map<string, T[]>, key: string, value: T): void {
+  const existing = map.get(key);
+  if (existing === undefined) map.set(key, [value]);
+  else existing.push(value);
+}
+
+/** The mark that a put stored. undefined: the change is part of the setup, or completes a deletion. */
+function markOf({ before, state }: Step): string | undefined {
+  if (state === undefined) return undefined;
+  if (before === undefined) return state.mark === SETUP_MARK ? undefined : state.mark;
+  if (state.statusMark !== before.statusMark) return state.statusMark;
+  return before.isTerminating && state.mark === before.mark ? undefined : state.mark;
+}
+
+class Writes {
+  readonly #history: History;
+  readonly #authors = new Map<string, Author>();
+  /** Validating reviews, by the version that they would replace. */
+  readonly #reviews = new Map<string, Review[]>();
+  /** The attempts that may have made each change: one for a put, and for a deletion all that were reviewed for it. */
+  readonly #suspects = new Map<Step, readonly Author[]>();
+  readonly #versions = new Map<string, Step>();
+  readonly #removedUids = new Set<string>();
+
+  constructor(history: History, steps: readonly Step[]) {
+    this.#history = history;
+    for (const call of history.calls) for (const attempt of call.attempts) this.#authors.set(attempt.mark, { call, attempt });
+    for (const review of history.reviews) if (review.phase === "validating") push(this.#reviews, versionOf(review, review.base), review);
+    for (const step of steps) {
+      this.#versions.set(versionOf(step, step.revision), step);
+      if (step.state === undefined && step.before !== undefined) this.#removedUids.add(step.before.uid);
+      const marks = this.#marksOf(step);
+      const suspects = [...new Set(marks)].flatMap((mark) => this.#authors.get(mark) ?? []);
+      if (marks !== undefined) this.#suspects.set(step, suspects);
+    }
+  }
+  #marksOf(step: Step): readonly string[] | undefined {
+    if (isDeletion(step)) return this.#reviewsOf(step).flatMap((review) => (review.isDeletion ? [review.mark] : []));
+    const mark = markOf(step);
+    return mark === undefined ? undefined : [mark];
+  }
+  #reviewsOf(step: Step): readonly Review[] {
+    return this.#reviews.get(versionOf(step, step.before?.revision ?? 0)) ?? [];
+  }
+
+  /** One call stores at most once, and a deletecollection at most once for each name. */
+  *storedTwice(): Iterable<Finding> {
+    const stored = new Map<string, string[]>();
+    for (const [step, suspects] of this.#suspects) {
+      const [call, other] = new Set(suspects.map((suspect) => suspect.call));
+      if (call === undefined || other !== undefined) continue;
+      const what = `${call.verb} ${call.mark}${call.verb === "deletecollection" ? ` of ${step.name}` : ""}`;
+      push(stored, what, versionOf(step, step.revision));
+    }
+    for (const [what, versions] of stored)
+      if (versions.length > 1) yield { rule: "twice", text: `${what} is stored ${versions.length} times: ${versions.join(", ")}` };
+  }
+
+  /** Each change needs an attempt that was allowed to make it. */
+  *forbidden(): Iterable<Finding> {
+    for (const [step, suspects] of this.#suspects) {
+      if (suspects.length === 0) yield { rule: "unexplained", text: `no call made ${versionOf(step, step.revision)}` };
+      const objections = suspects.map((suspect) => this.#objections(step, suspect));
+      if (objections.every((each) => each.length > 0)) yield* objections.flat();
+    }
+  }
+  #objections(step: Step, author: Author): readonly Finding[] {
+    const { outcome, endedMs, mark } = author.attempt;
+    const made = `${describe(author)} ${isDeletion(step) ? "deleted" : "stored"} ${versionOf(step, step.revision)}`;
+    const findings: Finding[] = [];
+    // As in Kubernetes, a deletecollection may be refused after it has deleted a part.
+    if (outcome.kind === "notStored" && (outcome.isRepeatable || author.call.verb !== "deletecollection"))
+      findings.push({ rule: "refused", text: `${made}, though it was answered with ${outcome.why}` });
+    const reviews = this.#reviewsOf(step).filter((review) => review.mark === mark);
+    // A create has no such base: its transaction requires only that the key is absent, and may be older than the last deletion.
+    if (step.before !== undefined && this.#bornMs(step, step.before.revision) > endedMs)
+      findings.push({ rule: "late", text: `${made} on top of revision ${step.before.revision}, which is newer than its request's end` });
+    else if (reviews.length > 0 && reviews.every((review) => review.answeredMs > endedMs))
+      findings.push({ rule: "late", text: `${made}, though its webhook answered only after its request's end` });
+    return findings;
+  }
+  /** A version did not exist before its request was sent and its webhook had answered. */
+  #bornMs(object: Named, revision: number): number {
+    const step = this.#versions.get(versionOf(object, revision));
+    if (step === undefined) return 0;
+    const earliest = (this.#suspects.get(step) ?? []).map(({ attempt }) => {
+      const answers = this.#reviewsOf(step).flatMap((review) => (review.mark === attempt.mark ? [review.answeredMs] : []));
+      return answers.length === 0 ? attempt.sentMs : Math.min(...answers);
+    });
+    return Math.max(step.notBeforeMs, earliest.length === 0 ? 0 : Math.min(...earliest));
+  }
+
+  /** What was answered with 2xx is in the history, as it was shown. */
+  *lost(): Iterable<Finding> {
+    for (const author of this.#authors.values()) {
+      const { outcome } = author.attempt;
+      for (const object of outcome.kind === "stored" ? outcome.objects : [])
+        if (!this.#isStored(author, object))
+          yield {
+            rule: "lost",
+            text: `${describe(author)} was answered with 2xx and ${object.name}@${object.revision}, which it did not store`,
+          };
+    }
+  }
+  #isStored(author: Author, { name, uid, revision, isTerminating }: State): boolean {
+    const { verb, kind } = author.call;
+    if (verb === "delete" || verb === "deletecollection") return this.#removedUids.has(uid);
+    const step = this.#versions.get(versionOf({ kind, name }, revision));
+    // An update of a terminating object removes it instead.
+    if (step?.state === undefined) return isTerminating && this.#removedUids.has(uid);
+    return this.#suspects.get(step)?.includes(author) === true;
+  }
+
+  *lateReviews(): Iterable<Finding> {
+    for (const review of this.#history.reviews) {
+      const author = this.#authors.get(review.mark);
+      if (author === undefined) continue;
+      const notBeforeMs = Math.max(review.beganMs - this.#history.reviewLagMs, this.#bornMs(review, review.base));
+      if (notBeforeMs > author.attempt.endedMs) {
+        const lateMs = Math.round(review.beganMs - author.attempt.endedMs);
+        yield { rule: "late", text: `${describe(author)} called a ${review.phase} webhook ${lateMs} ms after its request's end` };
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import { type Change, KIND_NAMES, type KindName, type Selector, type State } from "./history.js";
+
+export const NAMESPACE = "writes";
+export const GROUP = "example.com";
+export const COLORS = ["red", "green", "blue"] as const;
+export const NODES = ["node-0", "node-1", "node-2"] as const;
+
+/** Both kinds have a status subresource and the selectable field `spec.nodeName`. A pod takes two changes to delete. */
+export const KINDS = {
+  pods: {
+    path: `/api/v1/namespaces/${NAMESPACE}/pods`,
+    prefix: `/registry/pods/${NAMESPACE}/`,
+    type: { apiVersion: "v1", kind: "Pod" },
+    spec: { containers: [{ name: "c", image: "c" }], automountServiceAccountToken: false, terminationGracePeriodSeconds: 0 },
+  },
+  things: {
+    path: `/apis/${GROUP}/v1/namespaces/${NAMESPACE}/things`,
+    prefix: `/registry/${GROUP}/things/${NAMESPACE}/`,
+    type: { apiVersion: `${GROUP}/v1`, kind: "Thing" },
+    spec: {},
+  },
+} as const satisfies Record<KindName, unknown>;
+
+/** The fields that the workload reads, of an object, or of the Status that answers a DELETE. */
+export interface ApiObject {
+  readonly metadata: {
+    readonly name?: string;
+    readonly uid?: string;
+    readonly resourceVersion?: string;
+    readonly continue?: string;
+    readonly deletionTimestamp?: string;
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
+  readonly spec?: { readonly nodeName?: string };
+  readonly status?: { readonly message?: string };
+  readonly details?: { readonly name?: string; readonly uid?: string };
+  readonly items?: readonly ApiObject[];
+}
+
+export const stateOf = ({ metadata, spec, status, details }: ApiObject, revision = Number(metadata.resourceVersion ?? 0)): State => ({
+  name: metadata.name ?? details?.name ?? "",
+  uid: metadata.uid ?? details?.uid ?? "",
+  revision,
+  mark: metadata.annotations?.["mark"] ?? "",
+  statusMark: status?.message ?? "",
+  color: metadata.labels?.["color"] ?? "",
+  node: spec?.nodeName ?? "",
+  isTerminating: metadata.deletionTimestamp !== undefined,
+});
+
+/** The workload's changes among the store's. `value`: undefined for a deleted key. */
+export function changesOf(
+  all: readonly { readonly key: string; readonly revision: number; readonly value: string | undefined; readonly notBeforeMs?: number }[],
+): readonly Change[] {
+  return all.flatMap(({ key, revision, value, notBeforeMs = 0 }) => {
+    const kind = KIND_NAMES.find((name) => key.startsWith(KINDS[name].prefix));
+    if (kind === undefined) return [];
+    const state = value === undefined ? undefined : stateOf(JSON.parse(value), revision);
+    return [{ kind, name: key.slice(KINDS[kind].prefix.length), revision, state, notBeforeMs }];
+  });
+}
+
+export interface Look {
+  readonly kind: KindName;
+  readonly role: "named" | "generated" | "crowd";
+  /** Decides what must be equal in each object of a name: its node, and whether webhooks see its creates and updates. */
+  readonly index: number;
+  readonly color: string;
+}
+export const nameOf = ({ role, index }: Pick<Look, "role" | "index">): string => `${role}-${index}`;
+/** Names that the calls compete for. The first has no webhook but for its deletion, since such writes take a path that never waits. */
+export const NAMED = 3;
+
+export function objectOf(look: Look, mark: string): object {
+  const { kind, role, index, color } = look;
+  const name = role === "generated" ? { generateName: "generated-" } : { name: nameOf(look) };
+  const labels = { role, color, ...(role !== "crowd" && index > 0 && { reviewed: "yes" }) };
+  const spec = { ...KINDS[kind].spec, nodeName: NODES[index % NODES.length] };
+  return { ...KINDS[kind].type, metadata: { ...name, labels, annotations: { mark } }, spec };
+}
+
+export function selectorQuery({ name, color, node }: Selector): Record<string, string> {
+  const fields = [...(name === undefined ? [] : [`metadata.name=${name}`]), ...(node === undefined ? [] : [`spec.nodeName=${node}`])];
+  return { ...(color !== undefined && { labelSelector: `color=${color}` }), ...(fields.length > 0 && { fieldSelector: fields.join(",") }) };
+}
+export const withQuery = (path: string, query: Readonly<Record<string, string>>): string =>
+  Object.keys(query).length === 0 ? path : `${path}${path.includes("?") ? "&" : "?"}${new URLSearchParams(query)}`;

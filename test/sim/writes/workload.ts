@@ -1,0 +1,72 @@
+import type { Json } from "../../../src/kube/meta/index.js";
+import type { Random } from "../../../src/lib/base/index.js";
+import { pick } from "../weather.js";
+import { type Surroundings, sleep } from "./client.js";
+import { type History, KIND_NAMES } from "./history.js";
+import { Readers, SELECTORS } from "./readers.js";
+import { Writers } from "./writers.js";
+
+/** Calls begin at their own pace up to this number: clients that wait for a sick master must not keep the load from the others. */
+const OPEN_CALLS_MAX = 40;
+/** Calls for each list. */
+const CALLS_PER_LIST = 5;
+/** For the watchers to reach the last revision, after the last call. */
+const CATCH_UP_MS_MAX = 60_000;
+
+/** Clients that write, list and watch until `stop`, and their record. */
+export class Workload {
+  readonly #around: Surroundings;
+  readonly #readers: Readers;
+  readonly #writers: Writers;
+  #isStopping = false;
+  #end: { readonly revision: number; readonly dueMs: number } | undefined;
+
+  constructor(around: Surroundings) {
+    this.#around = around;
+    this.#readers = new Readers(around);
+    this.#writers = new Writers(around, this.#readers);
+  }
+  get record(): Omit<History, "changes" | "reviewLagMs"> {
+    const [{ calls, reviews }, { lists, watches }] = [this.#writers, this.#readers];
+    return { calls, reviews, lists, watches };
+  }
+  review(path: string, body: Json): Promise<Json> {
+    return this.#writers.review(path, body);
+  }
+  stop(): void {
+    this.#isStopping = true;
+  }
+
+  /** Resolves after `stop`, when all calls have ended and each watcher has heard of them. `pauseMs`: between two calls, on average. */
+  async run(random: Random, pauseMs: number): Promise<void> {
+    const watchers = SELECTORS.map((selectorOf, i) => {
+      const own = random.fork(`watcher ${i}`);
+      return this.#readers.follow(own, { kind: pick(own, KIND_NAMES), selector: selectorOf(own) }, (reached) => this.#isCaughtUp(reached));
+    });
+    await Promise.all([this.#call(random, pauseMs), ...watchers]);
+  }
+
+  async #call(random: Random, pauseMs: number): Promise<void> {
+    const open = new Set<Promise<void>>();
+    const failures: unknown[] = [];
+    for (let i = 0; !this.#isStopping && failures.length === 0; i++) {
+      await sleep(this.#around, random.below(2 * pauseMs));
+      if (open.size >= OPEN_CALLS_MAX) continue;
+      const own = random.fork(`call ${i}`);
+      const work = own.chance(1, CALLS_PER_LIST + 1) ? this.#readers.listAnyhow(own, pick(own, KIND_NAMES)) : this.#writers.callAnyhow(own);
+      const call: Promise<void> = work.catch((error: unknown) => void failures.push(error)).finally(() => open.delete(call));
+      open.add(call);
+    }
+    await Promise.all(open);
+    for (const kind of KIND_NAMES) await this.#readers.listCurrent(random, kind, {});
+    this.#end = { revision: this.#readers.newest, dueMs: this.#around.clock.monotonicMs() + CATCH_UP_MS_MAX };
+    if (failures.length > 0) throw failures[0];
+  }
+
+  #isCaughtUp(reached: number): boolean {
+    if (this.#end === undefined) return false;
+    const { revision, dueMs } = this.#end;
+    if (reached < revision && this.#around.clock.monotonicMs() > dueMs) throw new Error(`a watcher stays at ${reached} of ${revision}`);
+    return reached >= revision;
+  }
+}

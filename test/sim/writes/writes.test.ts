@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { seedsFrom } from "../../kit/seeds.js";
+import { expectClean } from "../clean.js";
+import { EXERCISED } from "./exercised.js";
+import { FAULT_NAMES } from "./faults.js";
+import { runWritesSeed } from "./run.js";
+
+/** Time in these worlds is virtual: how long they take is the machine's matter. */
+const REAL = { timeout: 900_000 };
+
+test("the same seed gives the same trace", REAL, async () => {
+  const [a, b] = [await runWritesSeed(2), await runWritesSeed(2)];
+  expect(b.trace).toEqual(a.trace);
+});
+
+test("under each fault, a call stores at most once, as its answer says, and not after its end", REAL, async () => {
+  const counts = await expectClean("writes", seedsFrom(1, FAULT_NAMES.length / 2));
+  const rarer = [
+    "indexed",
+    "list: in pages",
+    "notStored: 400",
+    "notStored: 503 with Retry-After",
+    "unknown: 500",
+    "unknown: connection lost",
+  ];
+  const wanted = [...EXERCISED, ...rarer, ...FAULT_NAMES.map((fault) => `fault: ${fault}`)];
+  expect(wanted.filter((what) => !counts.has(what))).toEqual([]);
+});
