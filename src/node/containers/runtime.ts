@@ -236,9 +236,10 @@ export class ContainerRuntime implements CriApi {
   }
   async removePodSandbox(id: string): Promise<void> {
     if (!this.#pods.has(id)) return;
+    // Read first: a second call may remove the pod while this one waits.
+    const supervisors = supervisorsPathOf(this.#pods.get(id));
     await this.stopPodSandbox(id);
     for (const container of this.#containers.inPod(id)) await this.#containers.remove(container.id);
-    const supervisors = supervisorsPathOf(this.#pods.get(id));
     await this.#pods.remove(id);
     // Also a group that a node of ours made. Any other is removed by the program that made it.
     if (!this.#surroundings.hasCgroups || !isOwnCgroup(supervisors)) return;

@@ -121,7 +121,8 @@ describe.skipIf(lacks(missing)).each(places)("containers %s", (_, overSocket) =>
       expect(await end(id)).toMatchObject({ exitCode: 0, reason: "Completed" });
       expect((await log(id)).at(-1)).toBe("stdout F hello");
     }
-    await machine.runtime.removePodSandbox(other);
+    // As a kubelet may, after a call has timed out.
+    await Promise.all([machine.runtime.removePodSandbox(other), machine.runtime.removePodSandbox(other)]);
     await machine.runtime.removeContainer(web);
   });
 
