@@ -30,6 +30,11 @@ beforeAll(async () => {
   template = new Workshop();
   await template.done("up", "--detach", "--ports", "auto", "--roles", "store", "--masters", "3", ...D);
   for (const [key, value] of Object.entries({ a: VALUE, b: "2", c: "3" })) await ask(template, "kv", "put", key, value, ...PATIENT);
+  // A member that is slow to start may not have published its address yet.
+  const api = new RemoteEtcd({ endpoints: template.clusterFile("d").spec.masters.flatMap((m) => m.clientUrls) });
+  const havePublished = async () =>
+    (await api.memberList(soon(), { linearizable: false })).members.every((member) => member.clientUrls.length > 0);
+  await until("all members have published their address", havePublished).finally(() => api.close());
   await ask(template, "verify", ...PATIENT);
   await ask(template, "down");
 });
