@@ -721,6 +721,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   "app/access": { may: [], pure: true },
+  "app/client": { may: ["kube/client"] },
   "app/master/routes": { may: ["app/access", "control-plane/apiserver", "kube/meta"] },
   "app/master/faults": {
     may: ["lib/base", "lib/host", "store/backend", "app/cluster", "store/etcd/peer", "faults/injector", "faults/table", "lib/host/node"],
@@ -870,6 +871,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/master": {
     may: [
+      "app/client",
       "app/master/routes",
       "app/kv",
       "app/master/memory",
@@ -942,6 +944,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/testing": {
     may: [
+      "app/client",
       "app/master/memory",
       "app/recording",
       "lib/base",

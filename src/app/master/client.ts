@@ -8,8 +8,8 @@ export type * from "../../kube/api/index.js";
 export type * as kinds from "../../kube/api/index.js";
 export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.js";
 export type { DeleteOptions, Lease, ObjectReference } from "../../kube/client/index.js";
-export * from "../../kube/client/index.js";
 export { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+export * from "../client/index.js";
 
 export interface ConnectOptions {
   /** The path of the one kubeconfig to read. */

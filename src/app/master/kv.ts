@@ -18,8 +18,31 @@ import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
 import { openInMemory } from "./memory/index.js";
 
-export type * from "../../store/etcd/api/index.js";
+export type {
+  AuthApi,
+  AuthStatusResult,
+  Credentials,
+  changed,
+  ETCD_ERRORS,
+  EtcdApi,
+  EtcdCode,
+  etcdCodeOf,
+  GRPC,
+  GrpcCode,
+  Later,
+  Listener,
+  PasswordChange,
+  PasswordHash,
+  Permission,
+  PermissionType,
+  RoleOfUser,
+  RolePermission,
+  RoleRange,
+  TXN_DEPTH_MAX,
+  UserAddRequest,
+} from "../../store/etcd/api/index.js";
 export { EtcdError, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
+export type * from "../../store/etcd/api/types.js";
 export type {
   BytesInput,
   CompareInput,

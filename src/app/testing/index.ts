@@ -4,8 +4,8 @@ export type { ClientsView, ClientView, Misconduct } from "../../faults/conduct/i
 export { FaultRefused } from "../../faults/injector/index.js";
 export type { FaultKind } from "../../faults/table/index.js";
 export { RESOURCES } from "../../kube/api/index.js";
-export * from "../../kube/client/index.js";
 export { parseStages, type Stage } from "../../node/kubelet/index.js";
+export * from "../client/index.js";
 export type { FaultHandle, FaultOptions } from "./faults.js";
 export type { Credentials } from "./ports.js";
 export { type Recordings, startCluster, withCluster } from "./start.js";
