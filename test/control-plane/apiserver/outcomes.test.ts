@@ -143,6 +143,21 @@ test("a pod's deletion spares the pod that takes its name between its two writes
   expect(await send("GET", `${NS}/pods/same`), TWICE).toMatchObject({ code: 200 });
 });
 
+test("a pod's deletion is not refused after its first write, although the version in its precondition has passed", async () => {
+  const pod = { metadata: { name: "busy" }, spec: { nodeName: "n", containers: [{ name: "c", image: "c" }] } };
+  await send("POST", `${NS}/serviceaccounts`, { metadata: { name: "default" } });
+  const { resourceVersion } = (await send("POST", `${NS}/pods`, pod)).json.metadata;
+  const overtaken: Step = async (real) => {
+    await send("PATCH", `${NS}/pods/busy/status`, { status: { message: "stopping" } });
+    return real();
+  };
+  script = { key: "/pods/default/busy", steps: [pass, overtaken] };
+  const answer = await send("DELETE", `${NS}/pods/busy`, { gracePeriodSeconds: 0, preconditions: { resourceVersion } });
+  expect(answer, violation("a refused write is stored")).toMatchObject({ code: 200 });
+  expect(script.steps).toEqual([]);
+  expect(await send("GET", `${NS}/pods/busy`)).toMatchObject({ code: 404 });
+});
+
 describe("a request that ends while a webhook is slow", () => {
   let webhook: TestWebhook;
   let open = 0;
@@ -234,6 +249,18 @@ describe("the address and node port of a service whose write had an unknown outc
   const withPortOf = (name: string, n: number) => ({
     metadata: { name },
     spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30_900 + n }] },
+  });
+
+  test.each([
+    ["an address that it asks for", "/ipaddresses/", service("asks-ip", 3), storedThenLost, UNKNOWN],
+    ["a node port that it asks for", "/servicenodeports/", withPortOf("asks-port", 4), storedThenLost, UNKNOWN],
+    ["any address", "/ipaddresses/", withPortOf("any-ip", 5), storedThenLost, NOT_STORED],
+    ["nothing, as the claim never left", "/ipaddresses/", service("no-claim", 6), unsent, NOT_STORED],
+    ["nothing, as the service never left", "/services/specs/", service("no-service", 7), unsent, NOT_STORED],
+  ])("a retry is invited only if it can succeed: the first try may hold %s", async (_, key, body, step, expected) => {
+    script = { key, steps: [step] };
+    expect(await send("POST", `${NS}/services`, body)).toMatchObject(expected);
+    if (expected === NOT_STORED) expect(await send("POST", `${NS}/services`, body)).toMatchObject({ code: 201 });
   });
 
   test("stay its own if it was stored, and are released later if not", async () => {

@@ -19,9 +19,10 @@ export async function deleteObject(registry: Registry, target: Target, options: 
     if (!found) throw notFound(groupResource(target), target.name);
     const old = await readSoon(target.row, found);
     if (marked && old.metadata.uid !== marked.metadata.uid) return { kind: "gone", object: marked };
-    const plan = planDeletion(target, old, options, writer.nowMs);
+    // A refusal promises that nothing is stored, so none may follow the mark, which has itself spent a precondition on the version.
+    const plan = planDeletion(target, old, marked ? { ...options, preconditions: {} } : options, writer.nowMs);
     if (plan.kind === "pending") return { kind: "pending", object: old };
-    await admit({ operation: "DELETE", object: undefined, old });
+    if (!marked) await admit({ operation: "DELETE", object: undefined, old });
     if (plan.kind === "mark") return mark(registry, target, found, plan.object, writer);
     if (writer.dryRun) return { kind: "gone", object: plan.object };
     // Watchers learn that the time is up before the object goes: kubelets and others act on the change, not on the end.

@@ -1,9 +1,9 @@
 import { internalError, type KubeObject, secondsText } from "../../../kube/meta/index.js";
 import { encodeJson } from "../../../kube/schema/index.js";
-import { utf8 } from "../../../lib/base/index.js";
+import { type Bytes, utf8 } from "../../../lib/base/index.js";
 import { formatIp, parseIp } from "../../../lib/base/ip/index.js";
 import type { Clock, Identifiers } from "../../../lib/host/index.js";
-import type { ObjectStore, Stored } from "../storage/index.js";
+import type { ObjectStore, Stored, WriteTally } from "../storage/index.js";
 import { apiAddressIn, candidateIps, candidatePorts, NODE_PORTS, type PortRange, type ServiceRange } from "./ranges.js";
 
 /** Random tries before all are gone through in order. */
@@ -46,12 +46,12 @@ export class Claims {
   }
 
   /** Returns false if the address is taken. */
-  async takeIp(given: string, owner: Owner): Promise<boolean> {
+  async takeIp(given: string, owner: Owner, tally?: WriteTally): Promise<boolean> {
     const { name, namespace } = owner;
     const ip = canonical(given);
     // Pods find the API there. While its service is deleted, nothing else may take its place.
     if (ip === this.#apiAddress && !(name === "kubernetes" && namespace === "default")) return false;
-    return (await this.#store.create(`${IPS}${ip}`, utf8(encodeJson(this.#ipAddress(ip, owner))))).kind === "ok";
+    return this.#take(`${IPS}${ip}`, utf8(encodeJson(this.#ipAddress(ip, owner))), tally);
   }
   /** From the first range that has one. */
   async anyIp(owner: Owner, ranges: readonly ServiceRange[]): Promise<string> {
@@ -59,10 +59,19 @@ export class Claims {
     throw internalError(`failed to allocate a serviceIP for Service "${owner.name}": range is full`);
   }
   /** A dry run asks only whether it is free. */
-  async takePort(port: number, owner: Owner, dryRun: boolean): Promise<boolean> {
+  async takePort(port: number, owner: Owner, dryRun: boolean, tally?: WriteTally): Promise<boolean> {
     const key = `${PORTS}${port}`;
     if (dryRun) return (await this.#store.get(key)).found === undefined;
-    return (await this.#store.create(key, utf8(JSON.stringify(owner)))).kind === "ok";
+    return this.#take(key, utf8(JSON.stringify(owner)), tally);
+  }
+  /**
+   * `tally`: of a request that asks for this very address or port. A claim of unknown outcome counts as its write, because a retry would be
+   * refused with "already allocated". One that succeeds does not: it is released if the service is not stored.
+   */
+  async #take(key: string, value: Bytes, tally: WriteTally | undefined): Promise<boolean> {
+    const isTaken = (await this.#store.create(key, value, { tally })).kind === "ok";
+    if (isTaken) tally?.refused();
+    return isTaken;
   }
   async anyPort(owner: Owner): Promise<number> {
     for (const port of candidatePorts(RANDOM_TRIES, this.#ids, this.nodePorts)) if (await this.takePort(port, owner, false)) return port;

@@ -123,7 +123,7 @@ async function allocateIp(
     refuse(object, [invalid("spec.clusterIPs", spec["clusterIPs"] ?? null, `failed to allocate IP ${ip}: ${why}`)]);
   const why = outside(ip, writer.dryRun, ranges);
   if (why !== undefined) fail(why);
-  if (!writer.dryRun && !(await claims.takeIp(ip, owner))) fail("provided IP is already allocated");
+  if (!writer.dryRun && !(await claims.takeIp(ip, owner, writer.tally))) fail("provided IP is already allocated");
   return ip;
 }
 
@@ -142,7 +142,7 @@ async function allocatePorts(a: Allocation, held: readonly number[]): Promise<vo
     } else if (port < from || port > to) {
       refuse(object, [invalid(path, port, `provided port is not in the valid range. The range of valid ports is ${from}-${to}`)]);
     }
-    if (!(await a.claims.takePort(port, a.owner, a.writer.dryRun)))
+    if (!(await a.claims.takePort(port, a.owner, a.writer.dryRun, a.writer.tally)))
       refuse(object, [invalid(path, port, "provided port is already allocated")]);
     if (!a.writer.dryRun) taken.ports.push(port);
     mine.add(port);
