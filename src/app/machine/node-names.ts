@@ -15,8 +15,11 @@ export async function isNameBound(client: RestClient, node: string): Promise<boo
 /** Revokes all client certificates of this node, and lets another machine take its name. */
 export async function freeName(client: RestClient, node: string): Promise<void> {
   if (!canBind(node)) return;
-  await repeatIfUnknown(async () => {
-    const { keys, revokedKeys } = await bindingOf(client, node);
+  const before = await bindingOf(client, node);
+  await repeatIfUnknown(async (mayBeStored) => {
+    const { keys, wasRemoved, revokedKeys } = mayBeStored ? await bindingOf(client, node) : before;
+    // The earlier try is stored. Any key that is bound now belongs to the name's next owner.
+    if (mayBeStored && wasRemoved && before.keys.every((key) => revokedKeys.includes(key))) return;
     const freed = bindingObject(node, { keys: [], wasRemoved: true, revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX) });
     await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
   });

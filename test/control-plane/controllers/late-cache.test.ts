@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
+import { endpointsRow } from "../../../src/control-plane/controllers/endpoints/reconcile.js";
 import { resourceClaimRow } from "../../../src/control-plane/controllers/resourceclaim/reconcile.js";
 import { claimProtectionRow } from "../../../src/control-plane/controllers/volumeprotection/claims.js";
 import type { PersistentVolumeClaim, ResourceClaim } from "../../../src/kube/api/index.js";
@@ -57,4 +58,17 @@ test("devices stay reserved for a pod that is not in the cache, and are given ba
   await client.resource(RESOURCES.pods, "default").delete("q", { gracePeriodSeconds: 0 });
   await until("it is given back", async () => (await look()) === 0);
   await loop.stop();
+});
+
+test("the Endpoints of a deleted service go, but not those that a user has made under their name since", async () => {
+  const all = client.resource(RESOURCES.endpoints, "default");
+  for (const name of ["left", "anew"]) await all.create({ metadata: { name } });
+  const loop = await OneLoop.start(client, endpointsRow);
+  // Its caches stay as they are.
+  await loop.stop();
+  await all.delete("anew");
+  await all.create({ metadata: { name: "anew" } });
+  loop.lookAgain("default/left", "default/anew");
+  await loop.turn();
+  expect((await all.list()).items.map(({ metadata }) => metadata.name).filter((name) => name !== "kubernetes")).toEqual(["anew"]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { freeName } from "../../../src/app/machine/node-names.js";
 import { requestCertificate } from "../../../src/app/node-process/certificates.js";
 import { createNamed } from "../../../src/control-plane/controllers/shared/create.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
@@ -65,4 +66,14 @@ test("a node gets its certificate with one request, although the outcome was unk
   expect((await requestCertificate(client, wanted)).cert).toBe("PEM");
   expect(methods()).toBe("POST POST GET GET");
   expect(bodies()[1]).toEqual(bodies()[0]);
+});
+
+test.each([
+  ["spares the machine that has taken the name since", { keys: "new", wasRemoved: "true", revokedKeys: "old" }, "GET PATCH GET GET"],
+  ["is repeated if the old key still holds", { keys: "old" }, "GET PATCH GET PATCH GET"],
+])("freeing a node's name after an unknown outcome %s", async (_, data, expected) => {
+  const empty = { body: { metadata: {}, items: [] } };
+  const { client, methods } = scripted({ body: { ...A, data: { keys: "old" } } }, UNKNOWN, { body: { ...A, data } }, empty, empty);
+  await freeName(client, "n");
+  expect(methods()).toBe(expected);
 });

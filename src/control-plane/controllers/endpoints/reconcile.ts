@@ -2,7 +2,7 @@ import { type Endpoints, type Pod, RESOURCES, type Service } from "../../../kube
 import { isNamespaceTerminating, keyOf, splitKey, timeText } from "../../../kube/client/index.js";
 import { type ControllerContext, type ControllerRow, type RunningController, watching } from "../framework/types.js";
 import { hasEndpoints, podsOf, TriggerTimes, watchServices } from "../shared/endpoints.js";
-import { ifGone } from "../shared/gone.js";
+import { ifGoneOrChanged } from "../shared/gone.js";
 import { isJsonEqual } from "../shared/same.js";
 import { isMarked, overCapacityAnnotations, plan } from "./plan.js";
 
@@ -27,7 +27,10 @@ function create({ informers, client, events }: ControllerContext): RunningContro
     const { namespace, name } = splitKey(key);
     const there = all.lister.get(key);
     if (there === undefined || there.metadata.annotations?.[ELECTION] !== undefined) return undefined;
-    await client.resource(RESOURCES.endpoints, namespace).delete(name).catch(ifGone);
+    await client
+      .resource(RESOURCES.endpoints, namespace)
+      .delete(name, { preconditions: { uid: there.metadata.uid } })
+      .catch(ifGoneOrChanged);
     return undefined;
   };
   const write = async (service: Service, there: Endpoints | undefined): Promise<undefined> => {
