@@ -136,6 +136,8 @@ export class Aggregator {
   }
   /** For watches that are served here. Calls `taken` once another server has their group and version; returns what unsubscribes. */
   onTakenOver(group: string, version: string, taken: () => void): () => void {
+    // `answer` forwards nothing below /api. A watch that ended would begin here again, and end again at once.
+    if (group === "") return () => {};
     return this.#routes.follow(`${version}.${group}`, LOCAL, taken);
   }
   async #pass(incoming: Incoming, asked: Remote, path: string): Promise<ApiResponse> {

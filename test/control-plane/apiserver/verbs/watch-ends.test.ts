@@ -176,3 +176,18 @@ test("a watch ends when an APIService takes its group over, and when that goes",
     server.close();
   }
 });
+
+test("a watch of the core group goes on, since no APIService moves that", async () => {
+  const maps = client.resource(RESOURCES.configMaps, "default");
+  const events = await watch("/api/v1/namespaces/default/configmaps");
+  const services = client.resource(API_SERVICES);
+  const service = { namespace: "default", name: "none" };
+  await services.patch("v1.", "merge", { metadata: { labels: null }, spec: { service, insecureSkipTLSVerify: true } });
+  try {
+    await until("it was checked", async () => JSON.stringify(await services.get("v1.")).includes("ServiceNotFound"));
+    await maps.create({ metadata: { name: "later" } });
+    await until("the event arrives", () => events.seen().includes("ADDED later"));
+  } finally {
+    await services.delete("v1.");
+  }
+});
