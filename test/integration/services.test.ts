@@ -244,7 +244,9 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     await until("the second one has it", async () => (await address("second")) === NODE);
     await cluster.api.patch(services, "second", { spec: { type: "ClusterIP" } });
     await until("the address is taken back", async () => (await address("second")) === "");
-    await expect(cluster.on("world", "busybox", "wget", "-qO-", url)).rejects.toThrow(/refused/);
+    // The API clears the address with the patch; the node closes the port when it sees that.
+    const outcome = (): Promise<string> => cluster.on("world", "busybox", "wget", "-qO-", url).catch(String);
+    await until("the port is closed", async () => (await outcome()).includes("refused"));
   });
 
   test("tells balancers its own health, and whether it has endpoints of a service", async () => {
