@@ -1,5 +1,5 @@
 import { check, index, type MemberId, NO_BYTES, NO_MEMBER, type Term, term } from "../../lib/base/index.js";
-import { floorObjection } from "./floor.js";
+import { floorObjection, hasWholeTerm } from "./floor.js";
 import { ELECTION_BACKOFF_MAX } from "./limits.js";
 import { newPeer, type Peer } from "./progress.js";
 import { type Ballot, majority, tally } from "./quorum.js";
@@ -60,7 +60,8 @@ function ownVote(s: State): Map<MemberId, Ballot> {
 
 function voteRequest(s: State, to: MemberId, options: { readonly preVote: boolean; readonly transfer: boolean }): Message {
   const asked = options.preVote ? term(s.term + 1) : s.term;
-  return { kind: "vote", from: s.id, to, term: asked, ...options, lastIndex: s.log.last, lastTerm: s.log.lastTerm };
+  const request = { kind: "vote", from: s.id, to, term: asked, ...options, lastIndex: s.log.last, lastTerm: s.log.lastTerm } as const;
+  return hasWholeTerm(s) ? { ...request, hasWholeTerm: true } : request;
 }
 
 function castVote(s: State, candidate: MemberId): void {
@@ -69,9 +70,12 @@ function castVote(s: State, candidate: MemberId): void {
 }
 
 function judgeLog(s: State, m: VoteRequest): Ballot {
-  if (s.log.isUpToDate(m) || s.faults.grantAnyLog === true) return floorObjection(s, { term: m.lastTerm, index: m.lastIndex }) ?? true;
+  const candidate = { term: m.lastTerm, index: m.lastIndex, hasWholeTerm: m.hasWholeTerm };
+  if (s.log.isUpToDate(m) || s.faults.grantAnyLog === true) return floorObjection(s, candidate) ?? true;
+  if (!s.isStateLost) return false;
   // Our log is better, but we cannot lead with it. A plain refusal would leave a cluster of two without a leader for good.
-  return s.isStateLost ? "loss" : false;
+  s.config.onRule?.("objectionWithoutState");
+  return "loss";
 }
 
 export function onVoteRequest(s: State, m: VoteRequest): void {
@@ -79,7 +83,8 @@ export function onVoteRequest(s: State, m: VoteRequest): void {
   const ballot = free && judgeLog(s, m);
   if (m.preVote) return answerPreVote(s, m, ballot);
   // A vote with an objection may count, so it is this term's one vote too.
-  if (ballot !== false) castVote(s, m.from);
+  if (ballot === true || (ballot !== false && s.faults.objectionKeepsVote !== true)) castVote(s, m.from);
+  if (typeof ballot === "string") s.config.onRule?.("objectionSpendsVote");
   if (ballot === true) resetRandomizedElectionTimeout(s);
   else if (s.leader === NO_MEMBER && s.role.kind === "follower") {
     // The candidate raised our term but cannot win our vote: a member with a more complete log must campaign soon.
@@ -138,7 +143,7 @@ export function onVoteAnswer(s: State, m: VoteAnswer): void {
 function onLateVote(s: State, votes: Map<MemberId, Ballot> | undefined, m: VoteAnswer): void {
   if (votes === undefined || votes.has(m.from)) return;
   votes.set(m.from, m.granted || (m.objection ?? false));
-  if (tally(s.membership.voters, votes, lossesMax(s)) !== "won") return;
+  if (outcomeOf(s, votes) !== "won") return;
   s.role = { kind: "candidate", votes };
   becomeLeader(s);
 }
@@ -147,12 +152,20 @@ function onLateVote(s: State, votes: Map<MemberId, Ballot> | undefined, m: VoteA
 function countVotes(s: State): boolean {
   const { role } = s;
   if (role.kind !== "preCandidate" && role.kind !== "candidate") return true;
-  const outcome = tally(s.membership.voters, role.votes, lossesMax(s));
+  const outcome = outcomeOf(s, role.votes);
   if (outcome === "pending") return false;
   if (outcome === "lost") lose(s);
   else if (role.kind === "preCandidate") campaign(s, { transfer: false });
   else becomeLeader(s);
   return true;
+}
+
+function outcomeOf(s: State, votes: ReadonlyMap<MemberId, Ballot>): ReturnType<typeof tally> {
+  const { voters } = s.membership;
+  const outcome = tally(voters, votes, s.faults.lossesUnlimited === true ? Number.POSITIVE_INFINITY : lossesMax(s));
+  if (outcome === "won" && tally(voters, votes, 0) !== "won") s.config.onRule?.("unanimousOverride");
+  if (outcome === "lost" && tally(voters, votes, Number.POSITIVE_INFINITY) !== "lost") s.config.onRule?.("tooManyLosses");
+  return outcome;
 }
 
 /** A change of membership in our log may be in force elsewhere, and only a majority of our voters is sure to overlap with its majorities. */

@@ -22,9 +22,17 @@ export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
 }
 
 /** Why this member cannot vouch for a candidate whose log ends at `candidate`; undefined if it can. */
-export function floorObjection(s: State, candidate: LogPosition): Objection | undefined {
+export function floorObjection(s: State, candidate: LogPosition & { readonly hasWholeTerm?: boolean | undefined }): Objection | undefined {
   if (s.floor === undefined || reaches(candidate, s.floor)) return undefined;
+  if (candidate.hasWholeTerm === true && candidate.term === s.floor.term) return void s.config.onRule?.("formerLeaderTrusted");
+  s.config.onRule?.(s.floor.isProven ? "objectionAfterLoss" : "objectionInDoubt");
   return s.floor.isProven ? "loss" : "doubt";
+}
+
+/** True if this process led the last term of its log, and the log still ends where it did then. */
+export function hasWholeTerm({ ledUpTo, log, floor, faults }: State): boolean {
+  if (faults.anyCandidateHasWholeTerm === true) return true;
+  return floor === undefined && ledUpTo?.term === log.lastTerm && ledUpTo.index === log.last;
 }
 
 /** Runs at the end of each step. Entries that are not durable yet do not count: a crash would lose them again. */
@@ -32,14 +40,16 @@ export function clearReachedFloor(s: State): void {
   if (s.floor === undefined || s.installing !== null) return;
   const { persisted } = s.log;
   if (!reaches({ index: persisted, term: s.log.termAt(persisted) as Term }, s.floor)) return;
+  s.config.onRule?.("floorReached");
   s.floor = undefined;
   s.floorWriteDue = true;
 }
 
 /** The leader holds an acknowledgement from us for `acknowledged`. If our log ends before it, we lost entries without noticing. */
 export function checkAcknowledged(s: State, acknowledged: Index): void {
-  if (acknowledged <= s.log.last || s.installing !== null) return;
+  if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === true) return;
   if (s.floor?.isProven === true && reaches(s.floor, { term: s.term, index: acknowledged })) return;
+  s.config.onRule?.("lossRevealed");
   s.floor = raiseFloor(s.floor, { term: s.term, index: UNKNOWN_INDEX, isProven: true });
   s.floorWriteDue = true;
 }
@@ -58,6 +68,7 @@ export function askLeaderForFloor(s: State): void {
 /** The lowered floor is not stored: after a restart the leader is asked again. A leader of an earlier release only reports its commit index. */
 export function onFloorAnswer(s: State, m: Extract<Message, { kind: "readIndexAnswer" }>): void {
   if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term) return;
+  s.config.onRule?.("floorLowered");
   s.floor = { ...s.floor, index: m.lastIndex ?? m.index };
   s.floorRequest = { context: 0, notBefore: 0 };
 }

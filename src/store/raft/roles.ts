@@ -15,7 +15,10 @@ export function becomeFollower(s: State, options: { readonly term: Term; readonl
   }
   const before = s.role;
   s.role = FOLLOWER;
-  if (before.kind === "leader") refuseLeaderReads(s, before);
+  if (before.kind === "leader") {
+    s.ledUpTo = { term: s.log.lastTerm, index: s.log.last };
+    refuseLeaderReads(s, before);
+  }
   setLeader(s, options.leader);
   // A new term's leader may have a different log, even if it is the same member.
   if (raised || before.kind !== "follower") s.verified = s.log.committed;

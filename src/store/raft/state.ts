@@ -3,7 +3,7 @@ import type { RaftLog } from "./log.js";
 import type { Outbox } from "./outbox.js";
 import type { Peer } from "./progress.js";
 import type { Ballot } from "./quorum.js";
-import type { Floor, HardState, Membership, Proposal, RaftConfig, RaftStatus, SnapshotMeta } from "./types.js";
+import type { Floor, HardState, LogPosition, Membership, Proposal, RaftConfig, RaftStatus, SnapshotMeta } from "./types.js";
 
 /** Deliberate bugs for the simulator's canaries only: its checkers must catch each of them. */
 export interface Faults {
@@ -15,6 +15,10 @@ export interface Faults {
   readonly grantAnyLog?: boolean;
   readonly changesUnserialised?: boolean;
   readonly ownVoteIgnoresFloor?: boolean;
+  readonly lossesUnlimited?: boolean;
+  readonly objectionKeepsVote?: boolean;
+  readonly revealedLossIgnored?: boolean;
+  readonly anyCandidateHasWholeTerm?: boolean;
 }
 
 /** A read that the leader must confirm: its own, or one that a follower forwarded. */
@@ -118,6 +122,8 @@ export interface State {
   floorWriteDue: boolean;
   /** The request that lowers a floor without an index: its context (0 before the first), and the tick of the next try. */
   floorRequest: { readonly context: number; readonly notBefore: number };
+  /** The end of the log when this process last stopped leading. Never stored: a leader sends entries that its crash may take from it. */
+  ledUpTo: LogPosition | undefined;
   readonly forwardedReads: Set<number>;
   /** Newest read round. Never reused, not even in a later term, so that a late answer cannot confirm a newer round. */
   round: number;

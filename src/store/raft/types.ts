@@ -1,4 +1,5 @@
 import type { Bytes, Index, MemberId, Random, Term } from "../../lib/base/index.js";
+import type { ElectionRule } from "./rules.js";
 
 /** `data` is opaque to raft, but `membership` entries are counted: only one change may be unapplied at a time. */
 export type EntryKind = "command" | "membership" | "empty";
@@ -67,6 +68,8 @@ export type Message = Addressed &
         readonly transfer: boolean;
         readonly lastIndex: Index;
         readonly lastTerm: Term;
+        /** The candidate led `lastTerm`, and still has every entry that it made: no log has more of that term. */
+        readonly hasWholeTerm?: boolean;
       }
     | {
         readonly kind: "voteAnswer";
@@ -227,6 +230,8 @@ export interface RaftConfig {
   /** Serve reads from the leader's lease, without a round. Off by default: unsafe under clock drift or pauses. Turns fast failover off. */
   readonly leaseReads: boolean;
   readonly limits: RaftLimits;
+  /** Told when a rule decides. It must not call back into the core. */
+  readonly onRule?: ((rule: ElectionRule) => void) | undefined;
 }
 
 export interface RaftLimits {

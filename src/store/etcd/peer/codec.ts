@@ -9,6 +9,7 @@ const PRE_VOTE = 1;
 const GRANTED = 2;
 const TRANSFER = 4;
 const LAST = 32;
+const WHOLE_TERM = 64;
 const OBJECTIONS = { doubt: 8, loss: 16 } as const;
 
 export const kindNumber = (kind: EntryKind): number => ENTRY_KINDS.indexOf(kind);
@@ -22,7 +23,7 @@ export function fieldsOf(m: Message): RaftMessageInit {
         kind: K.VOTE,
         index: m.lastIndex,
         logTerm: m.lastTerm,
-        flags: (m.preVote ? PRE_VOTE : 0) | (m.transfer ? TRANSFER : 0),
+        flags: (m.preVote ? PRE_VOTE : 0) | (m.transfer ? TRANSFER : 0) | (m.hasWholeTerm ? WHOLE_TERM : 0),
         ...base,
       };
     case "voteAnswer":
@@ -81,6 +82,7 @@ export function fromWire(w: RaftMessage): Message | Malformed {
         transfer: (w.flags & TRANSFER) !== 0,
         lastIndex: index(w.index),
         lastTerm: term(w.logTerm),
+        ...((w.flags & WHOLE_TERM) !== 0 && { hasWholeTerm: true }),
         ...base,
       };
     case K.VOTE_ANSWER:
