@@ -1,28 +1,24 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { utf8 } from "../../lib/base/index.js";
 import { openLevelBackend } from "../../store/backend/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { ClusterMembers } from "../../store/etcd/member/index.js";
+import { ClusterMembers, FORCED_FILE, hasForceActed } from "../../store/etcd/member/index.js";
 import { masterDirectory, quoted, REMOVED_FILE, readStartRecord, StartRefused } from "../cluster/index.js";
 import { askForQuorum, askPeers, hasMajorityWithout, namesOf, type Peer, type PeerAnswer } from "./peer-answers.js";
 import { markRemoved } from "./removal.js";
 import { configuredPeers, enclosingCluster, rejoinFix, type StartContext } from "./start-context.js";
 
-/** In a master's directory from a start with --force-new-cluster until the first start without it. */
-const FORCED_FILE = "forced";
 const FLAG = "--force-new-cluster";
 
 /** Whether a start with --force-new-cluster removes the other members. Throws StartRefused if that would split a cluster that works. */
 export async function decideForce(start: StartContext): Promise<boolean> {
-  const { identity, security, disk, log } = start;
+  const { identity, security, disk } = start;
   const stored = (await storedMembers(start)).filter((m) => m.id !== identity.id);
-  // `trimast etcd` forces at every start, as etcd does.
-  if (enclosingCluster(start) !== undefined && (await disk.readFile(FORCED_FILE)) !== undefined) {
+  if (await hasForceActed(disk)) {
     const fix = `start without ${FLAG}; to force a second time, delete ${quoted(join(start.dataDir, FORCED_FILE))}`;
     const what = `${FLAG} has acted already, and the cluster has other members again`;
-    if (stored.length > 0) throw new StartRefused({ reason: "force", what, fix });
-    log.warn(`${FLAG} has acted already`, { fix });
+    // etcd's flags get a warning, from the member, where Trimast's own are refused.
+    if (stored.length > 0 && enclosingCluster(start) !== undefined) throw new StartRefused({ reason: "force", what, fix });
     return false;
   }
   const answers = await askPeers(withConfigured(start, stored), { security: security.peer });
@@ -70,8 +66,4 @@ export async function rememberForce(start: StartContext): Promise<void> {
   // `up` would start the other masters of this directory, and they could go on as the old cluster.
   for (const directory of configuredPeers(start).map(({ name }) => masterDirectory(clusterDir, name)))
     if (existsSync(directory) || readStartRecord(directory) !== undefined) markRemoved(directory);
-  await start.disk.replaceFile(FORCED_FILE, utf8(`${FLAG} has acted\n`));
 }
-
-/** A start without the flag: the next use of it is deliberate. */
-export const forgetForce = ({ disk }: StartContext): Promise<void> => disk.remove(FORCED_FILE);

@@ -190,7 +190,7 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
   const place = { ...options, spec, disk: at.disk, security, log };
   const guard = await StartGuard.check(place, options);
-  const config = { ...memberConfig({ ...options, forceNewCluster: guard.forces }, spec, guard.identity), rejoinFix: rejoinFix(place) };
+  const config = { ...memberConfig(options, spec, guard.identity), rejoinFix: rejoinFix(place) };
   const metrics = new Metrics();
   const member = await openMember(options, { host, config, guard, metrics });
   await guard.opened(member);
@@ -262,7 +262,7 @@ function clientServing(spec: MasterSpec, { member, api, metrics, faults, admin }
 interface MemberParts {
   readonly host: Host;
   readonly config: MemberConfig;
-  readonly guard: Pick<StartGuard, "beforeBirth" | "removed">;
+  readonly guard: Pick<StartGuard, "beforeBirth" | "mayReplaceLog" | "removed">;
   readonly metrics: Metrics;
 }
 type MemberOptions = Pick<StartOptions, "cluster" | "dataDir" | "faults" | "fatal">;
@@ -282,6 +282,7 @@ export async function openMember(options: MemberOptions, { host, config, guard, 
     config,
     walDirectory: WAL_DIRECTORY,
     beforeBirth: () => guard.beforeBirth(),
+    mayReplaceLog: (absent) => guard.mayReplaceLog(absent),
     openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
     discardBackend: async () => void (await setAside(disk, backendAt.directory)),
     openWal: async (from) => {

@@ -92,7 +92,11 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
     const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
     const config = memberConfig({ cluster, forceNewCluster: true }, master, { ...ids, members: [], founder: false, isRestored: false });
     let fail: (error: unknown) => void = () => {};
-    const guard = { beforeBirth: () => Promise.reject(new Error(`${directory} holds no data`)), removed: () => {} };
+    const guard = {
+      beforeBirth: () => Promise.reject(new Error(`${directory} holds no data`)),
+      mayReplaceLog: async () => true,
+      removed: () => {},
+    };
     const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
     const member = await openMember(options, { host, config, guard, metrics: new Metrics() });
     const saved = new Promise<T>((resolve, reject) => {

@@ -1,8 +1,9 @@
 import { hexId } from "../../lib/base/index.js";
-import type { StoreMember } from "../../store/etcd/member/index.js";
+import { type AbsentLog, hasForceActed, type StoreMember } from "../../store/etcd/member/index.js";
 import { holdsMemberData, writeStartRecord } from "../cluster/index.js";
+import { mayReplaceLog } from "./absent-log.js";
 import { refuseBirth } from "./birth.js";
-import { decideForce, forgetForce, rememberForce } from "./force.js";
+import { decideForce, rememberForce } from "./force.js";
 import { identityOf } from "./join.js";
 import { PeerWatch } from "./peer-watch.js";
 import { awaitRemoval, refuseRemoved } from "./removal.js";
@@ -32,7 +33,7 @@ export class StartGuard {
 
   /** Before the member opens, so that a refusal leaves the directory as it was. */
   static async check(place: StartPlace, options: GuardOptions): Promise<StartGuard> {
-    if (!options.forceNewCluster) await refuseRemoved(place);
+    if (!options.forceNewCluster || (await hasForceActed(place.disk))) await refuseRemoved(place);
     const identity = await identityOf(place, { joins: options.initialState === "existing", dataDecides: options.dataDecides ?? false });
     const start = { ...place, identity };
     const guard = new StartGuard(start, options);
@@ -46,14 +47,14 @@ export class StartGuard {
   get identity(): Identity {
     return this.#start.identity;
   }
-  /** Whether the member is to remove all others. */
-  get forces(): boolean {
-    return this.#forces;
-  }
 
   beforeBirth(): Promise<void> {
     this.#birth ??= refuseBirth(this.#start);
     return this.#birth;
+  }
+
+  mayReplaceLog(absent: AbsentLog): Promise<boolean> {
+    return mayReplaceLog(this.#start, absent);
   }
 
   /** The record is written after the log, so that an interrupted first start can be repeated; and synchronously, so that the member votes
@@ -65,7 +66,6 @@ export class StartGuard {
       if (enclosingCluster(start) !== undefined || startRecordOf(start) !== undefined)
         writeStartRecord(start.dataDir, { id: hexId(start.identity.id), clusterId: hexId(start.identity.clusterId) });
       if (this.#forces) await rememberForce(start);
-      else if (!this.#options.forceNewCluster) await forgetForce(start);
     });
   }
 

@@ -2,7 +2,7 @@ import { check } from "../../lib/base/index.js";
 import type { Disk, DiskFile } from "../../lib/host/index.js";
 
 /** Files that hold no data of the store: unfinished files, markers, temporary copies, and files that are rewritten at the next start. */
-const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|trimast-copy-\w{6})$/;
+const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|forced|trimast-copy-\w{6})$/;
 /** Damaged data gets this ending, followed by a number, until a successor is verified. */
 const SET_ASIDE = /\.damaged-\d+$/;
 
@@ -73,6 +73,26 @@ export async function setAside(disk: Disk, path: string): Promise<string> {
 export async function listSetAside(disk: Disk, directory: string): Promise<readonly string[]> {
   const names = (await disk.list(directory)).filter((name) => SET_ASIDE.test(name));
   return names.map((name) => (directory === "." ? name : `${directory}/${name}`));
+}
+
+/** What shows that all writes of a member's damaged states are readable elsewhere. */
+export interface SourceProof {
+  /** A whole snapshot has arrived, or the log goes back to the cluster's birth: either has every entry up to here. */
+  readonly readableUpTo: number;
+  /** The log has every applied entry after this one. */
+  readonly logStartsAfter: number;
+}
+
+/**
+ * Removes the damaged states that failed repairs have left in a directory. The first stays until a repair is verified, so with the next
+ * failure there are two. Returns the paths.
+ */
+export async function removeFailedRepairs(disk: Disk, directory: string, proof: SourceProof): Promise<readonly string[]> {
+  check(proof.readableUpTo >= proof.logStartsAfter, "a damaged state stays while it may hold the only copy of a write");
+  const numberOf = (path: string): number => Number(path.slice(path.lastIndexOf("-") + 1));
+  const [, ...later] = (await listSetAside(disk, directory)).toSorted((a, b) => numberOf(a) - numberOf(b));
+  for (const path of later) await disk.remove(path);
+  return later;
 }
 
 /** What shows that a member is whole again. */

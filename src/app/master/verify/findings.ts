@@ -10,13 +10,16 @@ export interface Described {
   readonly member: Advised;
   /** The configuration of the next start is known. For `trimast etcd` it is in flags that no file keeps. */
   readonly isConfigured: boolean;
+  readonly hasLogDisk?: boolean;
 }
 
-export function describeSurvey(survey: Survey, { member, isConfigured }: Described): readonly Finding[] {
+export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDisk }: Described): readonly Finding[] {
   const { findings } = survey;
   const plan = planOpen(isConfigured ? findings : withFlags(findings, { hasConfiguredPeers: true }));
   if (plan.kind === "bootstrap") return [noData(member)];
   const parts = [recordFinding(survey), logFinding(findings, plan), stateFinding(survey, plan)];
+  if (hasLogDisk && findings.log.kind === "absent")
+    return [...parts, startFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, parts)];
   const start = startFinding(plan, member, parts);
   if (isConfigured) return [...parts, start];
   const alone = startFinding(planOpen(withFlags(findings, { hasConfiguredPeers: false })), member, parts);

@@ -20,6 +20,7 @@ import {
   rejoinCommand,
   StartRefused,
 } from "../../cluster/index.js";
+import { hasLogDisk } from "../absent-log.js";
 import { clusterIdOf, memberIdOf } from "../index.js";
 import { type Finding, unknown, unreadable, unsound } from "./checks.js";
 import type { Replica } from "./compare.js";
@@ -83,7 +84,7 @@ async function inspect(at: MemberDirectory, copies: BackendCopies): Promise<Stop
   const { state } = survey;
   const member = advised(at, ids.id, state?.members.get(ids.id));
   const findings = [
-    ...describeSurvey(survey, { member, isConfigured: configured !== undefined }),
+    ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasLogDisk(directory) }),
     ...(await setAsideFindings(disk)),
     ...(state === undefined ? [] : alarmFindings(state)),
   ];

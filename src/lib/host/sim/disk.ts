@@ -21,6 +21,17 @@ export interface SimDiskOptions {
 }
 
 const CAPACITY_BYTES = 1024 * 1024 * 1024;
+/** Linux copies a write page by page, and looks for a fatal signal in between. */
+const PAGE_BYTES = 4096;
+
+/** A write of several pages that has not returned. */
+interface OpenWrite {
+  readonly inode: SimInode;
+  readonly offset: number;
+  readonly pages: number;
+  readonly bytesBefore: Bytes;
+  readonly sizeBefore: number;
+}
 
 /** A disk in memory that loses data like a real one. After `crash`, take `disk` again: the old object is dead. */
 export class SimDisk {
@@ -28,6 +39,7 @@ export class SimDisk {
   readonly #files: SimFiles;
   #capacityBytes: number;
   #life = 0;
+  readonly #openWrites = new Set<OpenWrite>();
   #locks = new Set<string>();
   #syncFailures: { readonly path: string; left: number }[] = [];
   #readFailures: { readonly path: string; left: number }[] = [];
@@ -45,8 +57,7 @@ export class SimDisk {
 
   /** Cuts the power: synced data survives, and a random part of the unsynced data. Running calls never return. */
   crash(): void {
-    this.#life++;
-    this.#locks.clear();
+    this.kill();
     this.#files.crash(this.#options.random, this.#options.unitBytes);
   }
 
@@ -54,6 +65,37 @@ export class SimDisk {
   kill(): void {
     this.#life++;
     this.#locks.clear();
+    this.#openWrites.clear();
+  }
+
+  /** Kills the process inside its writes: of each that spans pages, only the first pages were written. */
+  tear(): void {
+    for (const { inode, offset, pages, bytesBefore, sizeBefore } of this.#openWrites) {
+      const cut = (Math.floor(offset / PAGE_BYTES) + 1 + this.random.below(pages - 1)) * PAGE_BYTES;
+      if (cut < sizeBefore) inode.write(cut, bytesBefore.subarray(cut - offset));
+      if (inode.size() > sizeBefore) inode.truncate(Math.max(cut, sizeBefore));
+    }
+    this.kill();
+  }
+
+  /** A write is under way that `tear` would cut short, in a file that does not grow by it. */
+  get canTear(): boolean {
+    return [...this.#openWrites].some(({ inode, sizeBefore }) => inode.size() === sizeBefore);
+  }
+
+  /** @internal Before a write. Returns what to call when it has ended. */
+  beginWrite(inode: SimInode, offset: number, length: number): () => void {
+    const pages = Math.ceil((offset + length) / PAGE_BYTES) - Math.floor(offset / PAGE_BYTES);
+    if (pages < 2) return () => {};
+    const write = {
+      inode,
+      offset,
+      pages,
+      bytesBefore: copyBytes(inode.content().subarray(offset, offset + length)),
+      sizeBefore: inode.size(),
+    };
+    this.#openWrites.add(write);
+    return () => void this.#openWrites.delete(write);
   }
 
   /** The next `times` syncs of files whose path contains `path` fail with EIO; what they should have synced may be lost. */
@@ -323,6 +365,7 @@ class SimDiskFile implements DiskFile {
     if (!this.#sim.isAlive(this.#life)) return new Promise(() => {});
     let failure: unknown;
     let version = 0;
+    const endWrite = this.#sim.beginWrite(this.#inode, offset, bytes.length);
     try {
       this.#sim.reserve(this.#path, this.#inode, offset + bytes.length);
       version = this.#inode.write(offset, bytes);
@@ -330,6 +373,7 @@ class SimDiskFile implements DiskFile {
       failure = error;
     }
     return this.#sim.complete(this.#life, operation, () => {
+      endWrite();
       if (failure !== undefined) throw failure;
       then(version);
     });

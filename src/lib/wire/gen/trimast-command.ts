@@ -1,6 +1,6 @@
 // Made by scripts/generate-codecs.mjs from proto/trimast/command.proto. Do not edit.
 import type { Bytes } from "../../base/index.js";
-import { EMPTY, Reader, readBytes, readCounter, readInt64, readUint64, Writer, writeCounter, writeId } from "../protobuf.js";
+import { EMPTY, Reader, readBytes, readCounter, readFixed64, readInt64, readUint64, Writer, writeCounter, writeFixed64, writeId } from "../protobuf.js";
 
 export const MembershipCommandKind = { NONE: 0, ADD_VOTER: 1, ADD_LEARNER: 2, PROMOTE: 3, REMOVE: 4, UPDATE: 5, DEMOTE: 6 } as const;
 
@@ -310,6 +310,40 @@ export const Limits = {
   },
 };
 
+export interface AlarmCause {
+  isForDiskRoom: boolean;
+}
+export interface AlarmCauseInit {
+  readonly isForDiskRoom?: boolean | undefined;
+}
+export const AlarmCause = {
+  encode(m: AlarmCauseInit, w: Writer = Writer.create()): Writer {
+    if (m.isForDiskRoom) w.uint32(800).bool(m.isForDiskRoom);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): AlarmCause {
+    const m: AlarmCause = { isForDiskRoom: false };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 800:
+          m.isForDiskRoom = r.bool();
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("AlarmCause runs past its end");
+    return m;
+  },
+  bytes(m: AlarmCauseInit): Uint8Array {
+    return AlarmCause.encode(m).finish();
+  },
+  from(bytes: Uint8Array): AlarmCause {
+    return AlarmCause.decode(Reader.create(bytes));
+  },
+};
+
 export interface LeaseCheckpointCommand {
   lease: readonly bigint[];
   remainingSeconds: readonly number[];
@@ -415,6 +449,7 @@ export interface MemberState {
   clusterVersion: number;
   speaks: readonly SpeaksRecord[];
   limits: Limits | undefined;
+  shortOfRoom: readonly bigint[];
 }
 export interface MemberStateInit {
   readonly clusterId?: bigint | undefined;
@@ -423,6 +458,7 @@ export interface MemberStateInit {
   readonly clusterVersion?: number | undefined;
   readonly speaks?: readonly SpeaksRecordInit[] | undefined;
   readonly limits?: LimitsInit | undefined;
+  readonly shortOfRoom?: readonly bigint[] | undefined;
 }
 export const MemberState = {
   encode(m: MemberStateInit, w: Writer = Writer.create()): Writer {
@@ -436,13 +472,19 @@ export const MemberState = {
     if (m.clusterVersion) w.uint32(32).uint32(m.clusterVersion);
     if (m.speaks) for (const x of m.speaks) SpeaksRecord.encode(x, w.uint32(42).fork()).ldelim();
     if (m.limits !== undefined) Limits.encode(m.limits, w.uint32(50).fork()).ldelim();
+    if (m.shortOfRoom?.length) {
+      w.uint32(58).fork();
+      for (const x of m.shortOfRoom) writeFixed64(w, x);
+      w.ldelim();
+    }
     return w;
   },
   decode(r: Reader, end: number = r.len): MemberState {
-    const m: MemberState = { clusterId: 0n, members: [], removedId: [], clusterVersion: 0, speaks: [], limits: undefined };
+    const m: MemberState = { clusterId: 0n, members: [], removedId: [], clusterVersion: 0, speaks: [], limits: undefined, shortOfRoom: [] };
     const members: MemberRecord[] = [];
     const removedId: bigint[] = [];
     const speaks: SpeaksRecord[] = [];
+    const shortOfRoom: bigint[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -467,6 +509,12 @@ export const MemberState = {
         case 50:
           m.limits = Limits.decode(r, r.uint32() + r.pos);
           break;
+        case 57:
+          shortOfRoom.push(readFixed64(r));
+          break;
+        case 58:
+          for (const stop = r.uint32() + r.pos; r.pos < stop; ) shortOfRoom.push(readFixed64(r));
+          break;
         default:
           r.skipType(tag & 7);
       }
@@ -475,6 +523,7 @@ export const MemberState = {
     m.members = members;
     m.removedId = removedId;
     m.speaks = speaks;
+    m.shortOfRoom = shortOfRoom;
     return m;
   },
   bytes(m: MemberStateInit): Uint8Array {

@@ -2,10 +2,11 @@
 import type { Bytes } from "../../base/index.js";
 import { EMPTY, Reader, readBytes, readCounter, readSigned, readUint64, Writer, writeCounter, writeId } from "../protobuf.js";
 import { Limits, MemberState, type LimitsInit, type MemberStateInit } from "./trimast-command.js";
+import { Incarnation, type IncarnationInit } from "./trimast-promise.js";
 
 export const RaftMessageKind = { NONE: 0, VOTE: 1, VOTE_ANSWER: 2, APPEND: 3, APPEND_ACCEPTED: 4, APPEND_REJECTED: 5, HEARTBEAT: 6, HEARTBEAT_ANSWER: 7, READ_INDEX: 8, READ_INDEX_ANSWER: 9, READ_INDEX_REFUSED: 10, PROPOSE: 11, TIMEOUT_NOW: 12 } as const;
 
-export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8 } as const;
+export const CallKind = { NONE: 0, LEASE_RENEW: 1, LEASE_TIME_TO_LIVE: 2, HASH_KV: 3, PROMOTE: 4, MOVE_LEADER: 5, FREE_DISK: 6, SPOT_CHECK: 7, MAJORITY_ROUND_TRIP: 8, QUORUM: 9 } as const;
 
 export interface Frame {
   hello: Hello | undefined;
@@ -81,6 +82,7 @@ export interface Hello {
   peerUrls: readonly string[];
   limits: Limits | undefined;
   start: Start | undefined;
+  lineage: Lineage | undefined;
 }
 export interface HelloInit {
   readonly protocol?: number | undefined;
@@ -92,6 +94,7 @@ export interface HelloInit {
   readonly peerUrls?: readonly string[] | undefined;
   readonly limits?: LimitsInit | undefined;
   readonly start?: StartInit | undefined;
+  readonly lineage?: LineageInit | undefined;
 }
 export const Hello = {
   encode(m: HelloInit, w: Writer = Writer.create()): Writer {
@@ -104,10 +107,11 @@ export const Hello = {
     if (m.peerUrls) for (const x of m.peerUrls) w.uint32(58).string(x);
     if (m.limits !== undefined) Limits.encode(m.limits, w.uint32(66).fork()).ldelim();
     if (m.start !== undefined) Start.encode(m.start, w.uint32(74).fork()).ldelim();
+    if (m.lineage !== undefined) Lineage.encode(m.lineage, w.uint32(82).fork()).ldelim();
     return w;
   },
   decode(r: Reader, end: number = r.len): Hello {
-    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined };
+    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined };
     const peerUrls: string[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -139,6 +143,9 @@ export const Hello = {
         case 74:
           m.start = Start.decode(r, r.uint32() + r.pos);
           break;
+        case 82:
+          m.lineage = Lineage.decode(r, r.uint32() + r.pos);
+          break;
         default:
           r.skipType(tag & 7);
       }
@@ -152,6 +159,54 @@ export const Hello = {
   },
   from(bytes: Uint8Array): Hello {
     return Hello.decode(Reader.create(bytes));
+  },
+};
+
+export interface Lineage {
+  incarnations: readonly Incarnation[];
+  wallMs: number;
+  listsReceiver: boolean;
+}
+export interface LineageInit {
+  readonly incarnations?: readonly IncarnationInit[] | undefined;
+  readonly wallMs?: number | undefined;
+  readonly listsReceiver?: boolean | undefined;
+}
+export const Lineage = {
+  encode(m: LineageInit, w: Writer = Writer.create()): Writer {
+    if (m.incarnations) for (const x of m.incarnations) Incarnation.encode(x, w.uint32(10).fork()).ldelim();
+    if (m.wallMs) writeCounter(w.uint32(16), m.wallMs);
+    if (m.listsReceiver) w.uint32(24).bool(m.listsReceiver);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): Lineage {
+    const m: Lineage = { incarnations: [], wallMs: 0, listsReceiver: false };
+    const incarnations: Incarnation[] = [];
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 10:
+          incarnations.push(Incarnation.decode(r, r.uint32() + r.pos));
+          break;
+        case 16:
+          m.wallMs = readCounter(r);
+          break;
+        case 24:
+          m.listsReceiver = r.bool();
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("Lineage runs past its end");
+    m.incarnations = incarnations;
+    return m;
+  },
+  bytes(m: LineageInit): Uint8Array {
+    return Lineage.encode(m).finish();
+  },
+  from(bytes: Uint8Array): Lineage {
+    return Lineage.decode(Reader.create(bytes));
   },
 };
 
@@ -476,6 +531,8 @@ export interface Answer {
   index: number;
   summary: number;
   roundTripMs: number;
+  quorumAgeMs: number;
+  isRepairing: boolean;
 }
 export interface AnswerInit {
   readonly number?: number | undefined;
@@ -489,6 +546,8 @@ export interface AnswerInit {
   readonly index?: number | undefined;
   readonly summary?: number | undefined;
   readonly roundTripMs?: number | undefined;
+  readonly quorumAgeMs?: number | undefined;
+  readonly isRepairing?: boolean | undefined;
 }
 export const Answer = {
   encode(m: AnswerInit, w: Writer = Writer.create()): Writer {
@@ -503,10 +562,12 @@ export const Answer = {
     if (m.index) writeCounter(w.uint32(72), m.index);
     if (m.summary) w.uint32(80).uint32(m.summary);
     if (m.roundTripMs) w.uint32(88).uint32(m.roundTripMs);
+    if (m.quorumAgeMs) writeCounter(w.uint32(96), m.quorumAgeMs);
+    if (m.isRepairing) w.uint32(104).bool(m.isRepairing);
     return w;
   },
   decode(r: Reader, end: number = r.len): Answer {
-    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0 };
+    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0, quorumAgeMs: 0, isRepairing: false };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -542,6 +603,12 @@ export const Answer = {
           break;
         case 88:
           m.roundTripMs = r.uint32();
+          break;
+        case 96:
+          m.quorumAgeMs = readCounter(r);
+          break;
+        case 104:
+          m.isRepairing = r.bool();
           break;
         default:
           r.skipType(tag & 7);
@@ -642,21 +709,24 @@ export interface SnapshotHead {
   index: number;
   term: number;
   state: MemberState | undefined;
+  sizeBytes: number;
 }
 export interface SnapshotHeadInit {
   readonly index?: number | undefined;
   readonly term?: number | undefined;
   readonly state?: MemberStateInit | undefined;
+  readonly sizeBytes?: number | undefined;
 }
 export const SnapshotHead = {
   encode(m: SnapshotHeadInit, w: Writer = Writer.create()): Writer {
     if (m.index) writeCounter(w.uint32(8), m.index);
     if (m.term) writeCounter(w.uint32(16), m.term);
     if (m.state !== undefined) MemberState.encode(m.state, w.uint32(26).fork()).ldelim();
+    if (m.sizeBytes) writeCounter(w.uint32(32), m.sizeBytes);
     return w;
   },
   decode(r: Reader, end: number = r.len): SnapshotHead {
-    const m: SnapshotHead = { index: 0, term: 0, state: undefined };
+    const m: SnapshotHead = { index: 0, term: 0, state: undefined, sizeBytes: 0 };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -668,6 +738,9 @@ export const SnapshotHead = {
           break;
         case 26:
           m.state = MemberState.decode(r, r.uint32() + r.pos);
+          break;
+        case 32:
+          m.sizeBytes = readCounter(r);
           break;
         default:
           r.skipType(tag & 7);

@@ -227,3 +227,85 @@ export const PeerStart = {
     return PeerStart.decode(Reader.create(bytes));
   },
 };
+
+export interface Incarnation {
+  id: bigint;
+  survivor: bigint;
+  beganWallMs: number;
+}
+export interface IncarnationInit {
+  readonly id?: bigint | undefined;
+  readonly survivor?: bigint | undefined;
+  readonly beganWallMs?: number | undefined;
+}
+export const Incarnation = {
+  encode(m: IncarnationInit, w: Writer = Writer.create()): Writer {
+    if (m.id) writeFixed64(w.uint32(9), m.id);
+    if (m.survivor) writeFixed64(w.uint32(17), m.survivor);
+    if (m.beganWallMs) writeCounter(w.uint32(24), m.beganWallMs);
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): Incarnation {
+    const m: Incarnation = { id: 0n, survivor: 0n, beganWallMs: 0 };
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 9:
+          m.id = readFixed64(r);
+          break;
+        case 17:
+          m.survivor = readFixed64(r);
+          break;
+        case 24:
+          m.beganWallMs = readCounter(r);
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("Incarnation runs past its end");
+    return m;
+  },
+  bytes(m: IncarnationInit): Uint8Array {
+    return Incarnation.encode(m).finish();
+  },
+  from(bytes: Uint8Array): Incarnation {
+    return Incarnation.decode(Reader.create(bytes));
+  },
+};
+
+export interface StoredLineage {
+  incarnations: readonly Incarnation[];
+}
+export interface StoredLineageInit {
+  readonly incarnations?: readonly IncarnationInit[] | undefined;
+}
+export const StoredLineage = {
+  encode(m: StoredLineageInit, w: Writer = Writer.create()): Writer {
+    if (m.incarnations) for (const x of m.incarnations) Incarnation.encode(x, w.uint32(10).fork()).ldelim();
+    return w;
+  },
+  decode(r: Reader, end: number = r.len): StoredLineage {
+    const m: StoredLineage = { incarnations: [] };
+    const incarnations: Incarnation[] = [];
+    while (r.pos < end) {
+      const tag = r.uint32();
+      switch (tag) {
+        case 10:
+          incarnations.push(Incarnation.decode(r, r.uint32() + r.pos));
+          break;
+        default:
+          r.skipType(tag & 7);
+      }
+    }
+    if (r.pos !== end) throw new RangeError("StoredLineage runs past its end");
+    m.incarnations = incarnations;
+    return m;
+  },
+  bytes(m: StoredLineageInit): Uint8Array {
+    return StoredLineage.encode(m).finish();
+  },
+  from(bytes: Uint8Array): StoredLineage {
+    return StoredLineage.decode(Reader.create(bytes));
+  },
+};

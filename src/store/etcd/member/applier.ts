@@ -5,7 +5,7 @@ import type { Entry, MembershipChange } from "../../raft/types.js";
 import type { EtcdCode } from "../api/index.js";
 import { type AuthCommand, type AuthState, simpleToken } from "../auth/index.js";
 import { applyFault } from "./auth-faults.js";
-import { decodeBody, decodeEnvelope, headOf, type LogCommand, sequenceBehind } from "./commands.js";
+import { type AlarmCommand, decodeBody, decodeEnvelope, headOf, type LogCommand, sequenceBehind } from "./commands.js";
 import type { ClusterMembers } from "./membership.js";
 
 /** The outcome of a command, for the request that waits for it. */
@@ -117,11 +117,22 @@ export class Applier {
       case "leaseGrant":
       case "leaseRevoke":
       case "leaseCheckpoint":
-      case "alarm":
         return this.#state.mvcc.apply(command);
+      case "alarm":
+        return this.#applyAlarm(command);
       default:
         return this.#applyAuth(command, entry);
     }
+  }
+
+  /** An alarm that people or the quota raised is theirs to end, also if a disk is full besides. */
+  #applyAlarm(command: AlarmCommand): Applied {
+    const { mvcc, members } = this.#state;
+    const { alarm, memberId, isForDiskRoom = false } = command;
+    if (alarm === "nospace" && !isForDiskRoom) members.shortOfRoom.delete(memberId);
+    else if (isForDiskRoom && !mvcc.alarms().some((each) => each.alarm === alarm && each.memberId === memberId))
+      members.shortOfRoom.add(memberId);
+    return mvcc.apply(command);
   }
 
   #applyAuth(command: AuthCommand, entry: Entry): Applied {

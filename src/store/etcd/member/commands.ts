@@ -35,8 +35,11 @@ export const COMMAND_KINDS = {
   ...AUTH_COMMAND_KINDS,
 } as const;
 
+export type AlarmCommand = Extract<MvccCommand, { kind: "alarm" }> & { readonly isForDiskRoom?: boolean };
+
 export type LogCommand =
-  | MvccCommand
+  | Exclude<MvccCommand, { kind: "alarm" }>
+  | AlarmCommand
   | AuthCommand
   | { readonly kind: "publish"; readonly publish: log.PublishCommand }
   | { readonly kind: "clusterVersion"; readonly version: number; readonly limits?: ClusterLimits | undefined }
@@ -68,11 +71,7 @@ function bodyOf(command: LogCommand, encoded: Bytes | undefined): Bytes {
         remainingSeconds: command.leases.map((l) => l.remainingTtl),
       });
     case "alarm":
-      return rpc.AlarmRequest.bytes({
-        action: command.action === "activate" ? 1 : 2,
-        memberId: command.memberId,
-        alarm: fromAlarmKind(command.alarm),
-      });
+      return encodeAlarm(command);
     case "publish":
       return log.PublishCommand.bytes(command.publish);
     case "clusterVersion":
@@ -82,6 +81,17 @@ function bodyOf(command: LogCommand, encoded: Bytes | undefined): Bytes {
     default:
       return authBodyOf(command);
   }
+}
+
+function encodeAlarm({ action, memberId, alarm, isForDiskRoom }: AlarmCommand): Bytes {
+  const request = rpc.AlarmRequest.bytes({ action: action === "activate" ? 1 : 2, memberId, alarm: fromAlarmKind(alarm) });
+  return Buffer.concat([request, log.AlarmCause.bytes({ isForDiskRoom })]);
+}
+
+function decodeAlarm(r: Reader): AlarmCommand {
+  const { isForDiskRoom } = log.AlarmCause.from(r.buf.subarray(r.pos, r.len));
+  const { action, memberId, alarm } = toAlarm(rpc.AlarmRequest.decode(r));
+  return { kind: "alarm", action: action === "deactivate" ? action : "activate", memberId, alarm, ...(isForDiskRoom && { isForDiskRoom }) };
 }
 
 const FIELD = { version: 0x08, origin: 0x10, sequence: 0x18, user: 0x22, authRevision: 0x28, kind: 0x30, body: 0x3a } as const;
@@ -138,10 +148,7 @@ const DECODERS: Readonly<Record<number, (r: Reader) => LogCommand>> = {
     const m = log.LeaseCheckpointCommand.decode(r);
     return { kind: "leaseCheckpoint", leases: m.lease.map((id, i) => ({ id: leaseId(id), remainingTtl: m.remainingSeconds[i] ?? 0 })) };
   },
-  [COMMAND_KINDS.alarm]: (r) => {
-    const { action, memberId, alarm } = toAlarm(rpc.AlarmRequest.decode(r));
-    return { kind: "alarm", action: action === "deactivate" ? "deactivate" : "activate", memberId, alarm };
-  },
+  [COMMAND_KINDS.alarm]: decodeAlarm,
   [COMMAND_KINDS.publish]: (r) => ({ kind: "publish", publish: log.PublishCommand.decode(r) }),
   [COMMAND_KINDS.clusterVersion]: (r) => ({ kind: "clusterVersion", ...log.ClusterVersionCommand.decode(r) }),
   [COMMAND_KINDS.membership]: (r) => ({ kind: "membership", change: log.MembershipCommand.decode(r) }),

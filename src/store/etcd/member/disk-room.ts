@@ -1,30 +1,31 @@
-import type { MemberId } from "../../../lib/base/index.js";
+import { type MemberId, memberId } from "../../../lib/base/index.js";
 import { CallKind } from "../../../lib/wire/gen/trimast-peer.js";
 import { removeScratch } from "../../disposal/index.js";
+import { EtcdError } from "../api/index.js";
 import type { Peers } from "../peer/index.js";
 import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "./limits.js";
 import type { MemberParts } from "./options.js";
-import type { LeadershipPort, ProposePort, StatePort } from "./ports.js";
+import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "./ports.js";
 import type { PromiseFile } from "./promise.js";
 
-export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id">, ProposePort {
-  readonly parts: Pick<MemberParts, "host" | "walDirectory">;
+export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
+  readonly parts: Pick<MemberParts, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
 }
 
 const isRaised = ({ mvcc, id }: Pick<DiskRoomPort, "mvcc" | "id">): boolean =>
-  mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "nospace");
+  mvcc.alarms().some((each) => each.memberId === id && each.alarm === "nospace");
 
 /** Replicated, so that every member refuses the same writes from the same entry on. */
 export function raiseNoSpace(member: Pick<DiskRoomPort, "id" | "mvcc" | "propose">): void {
-  // If the proposal is lost, the quota or the next check of the disk raises the alarm again.
+  // If the proposal is lost, the quota raises the alarm again.
   if (!isRaised(member)) member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
 }
 
 /**
- * Watches the disk of a member. While too few members have room, the cluster refuses what needs more of it, and deletes go on. Where only a minority has none,
- * the cluster goes on without it: a member that cannot write ends.
+ * Watches the disks. While no majority can have room, the cluster refuses what needs more of it, and deletes go on. If only a minority has
+ * none, the cluster goes on without it: a member that cannot write ends. A silent member counts neither as full nor as having room.
  */
 export class DiskRoom {
   readonly #member: DiskRoomPort;
@@ -40,10 +41,11 @@ export class DiskRoom {
     if (this.#isChecking) return;
     this.#isChecking = true;
     try {
-      const free = await this.#member.parts.host.disk.freeBytes();
-      if (free < FREE_DISK_BYTES_MIN) await this.#full();
-      else if (free >= FREE_DISK_BYTES_ENOUGH) await this.#free();
+      await this.#endAlarms();
+      await this.#checkOwnDisk();
     } catch (error) {
+      // Without a leader nothing is decided, and the next check tries again.
+      if (error instanceof EtcdError) return;
       // Some file systems do not tell. What is needed and cannot be written ends the member.
       if (this.#told !== String(error)) this.#member.parts.host.log.warn("cannot check the free space of the disk", { why: String(error) });
       this.#told = String(error);
@@ -52,43 +54,69 @@ export class DiskRoom {
     }
   }
 
-  async #full(): Promise<void> {
+  async #checkOwnDisk(): Promise<void> {
     const member = this.#member;
-    const { log } = member.parts.host;
-    if (isRaised(member)) return;
-    const canGoOn = await this.#othersHaveRoom();
+    const { host, onRule } = member.parts;
+    const free = await host.disk.freeBytes();
+    if (free >= FREE_DISK_BYTES_ENOUGH) this.#told = "";
+    if (free >= FREE_DISK_BYTES_MIN || isRaised(member) || member.state.members.get(member.id) === undefined) return;
+    const canGoOn = await this.#isMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
     if (member.stopped) return;
-    const outlook = canGoOn ? "without room this member ends, and the others go on" : "writes are refused until there is room";
-    if (this.#told !== outlook) log.warn(`the disk is almost full: ${outlook}`);
+    const outlook = canGoOn ? "without room this member ends" : "writes are refused until there is room";
+    if (this.#told !== outlook) host.log.warn(`the disk is almost full: ${outlook}`);
     this.#told = outlook;
     if (canGoOn) return;
-    // An alarm that people or the quota raised is theirs to end, also after a restart. Writing the record needs no free space.
+    // Writing the record needs no free space.
     await this.#promise.update({ raisedNoSpace: true });
-    raiseNoSpace(member);
-  }
-  async #free(): Promise<void> {
-    const member = this.#member;
-    const { disk, log } = member.parts.host;
-    this.#told = "";
-    if (!isRaised(member)) return;
-    // Releases before 0.4.0 kept the mark in a file.
-    const oldMark = `${member.parts.walDirectory}/disk-full`;
-    if (!this.#promise.record.raisedNoSpace && (await disk.readFile(oldMark)) === undefined) return;
-    await member.propose({ kind: "alarm", action: "deactivate", memberId: member.id, alarm: "nospace" }, {});
-    log.info("the disk has room again: writes go on");
-    await this.#promise.update({ raisedNoSpace: false });
-    await removeScratch(disk, oldMark);
+    await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
+    onRule?.("roomAlarmRaised");
   }
 
-  /** Whether the others are a majority without this one. A member of an earlier release does not tell. */
-  async #othersHaveRoom(): Promise<boolean> {
-    const { state, id } = this.#member;
-    const voters = state.members.list().filter(({ isLearner }) => !isLearner);
-    const answers = await Promise.all(voters.map((one) => (one.id === id ? false : this.#hasRoom(one.id))));
-    return answers.filter(Boolean).length > voters.length / 2;
+  /** The leader ends them, because the member that raised one may be dead. */
+  async #endAlarms(): Promise<void> {
+    const member = this.#member;
+    const { host, onRule } = member.parts;
+    const own = (await this.#hasOwnAlarm()) ? [member.id] : [];
+    const alarms = (): ReadonlySet<bigint> => new Set([...own, ...(member.isLeader ? member.state.members.shortOfRoom : [])]);
+    if (alarms().size === 0 || !(await this.#isMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
+    for (const id of alarms()) await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
+    onRule?.("roomAlarmEnded");
+    host.log.info("a majority of the disks has room again: writes go on");
+    if (own.length > 0) await this.#forgetOwnAlarm();
   }
-  async #hasRoom(id: MemberId): Promise<boolean> {
-    const answer = await this.#member.peers.call(id, { kind: CallKind.FREE_DISK });
-    return answer !== "unreachable" && answer.error === "" && answer.freeDiskBytes >= FREE_DISK_BYTES_MIN;
+
+  /** Releases before 0.5.0 keep no cause in the state, so the member that raised an alarm remembers it too. */
+  async #hasOwnAlarm(): Promise<boolean> {
+    const member = this.#member;
+    const { raisedNoSpace } = this.#promise.record;
+    if (isRaised(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#oldMark)) !== undefined;
+    if (!raisedNoSpace) return false;
+    await member.readable({});
+    if (!isRaised(member)) await this.#forgetOwnAlarm();
+    return false;
+  }
+
+  async #forgetOwnAlarm(): Promise<void> {
+    await this.#promise.update({ raisedNoSpace: false });
+    await removeScratch(this.#member.parts.host.disk, this.#oldMark);
+  }
+
+  /** Of releases before 0.4.0. */
+  get #oldMark(): string {
+    return `${this.#member.parts.walDirectory}/disk-full`;
+  }
+
+  async #isMajority(holds: (freeBytes: number | undefined) => boolean): Promise<boolean> {
+    const { voters } = this.#member.state.members.raftMembership();
+    const free = await Promise.all(voters.map((id) => this.#freeBytesOf(id)));
+    return free.filter(holds).length > voters.length / 2;
+  }
+
+  /** undefined: the member is silent, or cannot tell. */
+  async #freeBytesOf(id: MemberId): Promise<number | undefined> {
+    const { parts, peers, id: self } = this.#member;
+    if (id === self) return parts.host.disk.freeBytes().catch(() => undefined);
+    const answer = await peers.call(id, { kind: CallKind.FREE_DISK });
+    return answer === "unreachable" || answer.error !== "" ? undefined : answer.freeDiskBytes;
   }
 }

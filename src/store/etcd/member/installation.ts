@@ -1,4 +1,5 @@
 import { type Bytes, type MemberId, NO_MEMBER } from "../../../lib/base/index.js";
+import { removeFailedRepairs } from "../../disposal/index.js";
 import type { LogPosition, Message, Raft } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
 import type { State } from "./applier.js";
@@ -23,7 +24,7 @@ export interface InstallationParts {
   readonly store: StateStore;
   readonly promise: Pick<PromiseFile, "update">;
   readonly wal: Pick<Wal, "reset">;
-  readonly raft: Pick<Raft, "status" | "stepAll">;
+  readonly raft: Pick<Raft, "status" | "stepAll" | "firstIndex" | "floor">;
   readonly state: State;
   readonly hooks: StateHooks;
   readonly loop: Loop;
@@ -70,12 +71,16 @@ export class Installation {
     await checkpoints.idle();
     // The snapshot was written into a backend that has turned out damaged since.
     if (store.isDamaged || loop.isStopped) return false;
+    const proof = { readableUpTo: snapshot.meta.index, logStartsAfter: raft.firstIndex() - 1 };
     const effects = raft.stepAll([{ kind: "receive", message: this.#message(snapshot) }]);
     // A snapshot that the log already holds moves the commit instead: entries to apply come with it and must not be dropped.
     turn.perform(effects, [], parts.host.clock.monotonicMs());
     if (effects.installSnapshot === null) return false;
     store.mark("replacing");
     await writer.idle();
+    // With a floor, a damaged state may have applied entries that the log has lost.
+    const removed = raft.floor() === undefined ? await removeFailedRepairs(parts.host.disk, ".", proof) : [];
+    if (removed.length > 0) parts.onRule?.("failedRepairRemoved");
     await this.#install(snapshot, effects.keepsLog === true);
     return true;
   }

@@ -104,6 +104,10 @@ export const SNAPSHOT_BYTES_PER_MS_MIN = 50;
 export const SNAPSHOT_RESENDS_MAX = 2;
 /** A receiver that lives may need this long for one chunk: the last one is answered when the snapshot is installed. */
 export const SNAPSHOT_CHUNK_MS_MAX = 600_000;
+/** A leader's pause after a snapshot was refused. Short, because a receiver that is not ready refuses the first chunk. */
+export const SNAPSHOT_BACKOFF = { firstMs: 500, msMax: 5_000, forgetMs: 60_000 };
+/** A member's pause after a snapshot that it could not write, or a state that it found damaged. Each try may cost the whole store. */
+export const REPAIR_BACKOFF = { firstMs: 1_000, msMax: 120_000, forgetMs: 1_800_000 };
 
 /** Lease expiry: how often, and how many at once. etcd: 500 ms, 16. */
 export const LEASE_SCAN_MS = 500;

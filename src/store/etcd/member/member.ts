@@ -8,6 +8,7 @@ import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later, type Respo
 import { ROOT } from "../auth/index.js";
 import { type PeerFault, Peers } from "../peer/index.js";
 import { type Applied, Applier, type State } from "./applier.js";
+import { Backoff } from "./backoff.js";
 import { Checkpoints } from "./checkpoints.js";
 import { Chores } from "./chores.js";
 import { promote } from "./cluster.js";
@@ -20,16 +21,18 @@ import { raiseNoSpace } from "./disk-room.js";
 import { Gate } from "./gate.js";
 import { Handover } from "./handover.js";
 import { Health } from "./health.js";
+import { Incarnation } from "./incarnation.js";
 import { Installation } from "./installation.js";
 import { Leadership } from "./leadership.js";
 import { Lessor } from "./lessor.js";
-import { ROUND_TRIP_EVERY_MS, SLOW_SYNC_MS, SWEEP_MS, TUNING } from "./limits.js";
+import { REPAIR_BACKOFF, ROUND_TRIP_EVERY_MS, SLOW_SYNC_MS, SWEEP_MS, TUNING } from "./limits.js";
 import { LogWriter } from "./log-writer.js";
 import { Loop } from "./loop.js";
 import type { MemberParts } from "./options.js";
 import { answerCall } from "./peer-calls.js";
 import type { PromiseFile } from "./promise.js";
 import { Proposals } from "./proposals.js";
+import { QuorumWatch } from "./quorum.js";
 import { Reads } from "./reads.js";
 import { CannotRecover } from "./refusals.js";
 import { Removal } from "./removal.js";
@@ -69,6 +72,8 @@ export class StoreMember {
   readonly gate: Gate;
   readonly times: Times;
   readonly health: Health;
+  readonly quorum: QuorumWatch;
+  readonly incarnation: Incarnation;
   readonly counters: MemberCounters = newCounters();
   readonly #store: StateStore;
   readonly #wal: Wal;
@@ -130,20 +135,24 @@ export class StoreMember {
     this.health = new Health(this, this.#writer, log);
     this.#handover = new Handover(this, this.health, loop);
     this.#distance = new Distance(this, loop);
+    this.quorum = new QuorumWatch(this);
+    this.incarnation = new Incarnation(this, opened.lineage, fatal);
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
     const base = { parts, raft, state, store, wal, promise, loop, counters, failed, fatal };
     const checkpoints = new Checkpoints({ ...base, keepEntries: config.keepEntries, periodMs: tuning.checkpointMs });
     this.#checkpoints = checkpoints;
     this.#compaction = new Compaction({ ...base, clock, checkpoints, recordsMax: tuning.compactRecords });
-    this.#sender = new SnapshotSender({ ...host, backend: store, peers: this.peers, config, chunkBytes: tuning.snapshotChunkBytes, fatal });
+    const sizes = { chunkBytes: tuning.snapshotChunkBytes, recordBytes: () => state.mvcc.sizeBytes() };
+    this.#sender = new SnapshotSender({ ...host, ...sizes, backend: store, peers: this.peers, config, fatal });
     const shared = { ...base, leadership: this.#leadership, writer: this.#writer, checkpoints };
     const turn = this.#createTurn(shared, origin, opened.hardState);
     this.#turn = turn;
     const installation = new Installation({ ...shared, hooks, turn, waiters: this.waiters, stateReplaced: () => this.#stateReplaced() });
     const offer = installation.offer.bind(installation);
-    this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, offer, fatal });
-    this.#repair = new Repair({ ...base, stateLost: (error) => this.#stateLost(error) });
+    const backoff = new Backoff(clock, REPAIR_BACKOFF);
+    this.#receiver = new SnapshotReceiver({ backend: store, disk: host.disk, log, backoff, onRule: parts.onRule, offer, fatal });
+    this.#repair = new Repair({ ...base, backoff, stateLost: (error) => this.#stateLost(error) });
     this.#limits = new LimitsKeeper(this);
     this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
   }
@@ -197,8 +206,8 @@ export class StoreMember {
       answerMs: this.times.answerMs,
       clusterVersion: () => this.state.members.clusterVersion,
       limits: ownLimits(config),
-      start: this.#starts.own,
-      admitStart: (id, start) => this.#starts.admit(id, start),
+      starts: this.#starts,
+      incarnation: this.incarnation,
       peerUrls: config.advertisePeerUrls,
       followsMoves: config.followsMoves === true,
       hearsStrangers: () => !this.#leadership.isLeaderKnown,
@@ -219,6 +228,7 @@ export class StoreMember {
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
         oldCopy: () => this.#retire(),
+        secondProcess: () => this.parts.onRule?.("secondProcessRefused"),
         call: (_from, call) => answerCall(this, call),
         snapshotChunk: (_from, chunk) => this.#receiver.chunk(chunk),
         snapshotAnswer: (from, answer) => this.#sender.onAnswer(from, answer),
@@ -491,7 +501,7 @@ export class StoreMember {
       await this.#listener?.close();
       if (!hasFailed) await this.#writeEverything();
     } finally {
-      await Promise.allSettled([this.#wal.close(), this.#promise.close(), this.backend.close()]);
+      await Promise.allSettled([this.#wal.close(), this.#promise.close(), this.backend.close(), this.incarnation.idle()]);
     }
   }
 
@@ -528,6 +538,7 @@ export class StoreMember {
   /** Stored first: with each further start the count comes closer to the one that the peer remembers. */
   #retire(): void {
     if (this.stopped) return;
+    this.parts.onRule?.("oldCopyRefused");
     const error = new CannotRecover("oldCopy", "another member has seen a later start of this directory", this.parts.config);
     this.#halt();
     this.#promise.update({ isRetired: true }).then(() => this.parts.fatal(error), this.parts.fatal);
@@ -585,6 +596,10 @@ export class StoreMember {
   }
 
   async #sendSnapshot(peer: MemberId): Promise<void> {
+    if (this.#sender.isPaused(peer)) {
+      this.parts.onRule?.("snapshotDelayed");
+      return this.#loop.enqueue({ kind: "snapshotSent", peer, outcome: "failed" });
+    }
     // A member that lost its state can use no snapshot that is older than what it had applied.
     if (this.backend.checkpointed?.appliedIndex !== this.state.appliedIndex) await this.checkpointNow();
     const isFit = this.backend.checkpointed !== undefined && this.outOfService === undefined && !this.stopped;
@@ -606,12 +621,11 @@ export class StoreMember {
     this.gate.tokens.sweep(now);
     this.health.check();
     this.#handover.check();
+    this.quorum.check();
     if (!this.health.isLeftBehind) return;
     this.#watches.endLeaderless();
     for (const run of this.#whileLeftBehind) run();
     // Without a leader there may be no better member, and etcd keeps the other watches open. With one, the cluster goes on without us.
     if (this.health.sickness === "diskStalled" && this.#leadership.isLeaderKnown) this.#watches.endAll(new EtcdError("unhealthy"));
-    if (this.health.sickness !== "noLeader") return;
-    this.#repair.warnIfBlocked(this.peers.views().flatMap(({ id, up }) => (up ? [] : [this.state.members.get(id)?.name || hexId(id)])));
   }
 }

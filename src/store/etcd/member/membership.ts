@@ -19,6 +19,8 @@ export class ClusterMembers {
   clusterVersion = 0;
   /** What apply goes by; undefined until the first leader of a new cluster has set them. */
   limits: ClusterLimits | undefined;
+  /** Members whose alarm NOSPACE was raised for disk room, and so ends by itself. */
+  readonly shortOfRoom = new Set<bigint>();
 
   constructor(id: ClusterId, members: readonly Member[]) {
     this.clusterId = id;
@@ -32,6 +34,7 @@ export class ClusterMembers {
     for (const s of m.speaks) state.#speaks.set(memberId(s.id), s.version);
     state.clusterVersion = m.clusterVersion;
     state.limits = m.limits;
+    for (const id of m.shortOfRoom) state.shortOfRoom.add(id);
     return state;
   }
 
@@ -42,6 +45,7 @@ export class ClusterMembers {
       removedId: this.removed(),
       clusterVersion: this.clusterVersion,
       limits: this.limits,
+      shortOfRoom: [...this.shortOfRoom].sort(compareIds),
       speaks: [...this.#speaks].sort(([a], [b]) => compareIds(a, b)).map(([id, version]) => ({ id, version })),
     });
   }

@@ -34,6 +34,8 @@ export interface Findings {
   /** The marker of a rebuild that a release before 0.4.0 began: the index that it waits for. */
   readonly oldRebuild: Index | undefined;
   readonly hasConfiguredPeers: boolean;
+  /** Both copies of the cluster's lineage are damaged. */
+  readonly isLineageDamaged?: boolean;
   /** The operator has declared the other members lost. */
   readonly isForced: boolean;
 }
@@ -43,6 +45,10 @@ export type Refusal =
   | "votesUnknown"
   /** A peer has seen a later start of this directory. */
   | "oldCopy"
+  /** The cluster was once forced, and this member cannot tell to which side of that it belongs. */
+  | "lineageUnknown"
+  /** The log may come back, as when its disk is not mounted yet. */
+  | "logAbsent"
   /** Entries that may have been acknowledged are missing, and no other member has them. */
   | "onlyLogLost"
   /** The state is damaged, and neither the log nor another member can replace it. */
@@ -91,6 +97,7 @@ export function planOpen(found: Findings): OpenPlan {
   if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
   if (!isForced) {
     if (typeof record !== "string" && record.isRetired) return refuse("oldCopy", "another member has seen a later start of this directory");
+    if (found.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
     if (hasPeers && record === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
     if (hasPeers && !areVotesKnown(found, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
     if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");

@@ -8,6 +8,7 @@ import type { Member, PasswordHash } from "../api/index.js";
 import type { Identity } from "../auth/index.js";
 import type { Sha256 } from "./backup.js";
 import type { Tuning } from "./limits.js";
+import type { OnRule } from "./rules.js";
 
 export type AutoCompaction =
   | { readonly kind: "off" }
@@ -45,7 +46,7 @@ export interface MemberConfig {
   readonly rejoinFix?: string;
   /** A member that connects with another address than the log has is dialled there. Absent: as with etcd, only the log counts. */
   readonly followsMoves?: boolean;
-  /** The quorum is lost for good: go on alone with what this member has. */
+  /** The quorum is lost for good: go on alone with what this member has. Acts once, until a start without it. */
   readonly forceNewCluster: boolean;
 }
 
@@ -64,6 +65,13 @@ export type Tokens =
   /** Carry their own proof. `sign` rejects with verifyOnly where there is no private key. */
   | { readonly kind: "signed"; sign(claims: Identity): Promise<string>; verify(token: string): Identity | undefined };
 
+export interface AbsentLog {
+  /** It may have entries that the state lacks, so a new log needs a leader to fill it. */
+  readonly isLoss: boolean;
+  /** The other members, as far as the state or the configuration names them. */
+  readonly peers: readonly Member[];
+}
+
 /** Everything a member is built from; the composition root chooses adapters. */
 export interface MemberParts {
   readonly host: Host;
@@ -79,6 +87,8 @@ export interface MemberParts {
   readonly beginLoad: BeginLoad;
   /** Rejects when this member must not be born: asked before its log is made, because a log says that it was. */
   readonly beforeBirth?: () => Promise<void>;
+  /** Asked when the log is absent from a directory that had one. False refuses the start, and changes nothing. Absent: true. */
+  readonly mayReplaceLog?: (absent: AbsentLog) => Promise<boolean>;
   readonly mvccRange: { readonly from: string; readonly to: string };
   readonly auth: AuthParts;
   readonly sha256: () => Sha256;
@@ -91,5 +101,7 @@ export interface MemberParts {
   readonly roundTrip?: (to: MemberId, ms: number) => void;
   /** Told several times a second by how many milliseconds the loop is late. */
   readonly late?: (ms: number) => void;
+  /** Told when a rule of election or repair decides. */
+  readonly onRule?: OnRule;
   readonly tuning?: Tuning;
 }

@@ -19,6 +19,8 @@ export interface HashPort extends Pick<StatePort, "mvcc"> {
 }
 export interface AnswerPort extends RenewalPort, HashPort, RoundTripPort {
   readonly health: MemberHealth;
+  readonly quorum: { readonly ageMs: number };
+  readonly repairing: string | undefined;
   promoteHere(id: MemberId): Promise<void>;
   spotCheckHere(call: Call): AnswerInit;
 }
@@ -48,6 +50,8 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
       return {};
     case CallKind.FREE_DISK:
       return { freeDiskBytes: await member.parts.host.disk.freeBytes() };
+    case CallKind.QUORUM:
+      return { quorumAgeMs: Math.floor(member.quorum.ageMs), isRepairing: member.repairing !== undefined };
     case CallKind.MAJORITY_ROUND_TRIP: {
       const ms = await majorityRoundTripMs(member);
       // A member that is behind may be so because of the caller's links.

@@ -28,6 +28,10 @@ export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoi
       return `This member cannot tell how it has voted: ${replace}`;
     case "oldCopy":
       return `The directory was emptied or put back from a copy, so this member has forgotten what it promised: ${replace}`;
+    case "lineageUnknown":
+      return `Nothing was changed: copy lineage.1 from another member, or ${replace}. If there is no other member, delete lineage.1 and lineage.2`;
+    case "logAbsent":
+      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or start once with --force-new-cluster`;
     case "onlyLogLost":
       return "Acknowledged writes may be missing, and no other member has them. Nothing was changed: put the file right, restore a snapshot, or go on with what is readable by starting once with --force-new-cluster";
     case "onlyStateLost":

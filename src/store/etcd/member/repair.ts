@@ -1,6 +1,7 @@
 import { listSetAside, removeSetAside } from "../../disposal/index.js";
 import type { Raft } from "../../raft/types.js";
 import { EtcdError } from "../api/index.js";
+import type { Backoff } from "./backoff.js";
 import type { MemberCounters } from "./counters.js";
 import type { Loop } from "./loop.js";
 import type { MemberParts } from "./options.js";
@@ -9,12 +10,13 @@ import { CannotRecover } from "./refusals.js";
 import { isDamage, type StateStore } from "./state-store.js";
 
 export interface RepairParts {
-  readonly parts: Pick<MemberParts, "host" | "config" | "walDirectory">;
+  readonly parts: Pick<MemberParts, "host" | "config" | "walDirectory" | "onRule">;
   readonly store: StateStore;
   readonly raft: Pick<Raft, "floor" | "status">;
   readonly promise: Pick<PromiseFile, "record">;
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
   readonly counters: MemberCounters;
+  readonly backoff: Backoff;
   /** The state can no longer be served or added to. */
   readonly stateLost: (error: EtcdError) => void;
   readonly fatal: (error: unknown) => void;
@@ -30,7 +32,6 @@ export class Repair {
   readonly #commitAtStart: number;
   #mayHaveSetAside = true;
   #isCleaning = false;
-  #waitsFor = "";
 
   constructor(parts: RepairParts) {
     this.#with = parts;
@@ -39,31 +40,20 @@ export class Repair {
 
   /** For every error of the stored state. Damage is repaired if another member exists; anything else ends the process. */
   failed(error: unknown): void {
-    const { parts, store, promise, loop, counters, stateLost, fatal } = this.#with;
+    const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#with;
     if (!isDamage(error)) return fatal(error);
     if (store.isDamaged || loop.isStopped) return;
     if (!promise.record.hasPeers)
       return fatal(new CannotRecover("onlyStateLost", `the stored state is damaged: ${error.message}`, parts.config));
     parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
     counters.statesLost++;
+    parts.onRule?.("stateGivenUp");
+    backoff.failed();
     this.#mayHaveSetAside = true;
     store.markDamaged();
     loop.enqueue({ kind: "stateLost" });
     // Not within the read that failed: that may be a watcher's.
     parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
-  }
-
-  /** Called periodically while no leader is known. With an objection in the election, only the votes of all members elect one. */
-  warnIfBlocked(absent: readonly string[]): void {
-    const waitsFor = this.#with.raft.floor() === undefined ? "" : absent.join();
-    if (waitsFor !== "" && waitsFor !== this.#waitsFor) {
-      const fix = "start them; if they are lost for good, restore a snapshot or go on with one member (--force-new-cluster)";
-      this.#with.parts.host.log.warn("no leader can be elected: entries may be missing here that only absent members have", {
-        waitsFor,
-        fix,
-      });
-    }
-    this.#waitsFor = waitsFor;
   }
 
   /** Called periodically. */
@@ -91,7 +81,9 @@ export class Repair {
       if (!this.#isWhole()) throw new EtcdError("unhealthy");
       const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
       const paths = await removeSetAside(parts.host.disk, directory, proof);
-      if (paths.length > 0) parts.host.log.info("the repair is complete: removed the damaged files", { files: paths.join() });
+      if (paths.length === 0) continue;
+      parts.onRule?.("repairVerified");
+      parts.host.log.info("the repair is complete: removed the damaged files", { files: paths.join() });
     }
   }
 

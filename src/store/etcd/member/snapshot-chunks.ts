@@ -4,9 +4,13 @@ import type { SnapshotChunkInit } from "../../../lib/wire/gen/trimast-peer.js";
 import type { BackendSnapshot } from "../../backend/types.js";
 
 /** Chunks of about `chunkBytes`, the first with the head, the last with the chained checksum of all. */
-export async function* chunksOf(snapshot: BackendSnapshot, stream: number, chunkBytes: () => number): AsyncGenerator<SnapshotChunkInit> {
+export async function* chunksOf(
+  snapshot: BackendSnapshot,
+  { stream, sizeBytes }: { readonly stream: number; readonly sizeBytes: number },
+  chunkBytes: () => number,
+): AsyncGenerator<SnapshotChunkInit> {
   const { appliedIndex, appliedTerm, state } = snapshot.meta;
-  const head = { index: appliedIndex, term: appliedTerm, state: MemberState.from(state) };
+  const head = { index: appliedIndex, term: appliedTerm, state: MemberState.from(state), sizeBytes };
   let sequence = 0;
   let total = 0;
   let key: Bytes[] = [];

@@ -4,8 +4,10 @@ import { MemberState } from "../../../lib/wire/gen/trimast-command.js";
 import type { SnapshotAnswerInit, SnapshotChunk } from "../../../lib/wire/gen/trimast-peer.js";
 import type { Backend, Replacement } from "../../backend/types.js";
 import type { SnapshotMeta } from "../../raft/types.js";
+import type { Backoff } from "./backoff.js";
 import { FREE_DISK_BYTES_MIN } from "./limits.js";
 import { ClusterMembers } from "./membership.js";
+import type { OnRule } from "./rules.js";
 import { chain, checksumOf } from "./snapshot-chunks.js";
 
 /** A snapshot that arrived whole: `commit` makes it the store. */
@@ -29,15 +31,23 @@ export interface ReceiverOptions {
   readonly backend: Pick<Backend, "beginReplace">;
   readonly disk: Pick<Disk, "freeBytes">;
   readonly log: Log;
+  /** Shared with the repair: a snapshot that was installed and then found damaged has failed too. */
+  readonly backoff: Backoff;
+  readonly onRule: OnRule;
   /** Resolves with false if the snapshot is not needed. */
   readonly offer: (snapshot: ReceivedSnapshot) => Promise<boolean>;
   readonly fatal: (error: unknown) => void;
 }
 
+/** A snapshot lies beside the old state until it is whole. It must not take the room that the log needs; a small one may use half of it. */
+const reserveFor = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
+const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
+
 /** Takes chunks in, one at a time and in order; a stream that breaks off is continued while the sender keeps the same checkpoint. */
 export class SnapshotReceiver {
   readonly #options: ReceiverOptions;
   #current: Receiving | undefined;
+  #lacksRoom = false;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(options: ReceiverOptions) {
@@ -61,9 +71,10 @@ export class SnapshotReceiver {
   }
 
   /** A replacement whose write failed cannot be continued: the next stream begins a new one. */
-  async #refuse({ stream }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
+  async #refuse({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
     if (error instanceof Bug) this.#options.fatal(error);
     this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
+    if (sequence > 0) this.#options.backoff.failed();
     await this.#discard();
     return { stream, refused: String(error) };
   }
@@ -82,6 +93,9 @@ export class SnapshotReceiver {
       return { stream, taken: this.#current?.expected ?? 0, refused: "checksum mismatch" };
     if (this.#current?.stream !== stream) {
       if (chunk.sequence !== 0 || !chunk.head?.state) return { stream, taken: 0 };
+      await this.#discard();
+      const refused = this.#whyPaused() ?? (await this.#whyNoRoom(chunk.head.sizeBytes));
+      if (refused !== undefined) return { stream, refused };
       await this.#begin(chunk);
     }
     const current = this.#current;
@@ -94,15 +108,37 @@ export class SnapshotReceiver {
     return chunk.last ? this.#finish(current, chunk) : { stream, taken: current.expected };
   }
 
-  /** A snapshot lies beside the old state until it is whole. It must not take the room that the log needs; a small one may use half of it. */
+  #whyPaused(): string | undefined {
+    const { backoff, onRule } = this.#options;
+    if (backoff.remainingMs === 0) return undefined;
+    onRule?.("repairDelayed");
+    return `the last snapshots could not be stored: check this member's disk. It tries again in ${Math.ceil(backoff.remainingMs / 1_000)} s`;
+  }
+
+  async #whyNoRoom(sizeBytes: number): Promise<string | undefined> {
+    const { log, onRule } = this.#options;
+    const missing = sizeBytes + reserveFor(sizeBytes) - (await this.#freeBytes());
+    const isReported = this.#lacksRoom;
+    this.#lacksRoom = missing > 0;
+    if (!this.#lacksRoom) return undefined;
+    onRule?.("snapshotWithoutRoom");
+    const why = `the disk has no room for a snapshot of ${megabytes(sizeBytes)} MB: free ${megabytes(missing)} MB more`;
+    if (!isReported) log.warn("cannot receive a snapshot", { why });
+    return why;
+  }
+
+  #freeBytes(): Promise<number> {
+    return this.#options.disk.freeBytes().catch(() => Number.POSITIVE_INFINITY);
+  }
+
+  /** The announced size is an estimate, and other programs write too. */
   async #checkRoom({ bytes }: Receiving): Promise<void> {
-    const free = await this.#options.disk.freeBytes().catch(() => Number.POSITIVE_INFINITY);
-    if (free >= Math.min(bytes, FREE_DISK_BYTES_MIN)) return;
+    const free = await this.#freeBytes();
+    if (free >= reserveFor(bytes)) return;
     throw new Error(`the disk has ${free} bytes left after ${bytes} of the snapshot: free as much space as the store takes`);
   }
 
   async #begin(chunk: SnapshotChunk): Promise<void> {
-    await this.#discard();
     const head = chunk.head;
     if (!head?.state) return;
     const state = MemberState.bytes(head.state);

@@ -4,13 +4,22 @@ import { CallKind, type SnapshotAnswer, type SnapshotChunkInit } from "../../../
 import type { Backend, BackendSnapshot } from "../../backend/types.js";
 import { Pace, QUEUEING_SHARE } from "../../raft/index.js";
 import { type Peers, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_WINDOW_CHUNKS } from "../peer/index.js";
-import { SNAPSHOT_BYTES_PER_MS_MIN, SNAPSHOT_CHUNK_MS_MAX, SNAPSHOT_RESENDS_MAX, SNAPSHOT_WINDOW_BYTES_MIN } from "./limits.js";
+import { Backoff } from "./backoff.js";
+import {
+  SNAPSHOT_BACKOFF,
+  SNAPSHOT_BYTES_PER_MS_MIN,
+  SNAPSHOT_CHUNK_MS_MAX,
+  SNAPSHOT_RESENDS_MAX,
+  SNAPSHOT_WINDOW_BYTES_MIN,
+} from "./limits.js";
 import type { MemberConfig } from "./options.js";
 import { chunksOf } from "./snapshot-chunks.js";
 import { timesOf } from "./times.js";
 
 export interface SenderOptions {
-  readonly backend: Pick<Backend, "snapshot">;
+  readonly backend: Pick<Backend, "snapshot" | "sizeBytes">;
+  /** The size of the records. The files may be smaller by compression, or larger by what LevelDB has not collected. */
+  readonly recordBytes: () => number;
   readonly peers: Pick<Peers, "sendSnapshotChunk" | "call">;
   readonly clock: Clock;
   readonly log: Log;
@@ -23,6 +32,7 @@ export interface SenderOptions {
 export class SnapshotSender {
   readonly #options: SenderOptions;
   readonly #sending = new Map<MemberId, Transfer>();
+  readonly #refusals = new Map<MemberId, Backoff>();
   #nextStream: number;
 
   constructor(options: SenderOptions) {
@@ -34,18 +44,29 @@ export class SnapshotSender {
     return this.#sending.size;
   }
 
+  /** True for a while after the member has refused a snapshot. */
+  isPaused(to: MemberId): boolean {
+    return (this.#refusals.get(to)?.remainingMs ?? 0) > 0;
+  }
+
   /** Resolves when the other side has taken all of it in, or gave up. Never rejects. */
   async send(to: MemberId): Promise<"received" | "failed"> {
     if (this.#sending.has(to)) return "failed";
-    const { backend, log, fatal } = this.#options;
+    const { backend, recordBytes, clock, log, fatal } = this.#options;
     const transfer = new Transfer(this.#options, to, () => this.#nextStream++);
     this.#sending.set(to, transfer);
     let snapshot: BackendSnapshot | undefined;
     try {
       snapshot = await backend.snapshot();
-      await transfer.run(snapshot);
+      await transfer.run(snapshot, Math.min(recordBytes(), await backend.sizeBytes()));
+      this.#refusals.delete(to);
       return "received";
     } catch (error) {
+      if (transfer.isRefused) {
+        const backoff = this.#refusals.get(to) ?? new Backoff(clock, SNAPSHOT_BACKOFF);
+        this.#refusals.set(to, backoff);
+        backoff.failed();
+      }
       // The store itself has reported damage and errors of the disk.
       if (error instanceof Bug) fatal(error);
       log.warn("cannot send a snapshot", { to: hexId(to), why: error instanceof Error ? error.message : String(error) });
@@ -87,6 +108,7 @@ class Transfer {
   #failure: string | undefined;
   #isDone = false;
   #wake = (): void => {};
+  isRefused = false;
 
   constructor(options: SenderOptions, to: MemberId, newStream: () => number) {
     this.#options = options;
@@ -99,10 +121,10 @@ class Transfer {
     this.#aliveMs = this.#progressMs;
   }
 
-  async run(snapshot: BackendSnapshot): Promise<void> {
+  async run(snapshot: BackendSnapshot, sizeBytes: number): Promise<void> {
     const { peers, clock, chunkBytes } = this.#options;
     const nextBytes = (): number => Math.min(chunkBytes, this.#pace.bytes / SNAPSHOT_WINDOW_CHUNKS);
-    for await (const chunk of chunksOf(snapshot, this.#stream, nextBytes)) {
+    for await (const chunk of chunksOf(snapshot, { stream: this.#stream, sizeBytes }, nextBytes)) {
       const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
       this.#unanswered.push({ chunk, bytes, sentAt: clock.monotonicMs() });
       this.#bytesInFlight += bytes;
@@ -115,9 +137,14 @@ class Transfer {
   onAnswer(answer: SnapshotAnswer): void {
     if (this.#echoes.has(answer.stream)) this.#resend();
     else if (answer.stream !== this.#stream) return;
-    else if (answer.refused !== "") this.#failure = answer.refused;
+    else if (answer.refused !== "") this.#refused(answer);
     else this.#taken(answer);
     this.#wake();
+  }
+
+  #refused({ refused }: SnapshotAnswer): void {
+    this.#failure = refused;
+    this.isRefused = true;
   }
 
   #taken({ taken, done }: SnapshotAnswer): void {

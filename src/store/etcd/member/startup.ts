@@ -1,17 +1,19 @@
 import { check, NO_MEMBER } from "../../../lib/base/index.js";
-import { listSetAside, removeScratch } from "../../disposal/index.js";
+import { removeFailedRepairs, removeScratch } from "../../disposal/index.js";
 import { DEFAULT_RAFT_LIMITS } from "../../raft/index.js";
 import type { Entry, HardState, LogPosition, Raft, RaftConfig, RaftStart } from "../../raft/types.js";
 import { rewriteWal } from "../../wal/index.js";
 import type { Wal, WalOptions, WalPosition } from "../../wal/types.js";
-import { applySilently, type State } from "./applier.js";
+import type { State } from "./applier.js";
 import { checkpointMeta } from "./checkpoints.js";
 import { ownLimits } from "./cluster-version.js";
+import { FORCED_FILE, goOnAlone, recordForce } from "./force.js";
 import { writeFounders } from "./founders.js";
 import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "./limits.js";
+import { type Lineage, writeLineage } from "./lineage.js";
 import { loadState, type StateHooks } from "./load.js";
 import { ClusterMembers } from "./membership.js";
-import { BOOTSTRAP_SNAPSHOT, NOTHING, planOpen, type Resume } from "./open.js";
+import { BOOTSTRAP_SNAPSHOT, type Findings, NOTHING, planOpen, type Resume } from "./open.js";
 import type { MemberParts } from "./options.js";
 import { NONCES_MAX, PromiseFile, type PromiseRecord } from "./promise.js";
 import { CannotRecover } from "./refusals.js";
@@ -27,6 +29,7 @@ export interface Opened {
   readonly state: State;
   readonly hardState: HardState;
   readonly hooks: StateHooks;
+  readonly lineage: Lineage;
 }
 
 /** Reads the data directory, decides (open.ts), and carries that out. A start that is refused or interrupted can be repeated. */
@@ -39,11 +42,32 @@ export async function openParts(parts: MemberParts): Promise<Opened> {
   try {
     const plan = planOpen(survey.findings);
     if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, parts.config);
-    return await (plan.kind === "bootstrap" ? startup.bootstrap() : startup.resume(plan));
+    if (plan.kind === "resume") await refuseAbsentLog(parts, survey, plan);
+    const opened = await (plan.kind === "bootstrap" ? startup.bootstrap() : startup.resume(plan));
+    await settleForce(parts, survey);
+    return opened;
   } catch (error) {
     await startup.abandon();
     throw error;
   }
+}
+
+/** Once a new log has begun, putting the old one back no longer helps. If a majority did that, none of them could vouch for a leader. */
+async function refuseAbsentLog({ config, mayReplaceLog, onRule }: MemberParts, { findings, state }: Survey, plan: Resume): Promise<void> {
+  if (findings.log.kind !== "absent" || findings.isForced) return;
+  const peers = (state?.members.list() ?? config.seeds).filter(({ id }) => id !== config.id);
+  const isReplaced = (await mayReplaceLog?.({ isLoss: plan.floor !== undefined, peers })) ?? true;
+  onRule?.(isReplaced ? "absentLogReplaced" : "absentLogRefused");
+  if (!isReplaced) throw new CannotRecover("logAbsent", "the log is missing", config);
+}
+
+/** Also at a first start: the flag may have been copied into the unit of a member that joins. */
+async function settleForce({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
+  await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
+  if (!config.forceNewCluster || !hasForceActed) return;
+  onRule?.("forceNotRepeated");
+  const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
+  host.log.warn("--force-new-cluster has acted already", { fix });
 }
 
 class Startup {
@@ -53,6 +77,7 @@ class Startup {
   readonly #promise: PromiseFile;
   #survey: Survey | undefined;
   #wal: Wal | undefined;
+  #lineage: Lineage;
 
   constructor(parts: MemberParts, survey: Survey, hooks: StateHooks) {
     this.#parts = parts;
@@ -60,6 +85,7 @@ class Startup {
     this.#survey = survey;
     this.#store = survey.store;
     this.#wal = survey.wal;
+    this.#lineage = survey.lineage.lineage === "damaged" ? [] : survey.lineage.lineage;
     const { record } = survey.copies;
     this.#promise = new PromiseFile(parts.host.disk, survey.copies, typeof record === "string" ? firstRecord(parts, survey) : record);
   }
@@ -100,14 +126,15 @@ class Startup {
     // The log's callback keeps this object alive, and must not keep the entries that were read.
     this.#survey = undefined;
     const { hardState, floor, hasPeers, base, entries } = plan;
-    reportDamage(this.#parts, plan);
+    reportDamage(this.#parts, plan, survey.findings);
+    if (survey.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
     // The repair erases the evidence of the loss.
     if (floor !== undefined) await this.#promise.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
     if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, oldRebuildFile(walDirectory));
     const wal = await this.#repairLog(plan, survey);
     const state = await this.#stateFor(plan, survey);
     await this.#recordStart(wal, hardState, { floor, hasPeers });
-    if (config.forceNewCluster) return this.#goOnAlone(wal, state, plan);
+    if (survey.findings.isForced) return this.#goOnAlone(wal, state, plan);
     const { log } = survey.findings;
     const logged = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
     const applied = keptBefore(base, logged, config.keepEntries);
@@ -124,6 +151,7 @@ class Startup {
 
   async #repairLog({ log: action, base, entries, hardState }: Resume, { findings }: Survey): Promise<Wal> {
     if (action === "rewrite") {
+      this.#parts.onRule?.("logRewritten");
       const had = this.#promise.record.position;
       const has = findings.log.kind === "absent" ? had : findings.log.position;
       const after = { segment: Math.max(had.segment, has.segment), batch: Math.max(had.batch, has.batch) };
@@ -141,10 +169,13 @@ class Startup {
 
   async #stateFor(plan: Resume, survey: Survey): Promise<State> {
     const store = this.#store;
-    const { config } = this.#parts;
+    const { config, host, onRule } = this.#parts;
     if (plan.state === "load" && survey.state !== undefined) return this.#withLimits(survey.state);
     if (plan.stateDamage !== undefined) store.markDamaged();
     if (plan.state === "replay" && survey.founders !== undefined) {
+      if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
+      if (plan.stateDamage !== undefined && plan.floor === undefined)
+        await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
       await store.setAsideIfDamaged();
       store.mark("sound");
       return this.#withLimits(await this.#emptyState(survey.founders, BOOTSTRAP_SNAPSHOT));
@@ -175,22 +206,10 @@ class Startup {
     return this.#promise.update({ term, vote, starts, nonces, position: wal.position(), cleanEnd: undefined, ...more });
   }
 
-  /** --force-new-cluster. Entries beyond the commit index may have been acknowledged by the lost members, so all of them are applied. */
   async #goOnAlone(wal: Wal, state: State, plan: Resume): Promise<Opened> {
-    const { host, config, walDirectory } = this.#parts;
-    // No repair will replace the damaged files, so they get a name that nothing removes.
-    for (const directory of [".", walDirectory]) {
-      for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
-      await host.disk.syncDirectory(directory);
-    }
-    applySilently(state, plan.entries);
-    state.members.keepOnly(config.id);
-    await this.#store.checkpoint(checkpointMeta(state));
-    const base = { index: state.appliedIndex, term: state.appliedTerm };
-    const hardState = { ...plan.hardState, commit: base.index };
-    // The members changed outside the log, so it must never be replayed from its birth.
-    await wal.reset(base, hardState);
-    await this.#promise.update({ floor: undefined, hasPeers: false, isRetired: false, peers: new Map() });
+    const survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
+    const { base, hardState, lineage } = await goOnAlone(this.#parts, survivor, plan);
+    this.#lineage = lineage;
     return this.#opened(wal, state, { hardState, base, entries: [], firstStart: false });
   }
 
@@ -208,7 +227,8 @@ class Startup {
   #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Opened {
     const snapshot = { ...base, membership: state.members.raftMembership() };
     const raft = this.#parts.createRaft(raftConfig(this.#parts), { ...start, snapshot, returning: !start.firstStart });
-    return { store: this.#store, wal, promise: this.#promise, raft, state, hardState: start.hardState, hooks: this.#hooks };
+    const { hardState } = start;
+    return { store: this.#store, wal, promise: this.#promise, raft, state, hardState, hooks: this.#hooks, lineage: this.#lineage };
   }
 }
 
@@ -231,7 +251,9 @@ function firstRecord({ config }: MemberParts, { findings: { log } }: Survey): Pr
   };
 }
 
-function reportDamage({ host: { log }, config }: MemberParts, { stateDamage, logDamage, floor, state, base }: Resume): void {
+function reportDamage({ host: { log }, onRule }: MemberParts, plan: Resume, { isForced }: Findings): void {
+  const { stateDamage, logDamage, floor, state, base } = plan;
+  if (floor !== undefined) onRule?.("floorAtStart");
   if (stateDamage !== undefined)
     log.error(`rebuilding the stored state from ${state === "replay" ? "the log" : "the other members"}`, { why: stateDamage });
   else if (state === "snapshot" && base.index > 0)
@@ -239,7 +261,7 @@ function reportDamage({ host: { log }, config }: MemberParts, { stateDamage, log
   if (logDamage === undefined && floor === undefined) return;
   const fields = { why: logDamage ?? "an earlier start found entries missing" };
   if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
-  else if (config.forceNewCluster) log.error("going on without entries that may have been acknowledged", fields);
+  else if (isForced) log.error("going on without entries that may have been acknowledged", fields);
   else if (floor.isProven)
     log.error("entries are missing from the log: this member does not vouch for a leader until it has caught up", fields);
   else log.warn("entries may be missing from the log, as after a power cut", fields);
@@ -260,7 +282,7 @@ function keptBefore(checkpoint: LogPosition, entries: readonly Entry[], countMax
   return entries.slice(from, end + 1);
 }
 
-function raftConfig({ config, host }: MemberParts): RaftConfig {
+function raftConfig({ config, host, onRule }: MemberParts): RaftConfig {
   const { id, electionMs, heartbeatMs, leaseReads } = config;
   const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
   return {
@@ -272,6 +294,7 @@ function raftConfig({ config, host }: MemberParts): RaftConfig {
     staggerTicks: ticks(STAGGER_MS),
     jitterTicks: ticks(JITTER_MS),
     leaseReads,
+    onRule,
     limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: PROPOSAL_BYTES_MAX },
   };
 }

@@ -4,7 +4,9 @@ import { UNKNOWN_INDEX } from "../../raft/index.js";
 import { readIdentity, salvageWal } from "../../wal/index.js";
 import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../wal/types.js";
 import type { State } from "./applier.js";
+import { hasForceActed } from "./force.js";
 import { readFounders } from "./founders.js";
+import { type LineageCopies, readLineage } from "./lineage.js";
 import { type LoadParts, loadState, type StateHooks } from "./load.js";
 import { ClusterMembers } from "./membership.js";
 import type { Findings, FoundLog, FoundState } from "./open.js";
@@ -28,6 +30,8 @@ export interface Survey {
   /** Loaded if the state is sound. */
   readonly state: State | undefined;
   readonly founders: ClusterMembers | undefined;
+  readonly lineage: LineageCopies;
+  readonly hasForceActed: boolean;
 }
 
 export interface SurveyOptions {
@@ -48,6 +52,7 @@ export async function surveyMember(parts: SurveyParts, options: SurveyOptions): 
   if (typeof copies.record !== "string") checkIdentity(config, copies.record.identity);
   const stored = await readFounders(host.disk, walDirectory);
   const oldRebuild = await readOldRebuild(host.disk, walDirectory);
+  const [lineage, hasActed] = await Promise.all([readLineage(host.disk), hasForceActed(host.disk)]);
   const { log, wal } = await twiceIfDamaged(
     () => readLog(parts, options),
     ({ log }) => log.kind === "damaged",
@@ -65,9 +70,10 @@ export async function surveyMember(parts: SurveyParts, options: SurveyOptions): 
     founders: founders === undefined ? "unknown" : founders === stored ? "stored" : "configured",
     oldRebuild,
     hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
-    isForced: config.forceNewCluster,
+    isLineageDamaged: lineage.lineage === "damaged",
+    isForced: config.forceNewCluster && !hasActed,
   };
-  return { findings, copies, wal, store, state, founders };
+  return { findings, copies, wal, store, state, founders, lineage, hasForceActed: hasActed };
 }
 
 /** A checksum may also fail because of the way from the disk. */

@@ -23,6 +23,8 @@ export interface Times {
   readonly leaseRetryMs: number;
   /** A member is sick after so long without its leader, or behind it. A healthy majority has elected a new leader by then. */
   readonly sickMs: number;
+  /** So long without a leader is a loss of the quorum, and no longer an election. */
+  readonly quorumBreakMs: number;
   /** A write of the log that takes longer is a stall. */
   readonly diskStallMs: number;
 }
@@ -39,6 +41,7 @@ export function timesOf({ electionMs }: { readonly electionMs: number }): Times 
     leaseFreshMs: Math.min(100, electionMs / 2),
     leaseRetryMs: Math.max(3_000, 3 * electionMs),
     sickMs: 2 * electionMs,
+    quorumBreakMs: 5 * electionMs,
     diskStallMs: electionMs,
   };
 }

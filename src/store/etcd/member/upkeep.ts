@@ -7,14 +7,14 @@ import { DiskRoom } from "./disk-room.js";
 import type { Lessor } from "./lessor.js";
 import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "./limits.js";
 import type { MemberParts } from "./options.js";
-import type { DecidePort, LeadershipPort, ProposePort, StatePort } from "./ports.js";
+import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "./ports.js";
 import type { PromiseFile } from "./promise.js";
 import type { Repair } from "./repair.js";
 import { roundTripMs } from "./round-trips.js";
 import type { SpotCheck } from "./spot-check.js";
 
-export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, DecidePort {
-  readonly parts: Pick<MemberParts, "host" | "config" | "roundTrip" | "walDirectory" | "tuning">;
+export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, ReadPort, DecidePort {
+  readonly parts: Pick<MemberParts, "host" | "config" | "roundTrip" | "walDirectory" | "tuning" | "onRule">;
   readonly lessor: Lessor;
   readonly counters: MemberCounters;
   readonly stopped: boolean;

@@ -1,5 +1,6 @@
 export { batchFrame, EntryBlocks } from "./batch.js";
 export { fieldsOf, fromWire, kindNumber } from "./codec.js";
+export { type IncarnationPort, PEER_PROTOCOL, type StartsPort } from "./hello.js";
 export {
   FRAME_BYTES_MAX,
   LINK_QUEUE_BYTES_MAX,
@@ -7,4 +8,4 @@ export {
   SNAPSHOT_WINDOW_CHUNKS,
 } from "./limits.js";
 export type { CallOutcome, PeerAddress, PeerFault, PeerHandlers, PeersOptions, PeerView } from "./peers.js";
-export { PEER_PROTOCOL, Peers } from "./peers.js";
+export { Peers } from "./peers.js";

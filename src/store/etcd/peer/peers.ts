@@ -1,4 +1,4 @@
-import { type Bytes, type ClusterId, hexId, type MemberId, memberId } from "../../../lib/base/index.js";
+import { type Bytes, hexId, type MemberId, memberId } from "../../../lib/base/index.js";
 import type { Clock, Link, LinkHandlers, Log, Net, Timer } from "../../../lib/host/index.js";
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
 import {
@@ -6,10 +6,10 @@ import {
   type AnswerInit,
   type Call,
   type CallInit,
+  CallKind,
   Frame,
   type FrameInit,
   type Hello,
-  type HelloInit,
   type SnapshotAnswer,
   type SnapshotAnswerInit,
   type SnapshotChunk,
@@ -19,10 +19,17 @@ import {
 import type { Message } from "../../raft/types.js";
 import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
+import {
+  areTwoProcesses,
+  type HelloOptions,
+  helloFrame,
+  OLD_COPY,
+  REMOVED,
+  SECOND_PROCESS,
+  whyRefuseCaller,
+  whyWrongAnswer,
+} from "./hello.js";
 import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
-
-/** Version of the frames in peer.proto. */
-export const PEER_PROTOCOL = 1;
 
 export interface PeerHandlers {
   /** Raft messages of a known member of this cluster, well formed. */
@@ -38,41 +45,24 @@ export interface PeerHandlers {
   removed(): void;
   /** A member of this cluster has seen a later start of this one. */
   oldCopy(): void;
+  /** A peer's second process was refused. */
+  secondProcess(peer: MemberId): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
   snapshotAnswer(from: MemberId, answer: SnapshotAnswer): void;
 }
 
-export interface PeersOptions {
+export interface PeersOptions extends HelloOptions {
   readonly clock: Clock;
   readonly net: Net;
   readonly log: Log;
-  readonly self: MemberId;
-  readonly clusterId: ClusterId;
-  readonly speaks: number;
   /** How long a dial, a hello and a call wait for their answers. */
   readonly answerMs: number;
-  /** The cluster's version: a member that speaks less is refused. */
-  readonly clusterVersion: () => number;
-  /** This member's own settings, and which start of its directory this is. */
-  readonly limits: Readonly<Limits>;
-  readonly start: Readonly<Start>;
-  /** False if a later start of that member was seen. */
-  readonly admitStart: (id: MemberId, start: Start) => boolean;
   /** Where others reach this member. */
   readonly peerUrls: readonly string[];
   /** A member whose address has changed needs a link to put that into the log, so it is dialled at the address in its hello. */
   readonly followsMoves?: boolean;
-  /** A member that knows no leader may be the one that lags: then a stranger of the same cluster is heard until the log names it. */
-  readonly hearsStrangers: () => boolean;
-  /** The answer for a removed member: it may have been offline at the removal, and no longer receives the log. */
-  readonly wasRemoved: (id: MemberId) => boolean;
   readonly handlers: PeerHandlers;
 }
-
-/** In a hello. etcd answers the same to a removed member's requests. */
-const REMOVED = "the member has been permanently removed from the cluster";
-const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
-const TOO_OLD = "the cluster has been upgraded: run a newer release";
 
 export interface PeerAddress {
   readonly id: MemberId;
@@ -104,18 +94,22 @@ interface Peer {
   urls: readonly string[];
   /** Replaces `urls` until the log changes them. */
   movedTo?: readonly string[] | undefined;
+  /** Where its last hello said that it listens. */
+  claimedUrls?: readonly string[] | undefined;
+  /** The last dial led to no link. */
+  isUnreachable?: boolean;
   dials: number;
   state: State;
   redialMs: number;
-  /** Links that it dialled. */
-  readonly incoming: Set<Link>;
+  /** Links that it dialled, with the start that did. */
+  readonly incoming: Map<Link, Start | undefined>;
   readonly calls: Map<number, Waiting>;
   fault: PeerFault | undefined;
   /** Runs when it was removed. */
   farewell: Timer | undefined;
   delayed: number;
   upSinceMs: number;
-  /** Its last hello. */
+  /** The last hello that came from its address. */
   hello: Hello | undefined;
   /** Why there was no link, as the log has said it already. */
   toldReason: string;
@@ -176,14 +170,14 @@ export class Peers {
     }
   }
 
-  #add(m: PeerAddress): void {
+  #add(m: PeerAddress): Peer {
     const peer: Peer = {
       id: m.id,
       urls: m.urls,
       dials: 0,
       state: { kind: "stopped" },
       redialMs: REDIAL_MS_MIN,
-      incoming: new Set(),
+      incoming: new Map(),
       calls: new Map(),
       fault: undefined,
       farewell: undefined,
@@ -199,6 +193,7 @@ export class Peers {
     };
     this.#peers.set(m.id, peer);
     this.#dial(peer);
+    return peer;
   }
 
   views(): readonly PeerView[] {
@@ -291,51 +286,33 @@ export class Peers {
   // ---------------------------------------------------------------- incoming links
 
   #greet(link: Link, hello: Hello | undefined): Peer | undefined {
-    const why = this.#whyRefuse(hello);
-    link.send(this.#hello({ toId: hello?.memberId ?? 0n, refused: why }));
-    if (why !== "") {
-      this.#refuse(link, why);
-      return undefined;
-    }
     const id = memberId(hello?.memberId ?? 0n);
-    if (!this.#peers.has(id)) this.#add({ id, urls: hello?.peerUrls ?? [] });
-    const peer = this.#peers.get(id);
-    if (peer) {
-      peer.hello = hello;
-      peer.incoming.add(link);
-      if (this.#options.followsMoves) this.#follow(peer, hello?.peerUrls ?? []);
-      // It lives: no need to wait out the pause before dialling it.
-      if (peer.state.kind === "waiting") this.#redialNow(peer);
+    const existing = this.#peers.get(id);
+    const caller = { isMember: existing !== undefined, connected: existing?.state.kind === "up" ? existing.hello?.start : undefined };
+    const why = hello === undefined ? "no hello" : whyRefuseCaller(this.#options, hello, caller);
+    link.send(helloFrame(this.#options, id, { refused: why }));
+    if (why === SECOND_PROCESS) {
+      this.#options.handlers.secondProcess(id);
+      // If the earlier process has lost power, traffic shows that its link is dead.
+      void this.call(id, { kind: CallKind.NONE });
     }
+    if (hello === undefined || why !== "") return void this.#refuse(link, why);
+    const peer = existing ?? this.#add({ id, urls: hello.peerUrls });
+    peer.incoming.set(link, hello.start);
+    if (this.#options.followsMoves && hello.peerUrls.length > 0) peer.claimedUrls = hello.peerUrls;
+    if (this.#follow(peer) && peer.state.kind === "dialling") peer.state.link.close();
+    // It lives: no need to wait out the pause before dialling it.
+    this.#redialNow(peer);
     return peer;
   }
 
-  #follow(peer: Peer, urls: readonly string[]): void {
-    if (urls.length === 0 || urls.join() === (peer.movedTo ?? peer.urls).join()) return;
-    peer.movedTo = urls;
+  /** Takes the address that the peer claims, once the known one has failed: the claim may be that of a copy. True if that is a change. */
+  #follow(peer: Peer): boolean {
+    const { claimedUrls } = peer;
+    if (!peer.isUnreachable || claimedUrls === undefined || claimedUrls.join() === (peer.movedTo ?? peer.urls).join()) return false;
+    peer.movedTo = claimedUrls;
     peer.redialMs = REDIAL_MS_MIN;
-    if (peer.state.kind === "dialling" || peer.state.kind === "up") peer.state.link.close();
-  }
-
-  #whyRefuse(hello: Hello | undefined): string {
-    if (hello === undefined) return "no hello";
-    if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
-    if (hello.clusterId !== this.#options.clusterId) return "cluster ID mismatch";
-    if (hello.toId !== this.#options.self) return "not the member you look for";
-    if (this.#options.wasRemoved(memberId(hello.memberId))) return REMOVED;
-    const isHeard = this.#peers.has(memberId(hello.memberId)) || (this.#options.hearsStrangers() && hello.peerUrls.length > 0);
-    return isHeard ? this.#whyUnfit(hello) : "unknown member";
-  }
-
-  /** Why a member of this cluster must not take part, whichever side dialled. */
-  #whyUnfit({ speaks, start, memberId: id }: Hello): string {
-    if (speaks < this.#options.clusterVersion()) return TOO_OLD;
-    return start === undefined || this.#options.admitStart(memberId(id), start) ? "" : OLD_COPY;
-  }
-
-  #hello(more: HelloInit): Bytes {
-    const { self, clusterId, speaks, limits, start } = this.#options;
-    return Frame.bytes({ hello: { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start, ...more } });
+    return true;
   }
 
   #refuse(link: Link, why: string): void {
@@ -345,6 +322,7 @@ export class Peers {
 
   #incomingClosed(peer: Peer, link: Link): void {
     peer.incoming.delete(link);
+    if (peer.incoming.size === 0) peer.claimedUrls = undefined;
     if (!this.#stopped && this.#peers.get(peer.id) === peer && peer.incoming.size === 0) this.#options.handlers.connectionLost(peer.id);
   }
 
@@ -385,7 +363,7 @@ export class Peers {
     };
     const link: Link = net.dial(url, {
       onOpen: () => {
-        link.send(this.#hello({ toId: peer.id, peerUrls }));
+        link.send(helloFrame(this.#options, peer.id, { peerUrls }));
         if (peer.state.kind !== "dialling" || peer.state.link !== link) return;
         peer.state.timer?.cancel();
         waitForAnswer();
@@ -411,9 +389,11 @@ export class Peers {
   #greeted(peer: Peer, link: Link, hello: Hello | undefined): void {
     if (peer.state.kind !== "dialling") return;
     peer.state.timer?.cancel();
-    const wrong = hello === undefined ? "no hello" : this.#whyWrongAnswer(peer, hello);
+    const wrong = hello === undefined ? "no hello" : whyWrongAnswer(this.#options, hello, peer.id);
     if (wrong !== "") {
-      this.#options.log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: wrong });
+      if (wrong !== peer.toldReason)
+        this.#options.log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: wrong });
+      peer.toldReason = wrong;
       peer.redialMs = REDIAL_MS_MAX;
       link.close();
       if (hello?.clusterId !== this.#options.clusterId) return;
@@ -421,7 +401,9 @@ export class Peers {
       if (hello.refused === OLD_COPY) this.#options.handlers.oldCopy();
       return;
     }
+    this.#confirmStart(peer, hello?.start);
     peer.hello = hello;
+    peer.isUnreachable = false;
     peer.state = { kind: "up", link, timer: undefined };
     peer.redialMs = REDIAL_MS_MIN;
     peer.toldReason = "";
@@ -429,10 +411,10 @@ export class Peers {
     this.#options.handlers.connected(peer.id);
   }
 
-  #whyWrongAnswer(peer: Peer, hello: Hello): string {
-    if (hello.refused !== "") return hello.refused;
-    if (hello.clusterId !== this.#options.clusterId) return "cluster ID mismatch";
-    return hello.memberId === peer.id ? this.#whyUnfit(hello) : "another member answers there";
+  /** Raft messages go only to the process at the member's address. No other can vote or acknowledge, so no other's start is recorded. */
+  #confirmStart(peer: Peer, start: Start | undefined): void {
+    if (start !== undefined) this.#options.starts.record(peer.id, start);
+    for (const [link, caller] of [...peer.incoming]) if (areTwoProcesses(start, caller)) link.close();
   }
 
   #outgoingClosed(peer: Peer, link: Link, reason: string): void {
@@ -444,6 +426,8 @@ export class Peers {
       this.#options.log.warn("cannot connect to a peer", { peer: hexId(peer.id), url: peer.urls.join(","), why: reason });
     }
     peer.state.timer?.cancel();
+    peer.isUnreachable = !wasUp;
+    this.#follow(peer);
     this.#failCalls(peer);
     this.#scheduleRedial(peer);
     if (wasUp) this.#options.handlers.connectionLost(peer.id);
@@ -480,7 +464,7 @@ export class Peers {
     this.#failCalls(peer);
     this.#peers.delete(peer.id);
     // A removed member dials again, and is told then what became of it. Others may be members that the log here does not name yet.
-    if (this.#options.wasRemoved(peer.id)) for (const link of [...peer.incoming]) link.close();
+    if (this.#options.wasRemoved(peer.id)) for (const link of [...peer.incoming.keys()]) link.close();
   }
 
   #failCalls(peer: Peer): void {

@@ -1,0 +1,31 @@
+import { lstatSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AbsentLog, timesOf } from "../../store/etcd/member/index.js";
+import { WAL_DIRECTORY } from "./identity-file.js";
+import { askPeers } from "./peer-answers.js";
+import type { StartContext } from "./start-context.js";
+
+const ASK_AGAIN_MS = 200;
+
+/** With --wal-dir the data directory has a link to the log. */
+export const hasLogDisk = (dataDir: string): boolean =>
+  lstatSync(join(dataDir, WAL_DIRECTORY), { throwIfNoEntry: false })?.isSymbolicLink() === true;
+
+/**
+ * Whether a start may begin a new log in place of an absent one. Not on another disk: if that is merely not mounted, the mount would hide the
+ * new log. Otherwise the others need a leader, and get the time to start and elect one.
+ */
+export async function mayReplaceLog(
+  { dataDir, cluster, security, identity, log }: StartContext,
+  { isLoss, peers }: AbsentLog,
+): Promise<boolean> {
+  if (hasLogDisk(dataDir)) return false;
+  if (!isLoss) return true;
+  log.warn("the log is missing: waiting for the other members to have a leader", {});
+  for (const endMs = performance.now() + timesOf(cluster.store).requestMs; performance.now() < endMs; await sleep(ASK_AGAIN_MS)) {
+    const led = await askPeers(peers, { security: security.peer, linearizable: true });
+    if (led.some(({ clusterId }) => clusterId === identity.clusterId)) return true;
+  }
+  return false;
+}

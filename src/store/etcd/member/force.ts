@@ -1,0 +1,67 @@
+import { utf8 } from "../../../lib/base/index.js";
+import type { Disk } from "../../../lib/host/index.js";
+import { listSetAside, removeScratch } from "../../disposal/index.js";
+import type { HardState, LogPosition } from "../../raft/types.js";
+import type { Wal } from "../../wal/types.js";
+import { applySilently, type State } from "./applier.js";
+import { checkpointMeta } from "./checkpoints.js";
+import { descendantOf, type Lineage, writeLineage } from "./lineage.js";
+import type { Resume } from "./open.js";
+import type { MemberParts } from "./options.js";
+import type { PromiseFile } from "./promise.js";
+import type { StateStore } from "./state-store.js";
+
+/** In a member's directory from a start with --force-new-cluster until the first start without it. */
+export const FORCED_FILE = "forced";
+
+/** A flag that was left in a unit must not remove the members that were added since. */
+export const hasForceActed = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
+
+/** After a start without the flag, its next use is deliberate. */
+export async function recordForce(
+  disk: Disk,
+  { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
+): Promise<void> {
+  if (isAsked === hasActed) return;
+  if (isAsked) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
+  await removeScratch(disk, FORCED_FILE);
+  await disk.syncDirectory(".");
+}
+
+export interface Survivor {
+  readonly wal: Wal;
+  readonly store: StateStore;
+  readonly promise: PromiseFile;
+  readonly state: State;
+  readonly lineage: Lineage;
+}
+
+export interface Alone {
+  readonly base: LogPosition;
+  readonly hardState: HardState;
+  readonly lineage: Lineage;
+}
+
+/** Entries beyond the commit index may have been acknowledged by the lost members, so all of them are applied. */
+export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Resume): Promise<Alone> {
+  const { host, config, walDirectory } = parts;
+  const { wal, store, promise, state } = survivor;
+  // No repair will replace the damaged files, so they get a name that nothing removes.
+  for (const directory of [".", walDirectory]) {
+    for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
+    await host.disk.syncDirectory(directory);
+  }
+  // Before the members change. After a crash in between, the survivor still lists the others, and they follow it into the new incarnation.
+  const lineage = descendantOf(survivor.lineage, config.id, host);
+  await writeLineage(host.disk, lineage);
+  applySilently(state, plan.entries);
+  state.members.keepOnly(config.id);
+  await store.checkpoint(checkpointMeta(state));
+  const base = { index: state.appliedIndex, term: state.appliedTerm };
+  const hardState = { ...plan.hardState, commit: base.index };
+  // The members changed outside the log, so it must never be replayed from its birth.
+  await wal.reset(base, hardState);
+  await promise.update({ floor: undefined, hasPeers: false, isRetired: false, peers: new Map() });
+  parts.onRule?.("forced");
+  return { base, hardState, lineage };
+}

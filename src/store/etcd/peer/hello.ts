@@ -1,0 +1,89 @@
+import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../lib/base/index.js";
+import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
+import { Frame, type Hello, type HelloInit, type Lineage, type LineageInit, type Start } from "../../../lib/wire/gen/trimast-peer.js";
+
+/* What a member says of itself when a link opens, and whom it refuses. "" is no refusal. */
+
+/** Version of the frames in peer.proto. */
+export const PEER_PROTOCOL = 1;
+
+/** Other releases compare these two texts. etcd answers the first to a removed member's requests. */
+export const REMOVED = "the member has been permanently removed from the cluster";
+export const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
+export const SECOND_PROCESS = "another process is connected as this member: if this one runs on a copy of its data directory, stop it";
+const TOO_OLD = "the cluster has been upgraded: run a newer release";
+const OTHER_INCARNATION = "one of the two members belongs to a cluster that was forced to go on without the other";
+const NO_INCARNATION = "the cluster was forced to go on under a newer release: run that release";
+
+export interface StartsPort {
+  /** Which start of its directory this member is. */
+  readonly own: Readonly<Start>;
+  /** False if a later start of that member is on record. */
+  isCurrent(id: MemberId, start: Start): boolean;
+  record(id: MemberId, start: Start): void;
+}
+
+export interface IncarnationPort {
+  describeTo(id: MemberId): LineageInit;
+  /** False if that member belongs to another incarnation of the cluster. */
+  admit(id: MemberId, lineage: Lineage | undefined): boolean;
+}
+
+export interface HelloOptions {
+  readonly self: MemberId;
+  readonly clusterId: ClusterId;
+  readonly speaks: number;
+  /** The cluster's version: a member that speaks less is refused. */
+  readonly clusterVersion: () => number;
+  /** This member's own settings. */
+  readonly limits: Readonly<Limits>;
+  readonly starts: StartsPort;
+  readonly incarnation: IncarnationPort;
+  /** A member that knows no leader may be the one that lags: then a stranger of the same cluster is heard until the log names it. */
+  readonly hearsStrangers: () => boolean;
+  /** The answer for a removed member: it may have been offline at the removal, and no longer receives the log. */
+  readonly wasRemoved: (id: MemberId) => boolean;
+}
+
+export function helloFrame({ self, clusterId, speaks, limits, starts, incarnation }: HelloOptions, toId: MemberId, more: HelloInit): Bytes {
+  const own = { protocol: PEER_PROTOCOL, clusterId, memberId: self, speaks, limits, start: starts.own };
+  return Frame.bytes({ hello: { ...own, toId, lineage: incarnation.describeTo(toId), ...more } });
+}
+
+/** Releases before 0.4.0 name no start, so their processes cannot be told apart. */
+export const areTwoProcesses = (a: Start | undefined, b: Start | undefined): boolean =>
+  a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
+
+export interface Caller {
+  readonly isMember: boolean;
+  /** The start that answers at the member's address now. */
+  readonly connected: Start | undefined;
+}
+
+/** For the hello of a link that the other side dialled. */
+export function whyRefuseCaller(options: HelloOptions, hello: Hello, { isMember, connected }: Caller): string {
+  if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
+  if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
+  if (hello.toId !== options.self) return "not the member you look for";
+  if (options.wasRemoved(memberId(hello.memberId))) return REMOVED;
+  if (!isMember && !(options.hearsStrangers() && hello.peerUrls.length > 0)) return "unknown member";
+  return whyOtherIncarnation(options, hello) || whyUnfit(options, hello) || (areTwoProcesses(connected, hello.start) ? SECOND_PROCESS : "");
+}
+
+/** For the answer to our own hello. */
+export function whyWrongAnswer(options: HelloOptions, hello: Hello, expected: MemberId): string {
+  if (hello.clusterId !== options.clusterId) return hello.refused || "cluster ID mismatch";
+  // Also after a refusal: that is how a member hears that the cluster went on without it.
+  const otherIncarnation = whyOtherIncarnation(options, hello);
+  return hello.refused || otherIncarnation || (hello.memberId === expected ? whyUnfit(options, hello) : "another member answers there");
+}
+
+function whyOtherIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: Hello): string {
+  if (incarnation.admit(memberId(id), lineage)) return "";
+  return lineage === undefined ? NO_INCARNATION : OTHER_INCARNATION;
+}
+
+function whyUnfit({ clusterVersion, starts }: HelloOptions, { speaks, start, memberId: id }: Hello): string {
+  if (speaks < clusterVersion()) return TOO_OLD;
+  return start === undefined || starts.isCurrent(memberId(id), start) ? "" : OLD_COPY;
+}
