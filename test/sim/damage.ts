@@ -96,6 +96,15 @@ const cutSegment = inSegment((node, path, { random }) => {
   return `${path} is cut short`;
 });
 
+/** A file that is shorter than its header says is a proven loss. */
+export const cutLastBatch: Harm = (node) => {
+  const path = segmentsOf(node).at(-1);
+  const last = path === undefined ? undefined : batchesOf(node, path).at(-1);
+  if (path === undefined || last === undefined) return undefined;
+  node.disk.place(path, node.disk.peek(path)?.subarray(0, last.from));
+  return `${path} ends before its last batch`;
+};
+
 const removeLog: Harm = (node) => {
   node.disk.place("wal", undefined);
   return "the log's folder is missing";

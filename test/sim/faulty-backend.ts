@@ -10,6 +10,8 @@ export class StoreFaults {
   isUnopenable = false;
   /** It fell back to an older checkpoint, or lost a pair, and reads well. */
   isIncomplete = false;
+  /** The disk spoils every state that is written to it. */
+  spoilsNewStates = false;
   /** The present process has read a damaged pair. */
   wasNoticed = false;
   /** Reads, or writes, that will fail with an error of the machine. */
@@ -95,6 +97,7 @@ export function withFaults(backend: Backend, store: MemoryStore, faults: StoreFa
         commit: async (meta) => {
           await replacement.commit(meta);
           faults.forgetDamage();
+          if (faults.spoilsNewStates) for (const key of store.pairs.keys()) faults.damagedKeys.add(key);
           reached("replaced");
         },
       };

@@ -16,7 +16,7 @@ const START_CALLS = 50;
 
 /**
  * Everything that goes wrong. Crashes, errors of the machine and lost messages have no budget. Damage has: only a minority of the voters is
- * harmed at a time, so each committed entry keeps a sound copy.
+ * harmed at a time, so each committed entry keeps a sound copy. accidents.ts goes beyond that.
  */
 export class Nemesis {
   /** How often each fault struck. */
@@ -45,6 +45,7 @@ export class Nemesis {
       leaderCrash: (node) => this.#crash(stage.leader ?? node),
       powerCut: () => this.powerCut(),
       crashAtDiskCall: (node) => this.#doom(node, 12),
+      tornWrite: (node) => void Object.assign(node, { doom: { calls: 0, how: "tear" } }),
       cleanStop: async (node) => void (await this.#stopCleanly(node)),
       pause: (node) => this.#pause(node),
       partition: (node) =>
@@ -62,7 +63,7 @@ export class Nemesis {
       damageWhileRunning: (node) => this.#damageRunning(random.chance(1, 2) ? (stage.leader ?? node) : node),
       damageOfTheOnlyCopy: () => this.#damageOnlyCopy(),
       olderCopy: (node) => this.#replaceDirectory(node),
-      membership: () => (this.#isAnyHarmed() ? undefined : operator.changeMembers()),
+      membership: () => this.#changeMembers(),
       release: (node) => operator.changeRelease(node, !this.#isAnyHarmed() && node.member?.raft.floor?.() === undefined),
     };
     // Each seed leaves some faults out and doubles others: a fault that always happens hides those that need quiet.
@@ -211,13 +212,23 @@ export class Nemesis {
     return this.#harmed.size > 0 || this.#operator.forgetful.size > 0;
   }
 
+  /** One harmed member is a minority before and after any change. */
+  async #changeMembers(): Promise<void> {
+    const isBesideDamage = this.#isAnyHarmed();
+    if (this.#harmed.size > 1 || this.#operator.forgetful.size > 0) return;
+    const change = await this.#operator.changeMembers();
+    if (change === "demotion") this.#count(change);
+    if (change !== undefined && isBesideDamage) this.#count("membershipBesideDamage");
+  }
+
   /** Takes the node into the budget if there is room. The last release has no part in damage: it loses data then. */
   #mayHarm(node: Node): boolean {
     const operator = this.#operator;
     this.#isAnyHarmed();
     const isRecorded = node.disk.peek("promise.1") !== undefined && node.member !== undefined && node.release === TODAY;
-    if (this.#stage.isQuiet || operator.isChanging || operator.forgetful.size > 0 || !isRecorded) return false;
-    if (!this.#harmed.has(node) && this.#harmed.size + 1 > (operator.voters.length - 1) / 2) return false;
+    if (this.#stage.isQuiet || operator.forgetful.size > 0 || !isRecorded) return false;
+    const budget = Math.min((operator.voters.length - 1) / 2, operator.isChanging ? 1 : Number.POSITIVE_INFINITY);
+    if (!this.#harmed.has(node) && this.#harmed.size + 1 > budget) return false;
     this.#harmed.set(node, Number.POSITIVE_INFINITY);
     return true;
   }
@@ -284,6 +295,7 @@ export class Nemesis {
       this.#copies.set(node, { copy: damage.copyOf(node), starts: own.starts });
       return this.#crash(node);
     }
+    if (this.#operator.isChanging) return;
     if (earlier === undefined || this.#isAnyHarmed() || this.#operator.oldRelease !== undefined || !this.#mayHarm(node)) return;
     this.#crash(node);
     // Only a member that remembers a later start can tell an old copy. A sync may be under way, so it must have known for a while.

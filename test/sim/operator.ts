@@ -1,5 +1,5 @@
 import type { Random } from "../../src/lib/base/index.js";
-import { PUBLISHED_SPEAKS } from "../../src/store/etcd/member/index.js";
+import { changeMembers, PUBLISHED_SPEAKS } from "../../src/store/etcd/member/index.js";
 import { Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
 import { AS_ROOT, type Stage } from "./stage.js";
@@ -60,6 +60,7 @@ export class Operator {
       node.release = TODAY;
       return true;
     }
+    if (error.refusal === "logAbsent") return !node.disk.paths().some((path) => path.endsWith(".wal"));
     if (error.refusal !== "oldCopy" || !this.forgetful.has(node)) return false;
     this.#stage.gone.add(node);
     this.#stage.spawn(() => this.#remove(node));
@@ -79,31 +80,42 @@ export class Operator {
     return this.#stage.nodes.filter((node) => members?.get(node.id)?.isLearner === false);
   }
 
-  /** Adds a learner, promotes it, or removes a member: whichever is next. */
-  async changeMembers(): Promise<void> {
+  /** Adds a learner, promotes it, or removes or demotes a member: whichever is next. */
+  async changeMembers(): Promise<"demotion" | "other" | undefined> {
     const { voters } = this;
-    if (this.isChanging || voters.length === 0) return;
+    if (this.isChanging || voters.length === 0) return undefined;
     const learner = this.#stage.nodes.find((node) => !voters.includes(node));
+    const shrinks = learner === undefined && voters.length > VOTERS_MIN && this.#random.chance(2, 3);
+    const demotes = shrinks && this.#stage.leader?.member?.versions?.cluster === 2 && this.#random.chance(1, 2);
     this.isChanging = true;
     if (learner !== undefined) await (this.#random.chance(1, 4) ? this.#remove(learner) : this.#promote(learner));
-    else if (voters.length > VOTERS_MIN && this.#random.chance(2, 3)) await this.#remove(pick(this.#random, voters));
+    else if (demotes) await this.#demote(pick(this.#random, voters));
+    else if (shrinks) await this.#remove(pick(this.#random, voters));
     else if (this.#joiners < JOINERS_MAX) await this.#add();
     this.isChanging = false;
+    return demotes ? "demotion" : "other";
   }
 
-  /** Repeats a call until the log shows its effect. */
+  async addVoter(): Promise<void> {
+    await this.#promote(await this.#add());
+  }
+
+  /** Repeats a call until the log shows its effect. A member that lags may show what was so before an earlier change. */
   async #insist(
     isDone: (members: NonNullable<Node["member"]>["state"]["members"]) => boolean,
     call: Parameters<Stage["ask"]>[1],
   ): Promise<void> {
     const stage = this.#stage;
-    while (!stage.world.nodes.some(({ member }) => member !== undefined && isDone(member.state.members))) {
+    const { highest } = stage.world.record;
+    while (
+      !stage.world.nodes.some(({ member }) => member !== undefined && member.state.appliedIndex >= highest && isDone(member.state.members))
+    ) {
       await stage.ask(stage.anyUp(this.#random), call);
       await stage.sleep(30);
     }
   }
 
-  async #add(): Promise<void> {
+  async #add(): Promise<Node> {
     const { world } = this.#stage;
     const index = world.nodes.length;
     const url = `http://m${index + 1}:2380`;
@@ -120,6 +132,7 @@ export class Operator {
     const node = world.addJoiner(found.id as Node["id"], index);
     world.note(`${node.name} is added as a learner`);
     this.start(node);
+    return node;
   }
 
   async #promote(node: Node): Promise<void> {
@@ -128,6 +141,15 @@ export class Operator {
       (api) => api.memberPromote(AS_ROOT, node.id),
     );
     this.#stage.world.note(`${node.name} is promoted`);
+  }
+
+  async #demote({ id, name }: Node): Promise<void> {
+    const memberOf = (api: Node["api"]) => this.#stage.nodes.find((node) => node.api === api)?.member as NonNullable<Node["member"]>;
+    await this.#insist(
+      (members) => members.get(id)?.isLearner === true,
+      (api) => changeMembers(memberOf(api), AS_ROOT, { kind: "demote", id }),
+    );
+    this.#stage.world.note(`${name} is demoted`);
   }
 
   async #remove(node: Node): Promise<void> {

@@ -7,12 +7,23 @@ export class Violation extends Error {
   override readonly name = "Violation";
 }
 
+/** A vote with an objection may count too. `votes`: of this process, by term. */
+function checkOneVote(id: MemberId, votes: Map<number, MemberId>, { sendAfterPersist }: Effects): void {
+  for (const m of sendAfterPersist) {
+    if (m.kind !== "voteAnswer" || (!m.granted && m.objection === undefined)) continue;
+    if ((votes.get(m.term) ?? m.to) !== m.to) throw new Violation(`member ${id} votes twice in term ${m.term}`);
+    votes.set(m.term, m.to);
+  }
+}
+
 /** Everything that any member's consensus did, watched from outside: the checkers of Raft's own promises. */
 export class RaftRecord {
   /** Committed entries as first seen, by index. */
   readonly committed = new Map<number, Entry>();
   /** When each of them was first applied. */
   readonly committedMs = new Map<number, number>();
+  /** Told after each step of any member. */
+  onStep: ((id: MemberId, events: readonly RaftEvent[]) => void) | undefined;
   nowMs: () => number = () => 0;
   /** The highest entry that each member has applied in any of its lives: it had that entry on its disk. */
   readonly #applied = new Map<MemberId, Entry>();
@@ -28,10 +39,13 @@ export class RaftRecord {
   wrap(createRaft: (config: RaftConfig, start: RaftStart) => Raft): (config: RaftConfig, start: RaftStart) => Raft {
     return (config, start) => {
       const raft = createRaft(config, start);
+      const votes = new Map<number, MemberId>();
       const stepAll = (events: readonly RaftEvent[]): Effects => {
         const effects = raft.stepAll(events);
         this.#checkVotes(config.id, events, effects);
         this.#seen(config.id, raft, effects);
+        checkOneVote(config.id, votes, effects);
+        this.onStep?.(config.id, events);
         return effects;
       };
       return { ...raft, stepAll, step: (event) => stepAll([event]) };

@@ -31,7 +31,7 @@ const hasLog = ({ disk }: Node): boolean => disk.paths().some((path) => path.end
 const unfinishedStarts = new WeakMap<Node, number>();
 const hadFloor = new WeakSet<Node>();
 
-/** Mistakes about damage, starts and settings that release 0.3.0 made, planted in today's member. */
+/** Mistakes about damage, starts and settings that earlier releases made or could have made, planted in today's member. */
 export const RECOVERY_BUGS = {
   poisonEntry: {
     says: "an entry passes the checks and cannot be stored",
@@ -267,5 +267,66 @@ export const RECOVERY_BUGS = {
       const dial: typeof net.dial = (url, handlers) => withoutStart(net.dial(url, handlers));
       return { ...parts, host: { ...parts.host, net: { ...net, dial } } };
     },
+  },
+  lossesUnlimited: {
+    says: "the votes of all voters win, however many of them have lost entries",
+    seed: 1,
+    caughtAs: LOST_WRITES,
+    raft: (config, start) => createCore(config, start, { lossesUnlimited: true }),
+  },
+  objectionKeepsVote: {
+    says: "a vote with an objection is not used up",
+    seed: 1,
+    caughtAs: /votes twice|two leaders/,
+    raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
+  },
+  revealedLossIgnored: {
+    says: "a follower ignores the leader's report that it has lost entries",
+    seed: 1,
+    caughtAs: LOST_WRITES,
+    raft: (config, start) => createCore(config, start, { revealedLossIgnored: true }),
+  },
+  anyCandidateHasWholeTerm: {
+    says: "a candidate that did not lead its last term is trusted to have all of it",
+    seed: 1,
+    caughtAs: LOST_WRITES,
+    raft: (config, start) => createCore(config, start, { anyCandidateHasWholeTerm: true }),
+  },
+  formerLeaderDoubted: {
+    says: "a follower with a torn write objects to the leader that sent it",
+    seed: 1,
+    caughtAs: /though the former leader runs/,
+    raft: (config, start) => {
+      const raft = createRaft(config, start);
+      const plain = (event: RaftEvent): RaftEvent =>
+        event.kind === "receive" && event.message.kind === "vote"
+          ? { ...event, message: { ...event.message, hasWholeTerm: false } }
+          : event;
+      return { ...raft, stepAll: (events) => raft.stepAll(events.map(plain)) };
+    },
+  },
+  absentLogReplaced: {
+    says: "a log whose disk is not mounted is begun again",
+    seed: 1,
+    caughtAs: /did not settle after the accident/,
+    parts: (parts) => ({ ...parts, mayReplaceLog: async () => true }),
+  },
+  alarmWaitsForItsMember: {
+    says: "only the member that raised an alarm for disk room ends it",
+    seed: 1,
+    caughtAs: /though a majority has room again/,
+    member: ({ state }) => void Object.defineProperty(state.members.shortOfRoom, "add", { value: () => {} }),
+  },
+  forcedAtEachStart: {
+    says: "--force-new-cluster acts at each start",
+    seed: 1,
+    caughtAs: /forced a second time|two leaders|two different entries|lacks committed entry|no other member to rebuild/,
+    parts: (parts) => hiding(parts, (path) => path === "forced"),
+  },
+  incarnationForgotten: {
+    says: "a forced member that lost its state takes the old cluster for its own",
+    seed: 1,
+    caughtAs: /is linked to the forced one|does not know that it was replaced/,
+    parts: (parts) => hiding(parts, (path) => path.startsWith("lineage")),
   },
 } as const satisfies Record<string, BugHooks>;

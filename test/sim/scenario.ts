@@ -1,7 +1,9 @@
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { StoreMember } from "../../src/store/etcd/member/index.js";
+import { ACCIDENTS } from "./accidents.js";
 import type { Bug } from "./bugs.js";
 import { Clients } from "./clients.js";
+import { ENDINGS } from "./endings.js";
 import { Truth } from "./history.js";
 import { checkLeases, checkMember, checkStart } from "./invariants.js";
 import { lastRelease } from "./last-release.js";
@@ -9,6 +11,7 @@ import { healDisk, Nemesis } from "./nemesis.js";
 import { Operator } from "./operator.js";
 import { Violation } from "./record.js";
 import { TODAY } from "./release.js";
+import { type Scene, shuffled } from "./scene.js";
 import { Stage } from "./stage.js";
 import { CALM, drawWeather, pick } from "./weather.js";
 import { type Node, World } from "./world.js";
@@ -20,7 +23,7 @@ export interface ScenarioResult {
   /** The same for the same seed. */
   readonly fingerprint: number;
   readonly operations: number;
-  /** How often each fault struck, and what came of it. */
+  /** How often each fault struck, and what came of it; how often each rule decided, as `rule NAME`. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
@@ -40,7 +43,7 @@ const MIXED_EVERY = 5;
 
 /**
  * One seed's life of a cluster: clients write, read and watch while members die, hang, are damaged, cut off, upgraded and replaced. Then
- * everything heals, the cluster has to serve and to survive its leader again, and the checkers look at what was said.
+ * everything heals, the cluster has to serve and to survive its leader again, then an accident, and the checkers look at what was said.
  */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const oldRelease = seed % MIXED_EVERY === 0 ? lastRelease() : undefined;
@@ -55,7 +58,8 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   await world.run(Number.POSITIVE_INFINITY, () => played.isOver);
   const { trace, violation } = world;
   const fingerprint = crc32c(Buffer.from(trace.join("\n")));
-  return { seed, violation, trace, fingerprint, operations: scenario.clients.operations.length, counts: scenario.nemesis.counts };
+  const counts = new Map([...scenario.nemesis.counts, ...[...world.decisions].map(([rule, times]) => [`rule ${rule}`, times] as const)]);
+  return { seed, violation, trace, fingerprint, operations: scenario.clients.operations.length, counts };
 }
 
 class Scenario {
@@ -65,6 +69,7 @@ class Scenario {
   readonly #world: World;
   readonly #operator: Operator;
   readonly #random: Random;
+  readonly #withLogDisk = new Set<Node>();
 
   constructor(world: World, oldRelease: Operator["oldRelease"]) {
     this.#world = world;
@@ -82,10 +87,11 @@ class Scenario {
     world.observer = {
       started: (node) => {
         stage.spawn(async () => checkStart(node));
-        stage.spawn(() => operator.publish(node));
+        if (!stage.gone.has(node)) stage.spawn(() => operator.publish(node));
       },
       died: (node) => operator.restartLater(node),
       refused: (node, error) => operator.refused(node, error),
+      mayReplaceLog: (node, { isLoss }) => !this.#withLogDisk.has(node) && (!isLoss || stage.leader !== undefined),
       reached: (node, step) => this.nemesis.reached(node, step),
     };
   }
@@ -107,7 +113,13 @@ class Scenario {
     await (this.#random.chance(1, 4) ? this.#demandRenewal() : this.#demandFailover());
     await this.#settle("after the last fault");
     this.#check();
-    if (this.#random.chance(1, 8)) await this.#forceNewCluster();
+    await this.#upgradeAll();
+    if (this.#random.chance(1, 3)) return this.#strike(ENDINGS);
+    await this.#strike(ACCIDENTS);
+    await this.#settle("after the accident");
+    await this.#demandService();
+    await this.#settle("at the end");
+    this.#check();
   }
 
   async #watchInvariants(): Promise<void> {
@@ -227,24 +239,28 @@ class Scenario {
     }
   }
 
-  /** All others are lost for good right after a write. The last member goes on alone, and has that write. */
-  async #forceNewCluster(): Promise<void> {
+  async #upgradeAll(): Promise<void> {
+    for (const node of this.stage.nodes.filter(({ release }) => release !== TODAY)) {
+      this.#world.crash(node, "kill");
+      node.release = TODAY;
+    }
+    await this.#demand("no service after the upgrade", () => this.#writeAndRead(this.stage.leader));
+    await this.#settle("after the upgrade");
+  }
+
+  /** Plays one of the table's accidents. */
+  async #strike(table: Readonly<Record<string, (scene: Scene) => Promise<void>>>): Promise<void> {
     const { stage, clients } = this;
+    const [world, operator, random] = [this.#world, this.#operator, this.#random];
     const { leader } = stage;
-    if (leader === undefined || !(await clients.write(leader, "last"))) return;
-    const { lastIndex } = leader.member?.raft.status() ?? {};
-    const survivor = this.#operator.voters.find((node) => leader.member?.raft.progress().get(node.id)?.match === lastIndex);
-    const revision = leader.member?.mvcc.revision() ?? 0;
-    if (survivor === undefined) return;
-    for (const node of stage.nodes) if (node !== survivor) stage.gone.add(node);
-    for (const node of this.#world.nodes) this.#world.crash(node, "kill");
-    Object.assign(survivor, { release: TODAY, isForced: true, doom: { calls: this.#random.below(60), how: "kill" } });
-    await stage.waitFor(FAILOVER_MS_MAX, () => survivor.member !== undefined);
-    Object.assign(survivor, { isForced: false, doom: undefined });
-    if ((survivor.member?.mvcc.revision() ?? 0) < revision)
-      throw new Violation(`${survivor.name} went on alone without revision ${revision}`);
-    this.#world.crash(survivor, "power");
-    await this.#demand(`${survivor.name} does not serve alone`, () => this.#writeAndRead(survivor));
-    this.nemesis.counts.set("forcedNewCluster", 1);
+    const [follower, ...others] = shuffled(random, operator.voters).filter((node) => node !== leader);
+    if (leader === undefined || follower === undefined || others.length === 0) return;
+    const minority = others.splice(0, Math.floor((others.length + 1) / 2));
+    const [name, accident] = pick(random, Object.entries(table));
+    const demandService = (node: Node, when: string) => this.#demand(`${node.name} does not serve ${when}`, () => this.#writeAndRead(node));
+    world.note(`accident: ${name}`);
+    this.nemesis.counts.set(name, 1);
+    const roles = { leader, follower, majority: [leader, follower, ...others], minority };
+    await accident({ stage, world, operator, clients, random, ...roles, withLogDisk: this.#withLogDisk, demandService });
   }
 }

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { seedsFrom } from "../kit/seeds.js";
+import { ACCIDENTS } from "./accidents.js";
 import { expectClean } from "./clean.js";
+import { ENDINGS } from "./endings.js";
 import { runSeed } from "./scenario.js";
 import { SICKNESSES } from "./sicknesses.js";
 
@@ -11,8 +13,9 @@ const REAL = { timeout: 900_000 };
 /** A world in which a fault never strikes proves nothing about it. */
 const FAULTS = [
   ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
-  ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "forcedNewCluster"],
-  ...["damage", "damageWhileRunning", "damageOfTheOnlyCopy", "olderCopy", "olderState"],
+  ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "tornWrite", "demotion"],
+  ...["damage", "damageWhileRunning", "damageOfTheOnlyCopy", "olderCopy", "olderState", "membershipBesideDamage"],
+  ...Object.keys({ ...ACCIDENTS, ...ENDINGS }),
 ];
 
 describe("whole clusters in virtual time", () => {

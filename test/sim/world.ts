@@ -5,7 +5,7 @@ import type { Disk, Log } from "../../src/lib/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/lib/host/sim/index.js";
 import { type Backend, createMemoryBackend, createMemoryStore, type MemoryStore } from "../../src/store/backend/index.js";
 import type { Member } from "../../src/store/etcd/api/index.js";
-import type { AuthParts, MemberApi, MemberConfig, MemberParts, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { AbsentLog, AuthParts, MemberApi, MemberConfig, MemberParts, Rule, StoreMember } from "../../src/store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/store/etcd/peer/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
 import type { Wal } from "../../src/store/wal/index.js";
@@ -35,13 +35,13 @@ export interface Node {
   member: StoreMember | undefined;
   api: MemberApi | undefined;
   isStarting: boolean;
-  /** The process dies when so many more operations of its disk have completed. */
+  /** The process dies when so many more operations of its disk have completed; for a tear, at the next large write from then on. */
   doom: { calls: number; readonly how: Death } | undefined;
   life: number;
 }
 
-/** "kill": what was written stays. "power": unsynced sectors are lost in part. */
-export type Death = "kill" | "power";
+/** "kill": what was written stays. "tear": a kill inside a write. "power": unsynced sectors are lost in part. */
+export type Death = "kill" | "tear" | "power";
 
 export interface WorldOptions {
   readonly seed: number;
@@ -59,6 +59,7 @@ export interface Observer {
   /** Returns false if the error is a violation. */
   refused(node: Node, error: Error): boolean;
   reached(node: Node, step: BackendStep): void;
+  mayReplaceLog?(node: Node, absent: AbsentLog): boolean;
 }
 
 /** Passwords stand for themselves, tokens for their user. */
@@ -90,7 +91,10 @@ export class World {
   readonly roundTripsMs: number[] = [];
   /** Names of those whose disks are slow. */
   readonly slowDisks = new Set<string>();
+  /** How often each rule of election and repair decided. */
+  readonly decisions = new Map<Rule, number>();
   readonly #options: WorldOptions;
+  #statesSetAside = 0;
   observer: Observer | undefined;
   violation: Error | undefined;
 
@@ -123,6 +127,11 @@ export class World {
   /** A member that the cluster was told of and that starts empty. */
   addJoiner(id: MemberId, index: number): Node {
     return this.#addNode({ ...founder(index), id }, true);
+  }
+
+  /** Another machine for the same member, with an empty disk. */
+  addDouble({ id, name, joined }: Node): Node {
+    return this.#addNode({ ...founder(0), id, name: `${name}-copy`, peerUrls: [`http://${name}-copy:2380`] }, joined);
   }
 
   #addNode(m: Member, joined: boolean): Node {
@@ -158,7 +167,8 @@ export class World {
     const { clock, life } = node;
     const complete = (): void => {
       if (node.life !== life) return;
-      if (node.doom !== undefined && node.doom.calls-- <= 0) this.crash(node, node.doom.how);
+      const { doom, disk } = node;
+      if (doom !== undefined && doom.calls-- <= 0 && (doom.how !== "tear" || disk.canTear)) this.crash(node, doom.how);
       else clock.deliver(run);
     };
     this.schedule.after(ms, () => node.latency.whenAnswering(complete));
@@ -206,6 +216,7 @@ export class World {
     Object.assign(node, { member: undefined, api: undefined, isStarting: false, doom: undefined });
     this.net.kill(node.name);
     if (how === "power") node.disk.crash();
+    else if (how === "tear") node.disk.tear();
     else node.disk.kill();
     this.observer?.died(node);
   }
@@ -263,17 +274,21 @@ export class World {
       },
       sha1: (data) => createHash("sha1").update(data).digest(),
       fatal: (error) => (node.life === life ? this.#fatal(node, error) : undefined),
+      mayReplaceLog: async (absent) => this.observer?.mayReplaceLog?.(node, absent) ?? true,
+      onRule: (rule) => void this.decisions.set(rule, (this.decisions.get(rule) ?? 0) + 1),
       roundTrip: (_, ms) => void this.roundTripsMs.push(ms),
     };
   }
 
-  /** Damaged data may be removed only when the member has a state again, and a log that lacks nothing. */
+  /** Damaged data may be removed only when the member has a state again, and a log that lacks nothing; or if a failed repair made it. */
   #watchedDisk(node: Node): Disk {
     const { disk } = node.disk;
     const remove = disk.remove.bind(disk);
     disk.remove = (path) => {
       const isWhole = node.store.meta !== undefined && node.member?.repairing === undefined;
-      if (path.includes(".damaged-") && !isWhole) this.fail(new Violation(`${node.name} removes ${path} before it is repaired`));
+      const isOfFailedRepair = damagedStates(node).indexOf(path) > 0;
+      if (path.includes(".damaged-") && !isWhole && !isOfFailedRepair)
+        this.fail(new Violation(`${node.name} removes ${path} before it is repaired`));
       return remove(path);
     };
     return disk;
@@ -298,7 +313,7 @@ export class World {
   #setAside(node: Node): void {
     if (this.observer !== undefined && !node.faults.isDamaged) this.fail(new Violation(`${node.name} gave up a state that is sound`));
     this.note(`${node.name} sets its state aside`);
-    node.disk.place(`backend.damaged-${node.life}`, Uint8Array.of(1));
+    node.disk.place(`backend.damaged-${++this.#statesSetAside}`, Uint8Array.of(1));
     node.store.pairs = new Map();
     node.store.meta = undefined;
     node.faults.forgetDamage();
@@ -331,6 +346,13 @@ export class World {
 
 /** Called from a promise job, it resolves when all others have run: only then does Node turn to its queue of ticks. */
 const promiseJobsDone = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+
+/** Oldest first. */
+export const damagedStates = ({ disk }: Node): readonly string[] =>
+  disk
+    .paths()
+    .filter((path) => /^backend\.damaged-\d+$/.test(path))
+    .sort((a, b) => a.length - b.length);
 
 function founder(i: number): Member {
   return { id: memberId(BigInt(i + 1)), name: `m${i + 1}`, peerUrls: [`http://m${i + 1}:2380`], clientUrls: [], isLearner: false };

@@ -4,6 +4,7 @@ import {
   DEFAULT_RAFT_LIMITS,
   type Effects,
   type Entry,
+  type Floor,
   type HardState,
   type Membership,
   type MembershipChange,
@@ -12,7 +13,9 @@ import {
   type RaftConfig,
   type RaftEvent,
   type RaftLimits,
+  raiseFloor,
   type SnapshotMeta,
+  UNKNOWN_INDEX,
 } from "../../../src/store/raft/index.js";
 import { changed } from "../../../src/store/raft/membership.js";
 import type { Faults } from "../../../src/store/raft/state.js";
@@ -22,12 +25,14 @@ import type { Faults } from "../../../src/store/raft/state.js";
 export interface Write {
   readonly entries: readonly Entry[];
   readonly hardState: HardState | null;
+  readonly floor: Floor | null | undefined;
   readonly after: readonly Message[];
   readonly install: SnapshotMeta | null;
 }
 
 interface Disk {
   hardState: HardState;
+  floor?: Floor | undefined;
   /** The durable checkpoint: what a restart begins with and what is sent to others. */
   checkpoint: SnapshotMeta;
   /** Where the log begins, and what it holds. */
@@ -103,7 +108,11 @@ export class SimMember {
     };
     const entries = disk.entries.filter((e) => e.index > disk.checkpoint.index);
     const commit = index(Math.max(disk.hardState.commit, disk.checkpoint.index));
-    return createCore(config, { hardState: { ...disk.hardState, commit }, snapshot: disk.checkpoint, entries, firstStart }, faults);
+    return createCore(
+      config,
+      { hardState: { ...disk.hardState, commit }, snapshot: disk.checkpoint, entries, firstStart, floor: disk.floor },
+      faults,
+    );
   }
 
   /** Everything that was not synced is gone, but for the first `survive` writes that made it unheard. */
@@ -114,6 +123,15 @@ export class SimMember {
     this.events = [];
     this.ticksOwed = 0;
     if (this.#options.bugs.forgetsVote === true) this.disk.hardState = { ...this.disk.hardState, vote: NO_MEMBER };
+  }
+
+  /** While it is down, the log loses its last `count` entries. With none, its last write looks torn. */
+  lose(count: number): void {
+    const { disk } = this;
+    const last = Math.max(disk.checkpoint.index, (disk.entries.at(-1)?.index ?? 0) - count);
+    disk.entries = disk.entries.filter((e) => e.index <= last);
+    disk.hardState = { ...disk.hardState, commit: index(Math.min(disk.hardState.commit, last)) };
+    disk.floor = raiseFloor(disk.floor, { term: disk.hardState.term, index: UNKNOWN_INDEX, isProven: count > 0 });
   }
 
   restart(): void {
@@ -142,7 +160,13 @@ export class SimMember {
     const after = early ? [] : effects.sendAfterPersist;
     for (const message of early ? [...effects.sendNow, ...effects.sendAfterPersist] : effects.sendNow) this.#outside.send(message);
     if (persist !== null || installSnapshot !== null || this.writes.length > 0) {
-      this.writes.push({ entries: persist?.entries ?? [], hardState: persist?.hardState ?? null, after, install: installSnapshot });
+      this.writes.push({
+        entries: persist?.entries ?? [],
+        hardState: persist?.hardState ?? null,
+        floor: persist?.floor,
+        after,
+        install: installSnapshot,
+      });
     } else for (const message of after) this.#outside.send(message);
     this.#outside.stepped(this, effects);
     for (const entry of effects.apply) this.#apply(entry);
@@ -184,6 +208,7 @@ export class SimMember {
     const first = write.entries[0]?.index;
     if (first !== undefined) disk.entries = [...disk.entries.filter((e) => e.index < first), ...write.entries];
     if (write.hardState !== null) disk.hardState = write.hardState;
+    if (write.floor !== undefined) disk.floor = write.floor ?? undefined;
     if (write.install === null) return;
     disk.entries = [];
     disk.checkpoint = write.install;

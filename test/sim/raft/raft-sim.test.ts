@@ -10,9 +10,9 @@ const CANARY_SEEDS_MAX = 500;
 /** Time in these worlds is virtual: how long they take is the machine's matter. */
 const REAL = { timeout: 900_000 };
 
-function play(seed: number): RunResult {
+function play(seed: number, hasLosses = false): RunResult {
   try {
-    return runRaftSeed(seed);
+    return runRaftSeed(seed, { hasLosses });
   } catch (error) {
     throw new Error(`${violation(`seed ${seed} of the raft simulator`)}: ${String(error)}`, { cause: error });
   }
@@ -38,6 +38,10 @@ describe("raft in seeded worlds", () => {
     expect(seedsOf("raft", RUN_SEEDS).reduce((sum, seed) => sum + play(seed).acknowledged, 0)).toBeGreaterThan(0);
   });
 
+  test("logs that are torn or shortened, on any number of members and beside changes of membership, cost no committed entry", REAL, () => {
+    expect(seedsFrom(FIRST_SEED, SEEDS).reduce((sum, seed) => sum + play(seed, true).leaders, 0)).toBeGreaterThan(SEEDS);
+  });
+
   test("the same seed gives the same trace", () => {
     for (const seed of [7, 42, 99]) expect(runRaftSeed(seed)).toEqual(runRaftSeed(seed));
     expect(runRaftSeed(7).hash).not.toBe(runRaftSeed(8).hash);
@@ -51,6 +55,7 @@ const BROKEN: Readonly<Record<Bug, { readonly seed: number; readonly breaks: Reg
   readJoinsSentRound: { seed: 6, breaks: /stale read/ },
   readBeforeOwnCommit: { seed: 2, breaks: /stale read/ },
   commitByOldTerm: { seed: 88, breaks: /lacks committed entry|commits entry/ },
+  lossesUnlimited: { seed: 1, breaks: /lacks committed entry/ },
   voteForAnyLog: { seed: 9, breaks: /lacks committed entry/ },
 };
 

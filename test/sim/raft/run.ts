@@ -1,6 +1,4 @@
-import type { Faults } from "../../../src/store/raft/state.js";
-import type { HostBugs } from "./member.js";
-import { World } from "./world.js";
+import { World, type WorldOptions } from "./world.js";
 
 /** Mistakes that the checkers must notice: of the host around the core, or of the core by its internal switches. */
 export const BUGS = {
@@ -10,7 +8,8 @@ export const BUGS = {
   readBeforeOwnCommit: { bugs: {}, faults: { readBeforeOwnCommit: true } },
   commitByOldTerm: { bugs: {}, faults: { commitOldTerm: true }, wild: true },
   voteForAnyLog: { bugs: {}, faults: { grantAnyLog: true } },
-} as const satisfies Record<string, { readonly bugs: HostBugs; readonly faults: Faults; readonly wild?: boolean }>;
+  lossesUnlimited: { bugs: {}, faults: { lossesUnlimited: true }, hasLosses: true },
+} as const satisfies Record<string, WorldOptions>;
 
 export type Bug = keyof typeof BUGS;
 
@@ -25,9 +24,9 @@ export interface RunResult {
 }
 
 /** One world from one seed, to its end; throws a Violation (or the core's own Bug) with the seed in it. */
-export function runRaftSeed(seed: number, options: { readonly bug?: Bug; readonly trace?: (line: string) => void } = {}): RunResult {
+export function runRaftSeed(seed: number, options: { readonly bug?: Bug } & Pick<WorldOptions, "trace" | "hasLosses"> = {}): RunResult {
   const wrong = options.bug === undefined ? { bugs: {}, faults: {} } : BUGS[options.bug];
-  const world = new World(seed, options.trace === undefined ? wrong : { ...wrong, trace: options.trace });
+  const world = new World(seed, { ...options, ...wrong });
   try {
     const { hash, acknowledged, reads } = world.run();
     return { hash, acknowledged, reads, leaders: world.leaders, snapshots: world.snapshots, changes: world.changes };

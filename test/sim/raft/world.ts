@@ -17,6 +17,8 @@ export interface WorldOptions {
   readonly bugs: HostBugs;
   /** Only the weather in which elections overlap. */
   readonly wild?: boolean;
+  /** Crashes tear and shorten logs, on any number of members. */
+  readonly hasLosses?: boolean | undefined;
   /** Gets every line that the trace's hash is made of. */
   readonly trace?: (line: string) => void;
 }
@@ -32,6 +34,7 @@ export class World {
   readonly #weather: Weather;
   readonly #members: SimMember[];
   readonly #trace: ((line: string) => void) | undefined;
+  readonly #hasLosses: boolean;
   readonly #checkers = new Checkers();
   #travelling: Travelling[] = [];
   #order = 0;
@@ -55,6 +58,7 @@ export class World {
   constructor(seed: number, options: WorldOptions) {
     this.#random = seededRandom(seed);
     this.#trace = options.trace;
+    this.#hasLosses = options.hasLosses === true;
     this.#weather = weather(this.#random.fork("weather"), options.wild === true);
     const size = this.#random.chance(1, 2) ? 3 : 5;
     const ids = Array.from({ length: size }, (_, i) => memberId(BigInt(i + 1)));
@@ -85,7 +89,7 @@ export class World {
     this.#makePeace();
     while (this.#now < STORM_TICKS + CALM_TICKS) this.#tick(() => this.#checkpointSome());
     const end = this.#now + QUIET_TICKS_MAX;
-    while (this.#now < end && !this.#isSettled()) this.#tick(() => {});
+    while (this.#now < end && !this.#isSettled() && !this.#isBeyondRepair()) this.#tick(() => {});
     this.#checkEnd();
     return { hash: this.#hash >>> 0, acknowledged: this.#checkers.acknowledged, reads: this.#checkers.reads };
   }
@@ -143,6 +147,11 @@ export class World {
     if (!member.up) return;
     member.crash(this.#random.below(member.writes.length + 1));
     this.#note(`crash ${hexId(member.id)}`);
+    if (this.#hasLosses && this.#happens(300)) {
+      const count = this.#happens(500) ? 0 : 1 + this.#random.below(20);
+      member.lose(count);
+      this.#note(`${hexId(member.id)} loses ${count} entries`);
+    }
     // What it had just sent may still sit in its machine's buffers.
     if (this.#random.chance(1, 2)) this.#travelling = this.#travelling.filter((t) => t.message.from !== member.id);
     this.#restartAt.set(member.id, this.#now + 1 + this.#random.below(this.#weather.restartTicksMax));
@@ -304,8 +313,17 @@ export class World {
     return commit === lastIndex && this.#led(leader).every((m) => m.applied === commit);
   }
 
+  /** Half of some member's voters have lost entries: no leader can be trusted. */
+  #isBeyondRepair(): boolean {
+    const hasLost = (id: MemberId): boolean => this.#members.some((m) => m.id === id && m.raft.floor()?.isProven);
+    const isHalfLost = ({ membership: { voters } }: SimMember): boolean =>
+      voters.length > 0 && 2 * voters.filter(hasLost).length >= voters.length;
+    return this.#leader() === undefined && this.#members.some(isHalfLost);
+  }
+
   #checkEnd(): void {
     this.#checkers.logsMatch(this.#members);
+    if (this.#isBeyondRepair()) return;
     const leader = this.#leader();
     if (leader === undefined) throw new Violation("no leader after peace was made");
     this.#checkers.nothingLost(this.#led(leader));

@@ -1,0 +1,55 @@
+import type { Random } from "../../src/lib/base/index.js";
+import type { Clients } from "./clients.js";
+import type { Operator } from "./operator.js";
+import { Violation } from "./record.js";
+import type { Stage } from "./stage.js";
+import type { Death, Node, World } from "./world.js";
+
+/** A settled cluster of three voters or more, for an accident to strike. */
+export interface Scene {
+  readonly stage: Stage;
+  readonly world: World;
+  readonly operator: Operator;
+  readonly clients: Clients;
+  readonly random: Random;
+  readonly leader: Node;
+  readonly follower: Node;
+  /** Just a majority, with the leader and the follower in it; and the other voters. */
+  readonly majority: readonly Node[];
+  readonly minority: readonly Node[];
+  /** Nodes whose log is on a disk of its own. */
+  readonly withLogDisk: Set<Node>;
+  /** Rejects unless the node takes a write and serves a read soon. */
+  demandService(node: Node, when: string): Promise<void>;
+}
+
+export function demand(holds: unknown, otherwise: string): void {
+  if (!holds) throw new Violation(otherwise);
+}
+
+export const shuffled = <T>(random: Random, items: readonly T[]): T[] =>
+  items
+    .map((item) => ({ item, rank: random.uint32() }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ item }) => item);
+
+/** They stay down until `bringUp`. */
+export function takeDown({ stage, world }: Pick<Scene, "stage" | "world">, nodes: readonly Node[], how: Death = "kill"): void {
+  for (const node of nodes) {
+    stage.gone.add(node);
+    world.crash(node, how);
+  }
+}
+
+/** In a random order: together, or one by one. */
+export async function bringUp(
+  { stage, operator, random }: Pick<Scene, "stage" | "operator" | "random">,
+  nodes: readonly Node[],
+): Promise<void> {
+  const pauseMsMax = random.chance(1, 2) ? 1 : 1_500;
+  for (const [at, node] of shuffled(random, nodes).entries()) {
+    if (at > 0) await stage.sleep(random.below(pauseMsMax));
+    stage.gone.delete(node);
+    operator.start(node);
+  }
+}
