@@ -45,6 +45,7 @@ jobs:
           - npm run sim -- writes --seeds 1000
           - npm run chaos -- --minutes 5 --masters 5
           - npm run chaos -- disks --faults 1000
+          - npm run chaos -- accidents
           - npm run chaos -- sick
           - npm run chaos -- loops
           - npm run chaos -- definitions

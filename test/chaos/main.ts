@@ -4,6 +4,7 @@ import { parseArgs } from "node:util";
 import { RUN_SEED } from "../kit/seeds.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
 import { EXERCISED } from "../sim/writes/exercised.js";
+import { runAccidents } from "./accidents/run.js";
 import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { soakDefinitions } from "./definitions.js";
@@ -26,9 +27,10 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|sick|clients|year] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|year] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
- * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there.
+ * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
+ * `accidents` takes both too.
  */
 const TEXT = { type: "string" } as const;
 const { values, positionals } = parseArgs({
@@ -116,6 +118,12 @@ async function disks(): Promise<void> {
   process.stdout.write(`${disksReportText(report)}\n`);
   process.exitCode = isGoodDisks(report) ? 0 : 1;
 }
+async function accidents(): Promise<void> {
+  const peer = values.peers && `${values.peers}/etcd`;
+  const { table, wrong } = await runAccidents({ only: values.only?.split(","), peer, progress: common.progress });
+  process.stdout.write(`${[table, ...wrong].join("\n")}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
 async function sick(): Promise<void> {
   const sicknesses = values.only?.split(",").map((name) => {
     const sickness = SICKNESSES.find((known) => known === name);
@@ -158,6 +166,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   volumes,
   upgrade,
   disks,
+  accidents,
   sick,
   clients,
   year,

@@ -85,7 +85,7 @@ export function harmFile(path: string, harm: Harm, random: Random): string | und
   }
 }
 
-function overwrite(path: string, at: number, bytes: Buffer): void {
+export function overwrite(path: string, at: number, bytes: Buffer): void {
   const file = openSync(path, "r+");
   writeSync(file, bytes, 0, bytes.length, at);
   closeSync(file);

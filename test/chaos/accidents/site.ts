@@ -1,0 +1,171 @@
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePorts } from "../../kit/ports.js";
+import { until } from "../../kit/until.js";
+import { filesIn } from "../disks/files.js";
+
+export const MEGABYTE = 1024 * 1024;
+const CALL_MS_MAX = 3_000;
+const DISK_MEGABYTES = 600;
+
+/** A machine with one member of etcd or Trimast: both take the same flags, and serve the same JSON gateway. */
+export class Machine {
+  readonly name: string;
+  readonly disk: string;
+  readonly dataDir: string;
+  readonly clientUrl: string;
+  readonly peerUrl: string;
+  /** What its unit has besides the addresses. Later flags win. */
+  flags: readonly string[] = [];
+  readonly #program: readonly string[];
+  #child: ChildProcess | undefined;
+  #isMounted = false;
+
+  constructor(program: readonly string[], folder: string, name: string, ports: readonly number[]) {
+    this.#program = program;
+    this.name = name;
+    this.disk = join(folder, name);
+    this.dataDir = join(this.disk, "data");
+    [this.clientUrl = "", this.peerUrl = ""] = ports.map((port) => `http://127.0.0.1:${port}`);
+    mkdirSync(this.disk);
+  }
+
+  get isRunning(): boolean {
+    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
+  }
+  get log(): string {
+    return readFileSync(`${this.disk}.log`, "utf8");
+  }
+
+  start(): void {
+    if (this.isRunning) return;
+    const [program = "", ...args] = this.#program;
+    const place = ["--name", this.name, "--data-dir", this.dataDir];
+    const clients = ["--listen-client-urls", this.clientUrl, "--advertise-client-urls", this.clientUrl];
+    const peers = ["--listen-peer-urls", this.peerUrl, "--initial-advertise-peer-urls", this.peerUrl];
+    const log = openSync(`${this.disk}.log`, "a");
+    const env = { PATH: process.env["PATH"], HOME: process.env["HOME"] };
+    this.#child = spawn(program, [...args, ...place, ...clients, ...peers, ...this.flags], { env, stdio: ["ignore", log, log] });
+    closeSync(log);
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child?.kill(signal);
+  }
+  async stop(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
+    if (!this.isRunning) return;
+    this.signal(signal);
+    await once(this.#child as ChildProcess, "exit");
+  }
+
+  /** The kernel ends each write at this offset of its file, as it does at a page when the process is killed. */
+  cutWritesAt(bytes: number): void {
+    execFileSync("prlimit", ["--pid", String(this.#child?.pid), `--fsize=${bytes}`]);
+  }
+
+  mountDisk(): void {
+    execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_MEGABYTES}m`, "tmpfs", this.disk]);
+    this.#isMounted = true;
+  }
+  /** Without a number, all that the member does not use. */
+  leaveRoom(megabytes?: number): void {
+    const { blocks, bavail, bsize } = statfsSync(this.disk);
+    const size = megabytes === undefined ? DISK_MEGABYTES * MEGABYTE : (blocks - bavail) * bsize + megabytes * MEGABYTE;
+    execFileSync("mount", ["-o", `remount,size=${size}`, this.disk]);
+  }
+
+  files(pattern: RegExp): readonly string[] {
+    return filesIn(this.dataDir).flatMap((name) => (pattern.test(name) ? [join(this.dataDir, name)] : []));
+  }
+
+  /** Rejects unless the answer is a success. */
+  async call(path: string, body: object = {}) {
+    const request = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(CALL_MS_MAX) };
+    const response = await fetch(`${this.clientUrl}/v3/${path}`, request);
+    const text = await response.text();
+    if (!response.ok) throw new Error(text);
+    return JSON.parse(text);
+  }
+
+  async sentMegabytes(): Promise<number> {
+    const lines = (await (await fetch(`${this.clientUrl}/metrics`)).text()).split("\n");
+    const counters = lines.filter((line) => line.startsWith("etcd_network_peer_sent_bytes_total"));
+    return counters.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0) / MEGABYTE;
+  }
+
+  discard(): void {
+    this.signal("SIGKILL");
+    if (this.#isMounted) spawnSync("umount", ["--lazy", this.disk]);
+  }
+}
+
+export type Three = readonly [Machine, Machine, Machine];
+export const clusterFlag = (machines: readonly Machine[]): readonly string[] => [
+  "--initial-cluster",
+  machines.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(),
+];
+
+/** Three machines, and the writes that were acknowledged there. */
+export class Site {
+  readonly machines: Three;
+  readonly acknowledged: string[] = [];
+  readonly #folder = mkdtempSync(join(tmpdir(), "trimast-accident-"));
+  #writes = 0;
+
+  private constructor(program: readonly string[], ports: readonly number[]) {
+    const machine = (at: number) => new Machine(program, this.#folder, `m${at + 1}`, ports.slice(2 * at));
+    this.machines = [machine(0), machine(1), machine(2)];
+    for (const each of this.machines) each.flags = clusterFlag(this.machines);
+    process.on("exit", this.#discard);
+  }
+  static async create(program: readonly string[]): Promise<Site> {
+    return new Site(program, await freePorts(6));
+  }
+
+  async start(machines: readonly Machine[] = this.machines): Promise<void> {
+    for (const machine of machines) machine.start();
+    for (const machine of machines) await this.write(machine);
+  }
+  async stop(machines: readonly Machine[] = this.machines): Promise<void> {
+    await Promise.all(machines.map((machine) => machine.stop()));
+  }
+
+  /** Of a new key. Resolves with true if it is acknowledged. */
+  async tryWrite(machine: Machine, value: Buffer = Buffer.from("v")): Promise<boolean> {
+    const key = btoa(`k${++this.#writes}`);
+    const answer = await machine.call("kv/put", { key, value: value.toString("base64") }).catch(() => undefined);
+    if (answer !== undefined) this.acknowledged.push(key);
+    return answer !== undefined;
+  }
+  async write(machine: Machine, value?: Buffer): Promise<void> {
+    await until(`${machine.name} takes a write`, () => this.tryWrite(machine, value));
+  }
+
+  /** The acknowledged keys that a linearizable read there does not find. */
+  async missingAt(machine: Machine): Promise<readonly string[]> {
+    const all = { key: btoa("k"), range_end: btoa("l"), keys_only: true };
+    const { kvs = [] } = await until(`${machine.name} serves a read`, () => machine.call("kv/range", all));
+    return this.acknowledged.filter((key) => !kvs.some((kv: { key: string }) => kv.key === key));
+  }
+
+  leaderFirst(): Promise<Three> {
+    return until("a member leads", async () => {
+      const statuses = await Promise.all(this.machines.map((machine) => machine.call("maintenance/status")));
+      const at = statuses.findIndex(({ header, leader }) => header.member_id === leader);
+      return at >= 0 && ([...this.machines.slice(at), ...this.machines.slice(0, at)] as unknown as Three);
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.stop();
+    process.off("exit", this.#discard);
+    this.#discard();
+  }
+  readonly #discard = (): void => {
+    for (const machine of this.machines) machine.discard();
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+  };
+}
