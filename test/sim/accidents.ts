@@ -1,6 +1,7 @@
 import { MEMBER_LIMITS } from "../../src/store/etcd/member/index.js";
 import * as damage from "./damage.js";
 import { bringUp, demand, type Scene, shuffled, takeDown } from "./scene.js";
+import { pick } from "./weather.js";
 import { damagedStates, type Node } from "./world.js";
 
 /*
@@ -165,4 +166,28 @@ async function silentLoss(scene: Scene): Promise<void> {
   await bringUp(scene, holders);
 }
 
-export const ACCIDENTS = { tornFollower, tornEverywhere, logsNotMounted, copyRuns, unevenRoom, noRoomForRepair, spoilingDisk, silentLoss };
+/** The log that is cut may end with the demotion. */
+async function damageInDemotion(scene: Scene): Promise<void> {
+  const { stage, operator, random, leader, majority, minority } = scene;
+  if (leader.member?.versions.cluster !== 2) return;
+  const voters = [...majority, ...minority];
+  const victim = pick(random, voters);
+  const demotion = operator.demote(pick(random, voters));
+  await stage.sleep(random.below(15));
+  takeDown(scene, [victim]);
+  damage.cutLastBatch(victim, { random, isClean: false });
+  await bringUp(scene, [victim]);
+  await demotion;
+}
+
+export const ACCIDENTS = {
+  damageInDemotion,
+  tornFollower,
+  tornEverywhere,
+  logsNotMounted,
+  copyRuns,
+  unevenRoom,
+  noRoomForRepair,
+  spoilingDisk,
+  silentLoss,
+};

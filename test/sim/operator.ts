@@ -89,7 +89,7 @@ export class Operator {
     const demotes = shrinks && this.#stage.leader?.member?.versions?.cluster === 2 && this.#random.chance(1, 2);
     this.isChanging = true;
     if (learner !== undefined) await (this.#random.chance(1, 4) ? this.#remove(learner) : this.#promote(learner));
-    else if (demotes) await this.#demote(pick(this.#random, voters));
+    else if (demotes) await this.demote(pick(this.#random, voters));
     else if (shrinks) await this.#remove(pick(this.#random, voters));
     else if (this.#joiners < JOINERS_MAX) await this.#add();
     this.isChanging = false;
@@ -143,7 +143,7 @@ export class Operator {
     this.#stage.world.note(`${node.name} is promoted`);
   }
 
-  async #demote({ id, name }: Node): Promise<void> {
+  async demote({ id, name }: Node): Promise<void> {
     const memberOf = (api: Node["api"]) => this.#stage.nodes.find((node) => node.api === api)?.member as NonNullable<Node["member"]>;
     await this.#insist(
       (members) => members.get(id)?.isLearner === true,

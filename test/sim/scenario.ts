@@ -37,6 +37,7 @@ const FAULTS_UNTIL_MS = 6_000;
 const SETTLE_MS_MAX = 40_000;
 /** Several election timeouts. */
 const FAILOVER_MS_MAX = 10_000;
+const ACCIDENT_MS_MAX = 120_000;
 const RUN_DOWN_MS = 8_000;
 /** One seed in so many begins on the last release. */
 const MIXED_EVERY = 5;
@@ -261,6 +262,8 @@ class Scenario {
     world.note(`accident: ${name}`);
     this.nemesis.counts.set(name, 1);
     const roles = { leader, follower, majority: [leader, follower, ...others], minority };
+    const limit = world.schedule.after(ACCIDENT_MS_MAX, () => world.fail(new Violation(`${name} does not end: ${this.#states()}`)));
     await accident({ stage, world, operator, clients, random, ...roles, withLogDisk: this.#withLogDisk, demandService });
+    limit.cancel();
   }
 }

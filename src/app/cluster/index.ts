@@ -182,6 +182,7 @@ export {
 } from "./spec.js";
 export { FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {
+  hasLogDisk,
   hasLostData,
   holdsMemberData,
   isRemovedMaster,

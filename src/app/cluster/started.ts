@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { replaceFile, syncDirectory } from "./durable-file.js";
 import { DIRECTORY_MODE } from "./limits.js";
@@ -52,6 +52,10 @@ export const holdsMemberData = (memberDirectory: string): boolean =>
   ["wal", "backend"]
     .map((name) => join(memberDirectory, name))
     .some((path) => statSync(path, { throwIfNoEntry: false }) !== undefined && readdirSync(path).length > 0);
+
+/** With --wal-dir a member's directory has a link to the log. */
+export const hasLogDisk = (memberDirectory: string): boolean =>
+  lstatSync(join(memberDirectory, "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
 /** A master that is about to join has an identity and no data yet. */
 function isBlank(memberDirectory: string): boolean {

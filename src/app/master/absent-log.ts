@@ -1,16 +1,10 @@
-import { lstatSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AbsentLog, timesOf } from "../../store/etcd/member/index.js";
-import { WAL_DIRECTORY } from "./identity-file.js";
+import { hasLogDisk } from "../cluster/index.js";
 import { askPeers } from "./peer-answers.js";
 import type { StartContext } from "./start-context.js";
 
 const ASK_AGAIN_MS = 200;
-
-/** With --wal-dir the data directory has a link to the log. */
-export const hasLogDisk = (dataDir: string): boolean =>
-  lstatSync(join(dataDir, WAL_DIRECTORY), { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
 /**
  * Whether a start may begin a new log in place of an absent one. Not on another disk: if that is merely not mounted, the mount would hide the

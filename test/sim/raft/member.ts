@@ -131,6 +131,7 @@ export class SimMember {
     const last = Math.max(disk.checkpoint.index, (disk.entries.at(-1)?.index ?? 0) - count);
     disk.entries = disk.entries.filter((e) => e.index <= last);
     disk.hardState = { ...disk.hardState, commit: index(Math.min(disk.hardState.commit, last)) };
+    this.applied = disk.checkpoint.index;
     disk.floor = raiseFloor(disk.floor, { term: disk.hardState.term, index: UNKNOWN_INDEX, isProven: count > 0 });
   }
 

@@ -55,7 +55,7 @@ const BROKEN: Readonly<Record<Bug, { readonly seed: number; readonly breaks: Reg
   readJoinsSentRound: { seed: 6, breaks: /stale read/ },
   readBeforeOwnCommit: { seed: 2, breaks: /stale read/ },
   commitByOldTerm: { seed: 88, breaks: /lacks committed entry|commits entry/ },
-  lossesUnlimited: { seed: 1, breaks: /lacks committed entry/ },
+  lossesUnlimited: { seed: 24, breaks: /lacks committed entry/ },
   voteForAnyLog: { seed: 9, breaks: /lacks committed entry/ },
 };
 

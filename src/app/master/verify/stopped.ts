@@ -12,6 +12,7 @@ import { openWal, WalCorrupt, WalTooNew } from "../../../store/wal/index.js";
 import {
   type ClusterSpec,
   DEFAULT_STORE,
+  hasLogDisk,
   IDENTITY_FILE,
   isSpread,
   type MasterSpec,
@@ -20,7 +21,6 @@ import {
   rejoinCommand,
   StartRefused,
 } from "../../cluster/index.js";
-import { hasLogDisk } from "../absent-log.js";
 import { clusterIdOf, memberIdOf } from "../index.js";
 import { type Finding, unknown, unreadable, unsound } from "./checks.js";
 import type { Replica } from "./compare.js";
