@@ -1,5 +1,5 @@
 // A start never founds a cluster by accident, and the command that a refusal names works.
-import { cpSync, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { open } from "../../src/app/master/kv.js";
@@ -238,7 +238,7 @@ const etcdFlags = (n: number, dataDir: string): readonly string[] => [
 ];
 
 describe(FORCE, () => {
-  test("is refused while a majority answers, and acts once; that of `trimast etcd` asks the stored members, and acts again", async () => {
+  test("is refused while a majority answers, and acts once; that of `trimast etcd` asks the stored members", async () => {
     await startThree();
     await lan.stop(1);
     cpSync(at.path("h1/m1"), at.path("e1"), { recursive: true });
@@ -270,19 +270,37 @@ describe(FORCE, () => {
     expect(existsSync(at.path("h1/m1/forced"))).toBe(false);
   });
 
-  test("on a master that was cut off does not end the majority, or bar it", async () => {
+  test("stops running masters that had lost their quorum, also for later starts, until an operator overrules that on one", async () => {
     await startThree();
     await lan.kill(1);
     await lan.put(2, "majority");
     const others = [2, 3].map((n) => lan.service(n));
     for (const { child } of others) child.kill("SIGSTOP");
-    lan.start(1, "three.yaml", FORCE);
+    const forced = lan.start(1, "three.yaml", FORCE);
     await lan.put(1, "alone");
+    expect(forced.output()).toMatch(/writes that reached m\d, m\d and are missing on m1 are lost/);
     for (const { child } of others) child.kill("SIGCONT");
-    for (const { output } of others) await until("it reports the split", () => output().includes("the cluster may be split"));
-    await lan.put(2, "goes on");
+    for (const other of others) expect(await lan.refusal(other)).toContain("m1 went on without");
     await lan.close();
-    for (const n of [2, 3]) lan.start(n, "three.yaml");
+    const refusal = await lan.refusal(lan.start(2, "three.yaml"));
+    writeFileSync(at.path("h2/m2", /touch .*(overruled-\w+)/.exec(refusal)?.[1] ?? ""), "");
+    const sides = [1, 2].map((n) => lan.start(n, "three.yaml"));
+    for (const { output } of sides) await until("it reports the split", () => output().includes("the cluster may be split"));
+    lan.start(3, "three.yaml");
+    await lan.put(2, "goes on");
     expect(await lan.keys(3), LOST).toEqual(["goes on", "kept", "majority"]);
+  });
+
+  test("is not refused if all answer and none can be elected", async () => {
+    await startThree();
+    await lan.close();
+    for (const wal of ["h2/m2/wal", "h3/m3/wal"])
+      for (const name of readdirSync(at.path(wal)).filter((one) => one.endsWith(".wal"))) truncateSync(at.path(wal, name), 10);
+    const all = [1, 2, 3].map((n) => lan.start(n, "three.yaml"));
+    await until("none can be elected", () => all[0]?.output().includes("all members answer, but"));
+    await lan.stop(1);
+    lan.start(1, "three.yaml", FORCE);
+    expect(await lan.keys(1), LOST).toEqual(["kept"]);
+    for (const other of all.slice(1)) expect(await lan.refusal(other)).toContain("m1 went on without");
   });
 });

@@ -4,20 +4,26 @@ import { existsSync, mkdirSync, readFileSync, rmSync, watch, writeFileSync } fro
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { VERSION } from "../../src/app/cluster/version.js";
+import { has } from "../kit/etcd.js";
 import { Fleet, joinLines } from "../kit/fleet.js";
 import { missingForMachines } from "../kit/machines.js";
+import { missingUnless } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
 
+const FRONT = "10.78.0.100";
 const LOST = violation("the keys differ from the acknowledged writes");
 
-describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => {
+describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]), "perl")))("machines of init and join", () => {
   let fleet: Fleet;
   let lines: readonly (readonly string[])[] = [];
   const put = (on: string, key: string) => until(`${on} takes ${key}`, () => fleet.trimast(on, "kv", "put", key, "1"));
   const keysOn = async (on: string) =>
     (await until(`${on} is read`, () => fleet.trimast(on, "kv", "get", "k/", "--prefix", "--keys-only"))).split("\n").filter(Boolean);
+  /** The last master of the cluster that d replaces. */
+  let old = "";
+  const hasFront = async (on: string) => (await fleet.run(on, ["ip", "address"])).includes(`${FRONT}/`);
   const line = (at: number): readonly string[] => lines[at] ?? [];
   const refusedJoin = (name: string, args: readonly string[], as = name) => fleet.refusal(name, ...args, ...fleet.setupFlags(as));
 
@@ -38,7 +44,7 @@ describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => 
     writeFileSync(config, settings("audit.yaml"));
     expect(await fleet.refusal("a", "init", "--config", config, ...fleet.setupFlags("a"))).toContain("has relative paths");
     writeFileSync(config, settings(policy));
-    lines = await fleet.init("a", "--config", config);
+    lines = await fleet.init("a", "--config", config, "--front", FRONT);
     expect(lines.map(([, address]) => address)).toEqual(["10.78.0.1", "10.78.0.1"]);
     await put("a", "k/1");
     expect(await fleet.trimast("a", "init", "--no-service")).toContain("is a master already");
@@ -154,6 +160,7 @@ describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => 
     expect(await fleet.refusal(last, "remove", last)).toContain("the only master");
     await fleet.trimast(last, "snapshot", "save", "last.db");
     await put(last, "k/4");
+    old = last;
   });
 
   test("a new machine goes on from a backup, once the old cluster is silent", async () => {
@@ -164,5 +171,43 @@ describe.skipIf(lacks(missingForMachines()))("machines of init and join", () => 
     expect(await fleet.trimast("d", ...recover)).toMatch(/all writes after revision \d+ are lost/);
     fleet.powerOn("d");
     expect(await keysOn("d"), LOST).toEqual(["k/1", "k/2", "k/3"]);
+  });
+
+  test("a second recovery goes above the first one's revisions, and still stops an old master that knows neither", async () => {
+    const revision = async () => Number(/"revision": ?"?(\d+)/.exec(await fleet.trimast("d", "kv", "put", "r", "1", "-o", "json"))?.[1]);
+    const before = await revision();
+    await fleet.stop("d");
+    expect(await fleet.refusal("d", "recover", "--bump-revision", "0")).toContain("TE0002");
+    const text = await fleet.trimast("d", "recover", "--from", "last.db", "--yes", "--bump-revision", "5000");
+    expect(text).toMatch(/is unknown[\s\S]*cannot be stopped/);
+    fleet.powerOn("d");
+    expect(await until("d takes a write", revision), violation("a revision is used twice")).toBeGreaterThan(before + 5000);
+    fleet.powerOn(old);
+    await until("the old master stays down", () => fleet.staysDown(old));
+    expect(fleet.log(old)).toContain(`TE0120 the cluster was recovered without ${old}, and goes on at d`);
+    await until("only d has the front", async () => (await hasFront("d")) && !(await hasFront(old)));
+  });
+
+  test("a drill stops nothing, also after an outage, and leaves the front alone until the old master is removed", async () => {
+    const status = async (on: string) => (await fleet.exec(on, fleet.command("status"))).text;
+    const route = (verb: string) => fleet.run("a", ["ip", "route", verb, "unreachable", "10.78.0.4"]);
+    await fleet.trimast("d", "snapshot", "save", "drill.db");
+    await route("add");
+    expect(await fleet.trimast("a", "recover", "--from", "drill.db", "--yes", ...fleet.setupFlags("a"))).toContain(
+      `d (10.78.0.4), ${old} (`,
+    );
+    await route("del");
+    fleet.powerOn("a");
+    await until("the drill reports d", async () => (await status("a")).includes("trimast remove 10.78.0.4"));
+    await fleet.stop("d", "SIGKILL");
+    fleet.powerOn("d");
+    await until("d reports the drill", async () => (await status("d")).includes("a second cluster, made of this one, runs at a"));
+    await put("d", "k/5");
+    await until("d has the front", () => hasFront("d"));
+    expect(fleet.log("a", Number.POSITIVE_INFINITY).split("the cluster may be split").at(-1)).not.toContain("front address added");
+    expect(await hasFront("a")).toBe(false);
+    await fleet.stop("d");
+    expect(await fleet.trimast("a", "remove", "d")).toContain("no longer told");
+    await until("a has the front", () => hasFront("a"));
   });
 });

@@ -217,8 +217,8 @@ export const ERRORS = {
   TE0401: row(
     EXIT.quorumLost,
     "no quorum",
-    "Fewer than a majority of the masters run and reach each other. Writes and linearizable reads wait; nothing acknowledged is lost. They continue as soon as a majority is back. If it never comes back: trimast master --force-new-cluster.",
-    "trimast start --all",
+    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the silent masters first. If they are lost for good, or all answer and none can be elected, restore a backup or go on with the master that has the newest log, which loses the writes that it lacks. On machines of init and join that is trimast recover. Otherwise start it once with --force-new-cluster: trimast master --name NAME (after trimast down, in a cluster of up), or trimast etcd.",
+    "trimast start --all; across machines, start each master's service",
   ),
   TE0402: row(
     EXIT.notReady,

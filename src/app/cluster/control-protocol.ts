@@ -13,6 +13,9 @@ export interface MasterStatus {
   /** Name of the leader; "" when none is known. */
   readonly leader: string;
   readonly raftIndex: number;
+  /** Term of the entry at `raftIndex`. This and `rivals` are missing before 0.5.0. */
+  readonly lastTerm?: number;
+  readonly rivals?: readonly RivalStatus[];
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly revision: number;
@@ -51,6 +54,14 @@ export interface MasterStatus {
   readonly backups?: BackupStatus;
   /** Missing without `spec.holdFront`. */
   readonly front?: FrontStatus;
+}
+
+/** A master of a second cluster: one that force or `recover` made of this one, or the one that this one was made of. */
+export interface RivalStatus {
+  readonly kind: "successor" | "predecessor";
+  readonly at: string;
+  /** Present if it counts until this address joins or is removed. */
+  readonly address?: string;
 }
 
 export interface FrontStatus {

@@ -57,6 +57,7 @@ export {
   type OwnFaults,
   type PeerFaultView,
   type ProbeAnswer,
+  type RivalStatus,
   SERVE,
   type ServiceCommand,
   type StartOthersAnswer,
@@ -87,6 +88,8 @@ export {
   type MasterSettings,
   machineFilePath,
   type NodeSettings,
+  type OldMaster,
+  type RecoveryFacts,
   readMachineFile,
   writeMachineFile,
 } from "./machine-file.js";

@@ -30,6 +30,20 @@ export type MachinePhase =
    *  old cluster's id. */
   | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
 
+/** An address at which a master of a replaced cluster may return. */
+export interface OldMaster {
+  readonly name: string;
+  readonly peerUrl: string;
+  /** It has answered that its cluster goes on in spite of the recovery. */
+  readonly goesOn?: boolean;
+}
+export interface RecoveryFacts {
+  readonly beganWallMs: number;
+  /** Ids of the replaced clusters, as far as they are known, newest first. */
+  readonly ancestors: readonly string[];
+  readonly oldMasters: readonly OldMaster[];
+}
+
 /** machine.json: what `init`, `join` or `recover` made of this machine, and all that `serve` needs to run it. */
 export interface MachineFile {
   readonly formatVersion: typeof MACHINE_FORMAT;
@@ -45,6 +59,10 @@ export interface MachineFile {
   readonly settings?: MasterSettings;
   /** The token of the last join. The random claim lets this machine, and no other, use it again. */
   readonly token?: { readonly id: string; readonly claim: string };
+  /** From the start of `recover` until the new cluster has stored them. */
+  readonly recovery?: RecoveryFacts;
+  /** The highest revision that `recover` has seen or given here. The next one goes above it, even if the data is lost by then. */
+  readonly knownRevision?: number;
 }
 export const MACHINE_FORMAT = 1;
 

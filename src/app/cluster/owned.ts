@@ -37,7 +37,7 @@ const IMAGES: OwnedFolder = {
 
 /** What a restore writes before it moves it into place, and what `rejoin` sets aside. */
 const MEMBER_DATA: OwnedFolder = {
-  files: /^(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?$/,
+  files: /^(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?$|^(replaced|overruled)-[0-9a-f]+(\.\d+\.tmp)?$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
@@ -46,7 +46,8 @@ const MEMBER_DATA: OwnedFolder = {
 
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
-  files: /^(LOCK|control\.sock|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring)(\.\d+\.tmp)?)$/,
+  files:
+    /^(LOCK|control\.sock|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],

@@ -38,6 +38,8 @@ export interface HolderOptions {
   readonly electionMs: number;
   /** The API has a socket at the address. */
   readonly isListening: () => boolean;
+  /** Another cluster with the same front may have the address. */
+  readonly isContested: () => boolean;
 }
 
 /** One master's part in holding the front's address. */
@@ -119,7 +121,7 @@ export class FrontHolder {
     const isHealthy = read !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
     return {
       id: hexId(member.id),
-      isFit: this.#phase === "serving" && isHealthy && !member.isLearner,
+      isFit: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.isContested(),
       isLeader: member.isLeader,
       lease: read === "unreadable" ? undefined : read,
       fullInTerm: this.#fullInTerm(),

@@ -8,6 +8,17 @@ export { joinKubeconfigPath, keepNode, nodeArguments, nodeRoot } from "./node-ch
 export { freeName, isNameBound } from "./node-names.js";
 export { recordProcess, serviceProcesses, stopService } from "./processes.js";
 export { askForMembers, refuseRecovery } from "./recovery.js";
+export {
+  asOldMasters,
+  changeRecovery,
+  forgetOldMaster,
+  inheritRecoveries,
+  parseRecovery,
+  RECOVERY_KEY,
+  type RecoveryRecord,
+  readRecovery,
+  withoutMembers,
+} from "./recovery-record.js";
 export { hostOf, type ListedMaster, listedIn, masterAt, settingsOf, settingsPath, specOf, withSettingsFile } from "./settings.js";
 export { hasSystemd, installUnit, removeUnit, UNIT, UNIT_PATH, unitOf } from "./systemd.js";
 export { type JoinToken, masterProof, parseJoinToken, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";

@@ -30,3 +30,9 @@ export const SERVICE_STOP_MS_MAX = 30_000;
 
 /** Keys of removed machines that are remembered for one name. */
 export const REVOKED_KEYS_MAX = 64;
+
+/** What a recovered cluster remembers of those before it; the oldest entries are dropped. */
+export const ANCESTORS_MAX = 16;
+export const OLD_MASTERS_MAX = 32;
+/** All masters may change that record at the same time. */
+export const RECORD_TRIES_MAX = MASTERS_MAX + 1;

@@ -1,6 +1,9 @@
 import type { MasterStatus } from "../cluster/index.js";
 
-type Answer = Pick<MasterStatus, "name" | "role" | "leader" | "raftIndex" | "members" | "sickness" | "repairing" | "outOfService">;
+type Answer = Pick<
+  MasterStatus,
+  "name" | "role" | "leader" | "raftIndex" | "lastTerm" | "members" | "sickness" | "repairing" | "outOfService"
+>;
 
 /** Asks at these client addresses, then at those that only the answers name. */
 export async function askForMembers(
@@ -23,8 +26,17 @@ export interface Survivors {
   readonly answers: readonly Answer[];
 }
 
-/** A member whose data is in doubt helps no majority, and is no better place to recover. */
+/** A member whose data is in doubt helps no majority. */
 const isWhole = ({ repairing, outOfService }: Answer): boolean => repairing === undefined && outOfService === undefined;
+
+/** A log that lost its end is still right as far as it goes, and may go further than a whole one. */
+const hasUsableLog = ({ repairing, outOfService }: Answer): boolean => repairing !== "state" && outOfService === undefined;
+
+/** Raft's order: a deposed leader may have a long tail that was never committed. Releases before 0.5.0 report only the index. */
+function newestFirst(answers: readonly Answer[]): readonly Answer[] {
+  const hasTerms = answers.every(({ lastTerm }) => lastTerm !== undefined);
+  return answers.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
+}
 
 /** Why a recovery would do harm; undefined if nothing that answers speaks against it. */
 export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { readonly why: string; readonly fix: string } | undefined {
@@ -42,10 +54,14 @@ export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { rea
   }
   if (!usesOwnData) return undefined;
   if (isMajority([...names, name]) && !answers.some((one) => one.name === name))
-    return { why: `${name} and ${names.join(", ")} are a majority`, fix: "systemctl start trimast" };
+    return {
+      why: `${name} and ${names.join(", ")} are a majority`,
+      fix: `systemctl start trimast; if ${name} cannot start, recover on ${names[0]}`,
+    };
   const own = answers.find((one) => one.name === name);
-  const [best] = whole.toSorted((a, b) => b.raftIndex - a.raftIndex);
-  if (best === undefined || best.name === name || (own !== undefined && isWhole(own) && own.raftIndex >= best.raftIndex)) return undefined;
+  // Of equal logs, the master's own stays first.
+  const [best] = newestFirst([...(own === undefined ? [] : [own]), ...answers].filter(hasUsableLog));
+  if (best === undefined || best.name === name) return undefined;
   return own === undefined
     ? {
         why: `${best.name} runs, and may have more of the log than ${name}`,

@@ -11,6 +11,7 @@ import {
   type MasterStatus,
   type PeerFaultView,
   type ProbeAnswer,
+  type RivalStatus,
   type ServiceCommand,
   type StartOthersAnswer,
   type StartOthersRequest,
@@ -28,6 +29,7 @@ export interface WatchedMember {
   readonly member: StoreMember;
   readonly faults: MasterFaults;
   readonly links: LinkWatch;
+  readonly guard?: { readonly rivals: readonly RivalStatus[] };
   readonly metrics: Pick<Metrics, "syncMs">;
   readonly service?: ServiceCommand | undefined;
   readonly backups?: { readonly status: BackupStatus } | undefined;
@@ -78,6 +80,7 @@ export function statusOf({
   member,
   name,
   isWaiting,
+  guard,
   faults,
   links,
   metrics,
@@ -98,6 +101,7 @@ export function statusOf({
     term: status.term,
     leader: nameOf(member, status.leader),
     raftIndex: member.raft.status().lastIndex,
+    ...filled({ lastTerm: member.raft.termAt(member.raft.status().lastIndex), rivals: guard?.rivals }),
     commitIndex: member.raft.status().commit,
     appliedIndex: member.state.appliedIndex,
     revision: member.mvcc.revision(),

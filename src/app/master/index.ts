@@ -13,5 +13,13 @@ export { type Rejoined, type RejoinOptions, rejoinMember } from "./rejoin.js";
 export { type ServeRemote, serveRemote } from "./remote-api.js";
 export { becomeMember, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "./replacement.js";
 export { type Replayed, type ReplayOptions, replayRecording } from "./replay.js";
-export { type BackupFacts, describeBackup, holdsKubernetes, type RestoreOptions, restoreBackup } from "./restore.js";
+export {
+  type BackupFacts,
+  type BackupOrigin,
+  describeBackup,
+  holdsKubernetes,
+  type RestoreOptions,
+  readOrigin,
+  restoreBackup,
+} from "./restore.js";
 export { StoreAway } from "./store-wait.js";

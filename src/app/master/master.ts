@@ -52,6 +52,7 @@ import { keepBackups } from "./own-backups.js";
 import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./publish.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
+import { STANDING_PATH } from "./standing.js";
 import { rejoinFix } from "./start-context.js";
 import { StartGuard } from "./start-guard.js";
 
@@ -175,15 +176,14 @@ function createFrontHolder(
 async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise<RunningMaster> {
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   // A joining member knows only the others' peer addresses (--initial-cluster), and asks them for its own id.
-  const asked: { memberList?: (request: Bytes) => Promise<Bytes> } = {};
+  const peerCalls = new Map<string, (request: Bytes) => Promise<Bytes>>();
   const log = options.log.with({ member: spec.name });
   const security = await securityOf(options.cluster, spec, {
     dataDir: options.dataDir,
     clusterDir: options.clusterDir ?? options.dataDir,
     log,
   });
-  const calls = (path: string, request: Bytes): Promise<Bytes> | undefined =>
-    path === MEMBER_LIST_PATH ? asked.memberList?.(request) : undefined;
+  const calls = (path: string, request: Bytes): Promise<Bytes> | undefined => peerCalls.get(path)?.(request);
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
   const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
@@ -194,18 +194,19 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   const metrics = new Metrics();
   const member = await openMember(options, { host, config, guard, metrics });
   await guard.opened(member);
+  peerCalls.set(STANDING_PATH, (request) => guard.answerStanding(request));
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
   const api = new MasterApi(member);
   const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = keepBackups(options, { member, api, metrics, host });
-  const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs });
+  const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested: () => guard.isContested });
   const { faults, service } = options;
-  const watched = { name: spec.name, member, metrics, backups, front, faults, links: new LinkWatch(member), service };
+  const watched = { name: spec.name, member, guard, metrics, backups, front, faults, links: new LinkWatch(member), service };
   options.opened?.(watched);
   const admin = adminMethods(member, api, { status: () => statusOf(watched), restart: service && options.restart, backups });
   const serving = clientServing(spec, { member, api, metrics, faults, admin });
   const memberList = serving.methods.find((m) => m.path === MEMBER_LIST_PATH);
-  if (memberList?.kind === "unary") asked.memberList = async (request) => memberList.handle(AS_ROOT, request);
+  if (memberList?.kind === "unary") peerCalls.set(MEMBER_LIST_PATH, async (request) => memberList.handle(AS_ROOT, request));
   await guard.admit(member);
   const published = publishWhenPossible(member, spec);
   // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.

@@ -121,6 +121,10 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
   }
 }
 
+/** The revision that a store with this pair has at least. */
+export const revisionOf = ({ key, value }: Extract<BackupRecord, { kind: "pair" }>): number =>
+  key === META_COMPACT ? Number(Buffer.from(value).readBigUInt64BE(0)) : (recordRevision(key)?.main ?? 0);
+
 interface Filled {
   readonly at: { readonly index: Index; readonly term: Term };
   readonly pairs: number;
@@ -138,11 +142,8 @@ async function fill({ bumpRevision }: NewMember, { records }: MemberSource, repl
     }
     // Alarms name members that are no more; the compaction mark is written once the revision is known.
     if (record.kind !== "pair" || record.key.startsWith(META_ALARM)) continue;
-    revision = Math.max(revision, recordRevision(record.key)?.main ?? 0);
-    if (record.key === META_COMPACT) {
-      revision = Math.max(revision, Number(Buffer.from(record.value).readBigUInt64BE(0)));
-      if (bumpRevision > 0) continue;
-    }
+    revision = Math.max(revision, revisionOf(record));
+    if (record.key === META_COMPACT && bumpRevision > 0) continue;
     pairs++;
     batch.push([record.key, copyBytes(record.value)]);
     if (batch.length >= BATCH_PAIRS) {

@@ -1,24 +1,29 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { hexId } from "../../lib/base/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
-import { JOIN_AGAIN, StartRefused } from "../cluster/index.js";
-import { isSuccessor } from "./ids.js";
+import { StartRefused } from "../cluster/index.js";
 import { askForQuorum, askPeers, hasMajorityWithout, hasStarted, listsMember, namesOf, type PeerAnswer } from "./peer-answers.js";
 import { denialsIn, votersOf } from "./removal.js";
 import { rejoinFix, type StartContext } from "./start-context.js";
+import type { Succession } from "./succession.js";
 
 /** How long silent peers may delay a start. Later checks wait longer. */
 const FIRST_ANSWER_MS_MAX = 2_000;
 const CHECK_EVERY_MS = 2_000;
+/** A forced peer states its incarnation in the answer to the next dial. */
+const HELLO_MS_MAX = 2_000;
+const HELLO_POLL_MS = 50;
 
 /** Finds out why voters have no link to this member: they may belong to another cluster now, or have gone on without it. */
 export class PeerWatch {
   readonly #start: StartContext;
   readonly #member: StoreMember;
+  readonly #succession: Succession;
   /** Addresses and cluster ids that the log has reported already. */
   readonly #reported = new Set<string>();
 
-  constructor(start: StartContext, member: StoreMember) {
+  constructor(start: StartContext, member: StoreMember, succession: Succession) {
+    this.#succession = succession;
     this.#start = start;
     this.#member = member;
   }
@@ -26,7 +31,7 @@ export class PeerWatch {
   /** Before clients are served. Rejects with StartRefused. */
   async checkAtStart(): Promise<void> {
     const answers = await this.#askUnlinked(FIRST_ANSWER_MS_MAX);
-    this.#refuseReplaced(answers);
+    await this.#refuseReplaced(answers);
     await Promise.all([this.#refuseOtherCluster(answers), this.#refuseLeftBehind(answers)]);
   }
 
@@ -36,23 +41,18 @@ export class PeerWatch {
       await sleep(CHECK_EVERY_MS, undefined, { ref: false });
       if (this.#member.stopped) return;
       const answers = await this.#askUnlinked();
-      // A cluster that has worked all along is not ended by a recovery on a machine that was merely cut off.
-      if (this.#member.leaderless) this.#refuseReplaced(answers);
+      await this.#refuseReplaced(answers);
       await this.#refuseOtherCluster(answers);
     }
   }
 
-  /** Masters that return after a recovery may be a majority, and must not go on as a second cluster. */
-  #refuseReplaced(answers: readonly PeerAnswer[]): void {
-    const { identity, spec } = this.#start;
-    const successors = answers.filter((answer) => isSuccessor(answer.clusterId, identity.clusterId));
-    if (successors.length === 0) return;
-    const names = namesOf(successors);
-    throw new StartRefused({
-      reason: "otherCluster",
-      what: `the cluster was recovered without ${spec.name}, and goes on at ${names}. This data is from before; it is kept`,
-      fix: `${JOIN_AGAIN}. If the recovery was a mistake, stop ${names} and start this master again`,
-    });
+  /** Masters that return after a force or a recovery may be a majority, and must not go on as a second cluster. */
+  async #refuseReplaced(answers: readonly PeerAnswer[]): Promise<void> {
+    const { identity } = this.#start;
+    const strangers = answers.filter((answer) => answer.clusterId !== identity.clusterId || !listsMember(answer, identity.id));
+    this.#succession.pollForce();
+    await Promise.all(strangers.map((answer) => this.#succession.meet(answer)));
+    await this.#succession.settled();
   }
 
   #askUnlinked(timeoutMs?: number): Promise<readonly PeerAnswer[]> {
@@ -103,7 +103,7 @@ export class PeerWatch {
     log.error("a peer belongs to another cluster", { peer: answer.peer.name, url: answer.url, ...clusters, fix });
   }
 
-  /** Masters that return after another one was forced must not go on as a second cluster. This holds only while that one runs. */
+  /** A peer that was forced under an earlier release states no incarnation. It refuses a start only while it runs. */
   async #refuseLeftBehind(answers: readonly PeerAnswer[]): Promise<void> {
     const { identity, security, spec } = this.#start;
     const denials = denialsIn(answers, this.#start);
@@ -111,6 +111,8 @@ export class PeerWatch {
     if (denials.length === 0 || !hasMajorityWithout(votersOf(this.#member).length, denials.length)) return;
     const current = (await askForQuorum(denials, security.peer)).filter((answer) => !listsMember(answer, identity.id));
     if (current.length === 0) return;
+    for (const endMs = performance.now() + HELLO_MS_MAX; performance.now() < endMs; await sleep(HELLO_POLL_MS))
+      if (this.#succession.pollForce()) return this.#succession.settled();
     throw new StartRefused({
       reason: "otherCluster",
       what: `${namesOf(current)} went on without ${spec.name}: it was removed, or --force-new-cluster was used there`,

@@ -5,6 +5,7 @@ import type { StoreMember } from "../../store/etcd/member/index.js";
 import { REMOVED_FILE, readStartRecord, replaceFile, writeStartRecord } from "../cluster/index.js";
 import { askPeers, hasMajorityWithout, listsMember, type PeerAnswer } from "./peer-answers.js";
 import { rejoinFix, type StartContext, type StartPlace } from "./start-context.js";
+import type { Succession } from "./succession.js";
 
 /** A data directory whose member is none any more. */
 export class MemberRemoved extends Error {
@@ -36,15 +37,17 @@ export const denialsIn = (answers: readonly PeerAnswer[], { identity }: StartCon
 /**
  * Resolves when a member that was told of its removal should stop. The report may come from one peer that was started with
  * --force-new-cluster while the others kept their majority. So the removal is permanent only if the member's own log has it, or so many
- * voters confirm it that the rest is no majority.
+ * voters confirm it that the rest is no majority. What follows from a force is for `succession` to decide.
  */
-export async function awaitRemoval(start: StartContext, member: StoreMember): Promise<void> {
+export async function awaitRemoval(start: StartContext, member: StoreMember, succession: Succession): Promise<void> {
   const { log, spec } = start;
   let isReported = false;
   for (let leaderless = 0; leaderless < LEADERLESS_CHECKS_MAX; await sleep(CHECK_EVERY_MS, undefined, { ref: false })) {
+    const isForced = succession.pollForce();
     const isConfirmed = await isRemovalConfirmed(start, member);
     if (member.stopped) return;
     if (isConfirmed) return markRemoved(start.dataDir);
+    if (isForced) continue;
     leaderless = member.status.leader === 0n ? leaderless + 1 : 0;
     if (leaderless > 0 || isReported) continue;
     isReported = true;

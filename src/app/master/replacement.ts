@@ -115,12 +115,17 @@ export interface Recovered extends Restored {
 
 /** Makes the master the only member of a new cluster with the backup's data. An interrupted call can be repeated. `replaces`: the
  *  old cluster's id, if this machine knows it. */
-export function recoverMember({ dataDir, cluster, master, log }: StoppedMaster, backup: string, replaces = "0"): Promise<Recovered> {
+export function recoverMember(
+  { dataDir, cluster, master, log }: StoppedMaster,
+  backup: string,
+  replaces = "0",
+  bumpRevision: number = CLUSTER_LIMITS.KUBERNETES_BUMP,
+): Promise<Recovered> {
   const directory = masterDirectory(dataDir, master.name);
   const restoreAndMove = async (staged: string): Promise<Recovered> => {
     const alone = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
     const newId = successorClusterId(clusterId(BigInt(`0x${replaces}`)));
-    const restored = await restoreBackup({ ...alone, file: backup, bumpRevision: CLUSTER_LIMITS.KUBERNETES_BUMP, clusterId: newId });
+    const restored = await restoreBackup({ ...alone, file: backup, bumpRevision, clusterId: newId });
     const aside = setAside(directory);
     // The log moves last: a directory with a log counts as a member's.
     for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));

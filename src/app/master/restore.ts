@@ -1,8 +1,10 @@
 import { hexId, latin1 } from "../../lib/base/index.js";
 import { KeyValue } from "../../lib/wire/gen/etcd-kv.js";
+import type { Member } from "../../store/etcd/api/index.js";
 import { recordRevision } from "../../store/mvcc/index.js";
+import { parseRecovery, RECOVERY_KEY, type RecoveryRecord } from "../machine/index.js";
 import { readBackup, verifyBackup } from "./backup-file.js";
-import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
+import { type NewMember, type Restored, revisionOf, stageMember, whileMarked } from "./new-member.js";
 
 export interface RestoreOptions extends NewMember {
   readonly file: string;
@@ -26,6 +28,29 @@ export async function holdsKubernetes(file: string): Promise<boolean> {
     if (latin1(KeyValue.from(record.value).key).startsWith(KUBERNETES_PREFIX)) return true;
   }
   return false;
+}
+
+/** What a backup knows of the cluster that it was taken from. */
+export interface BackupOrigin {
+  /** The store's, which a raise puts beyond that of the last write. */
+  readonly revision: number;
+  readonly members: readonly Member[];
+  readonly recovery: RecoveryRecord | undefined;
+}
+
+export async function readOrigin(file: string): Promise<BackupOrigin> {
+  await verifyBackup(file);
+  let revision = 1;
+  let members: readonly Member[] = [];
+  let recovery: RecoveryRecord | undefined;
+  for await (const record of readBackup(file)) {
+    if (record.kind === "checkpoint") members = record.checkpoint.members();
+    if (record.kind !== "pair") continue;
+    revision = Math.max(revision, revisionOf(record));
+    const pair = recordRevision(record.key) && KeyValue.from(record.value);
+    if (pair !== undefined && latin1(pair.key) === RECOVERY_KEY) recovery = parseRecovery(pair.value);
+  }
+  return { revision, members, recovery };
 }
 
 export interface BackupFacts {

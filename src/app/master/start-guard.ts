@@ -1,14 +1,17 @@
-import { hexId } from "../../lib/base/index.js";
+import { hexId, present } from "../../lib/base/index.js";
 import { type AbsentLog, hasForceActed, type StoreMember } from "../../store/etcd/member/index.js";
-import { holdsMemberData, writeStartRecord } from "../cluster/index.js";
+import { holdsMemberData, type RivalStatus, writeStartRecord } from "../cluster/index.js";
 import { mayReplaceLog } from "./absent-log.js";
 import { refuseBirth } from "./birth.js";
 import { decideForce, rememberForce } from "./force.js";
 import { identityOf } from "./join.js";
+import { OldMasters } from "./old-masters.js";
 import { PeerWatch } from "./peer-watch.js";
 import { awaitRemoval, refuseRemoved } from "./removal.js";
 import { refuseOlderDirectory } from "./siblings.js";
 import { enclosingCluster, type Identity, type StartContext, type StartPlace, startRecordOf } from "./start-context.js";
+import { Succession } from "./succession.js";
+import { refuseReplaced } from "./succession-marks.js";
 
 interface GuardOptions {
   readonly initialState: "new" | "existing";
@@ -23,7 +26,7 @@ export class StartGuard {
   readonly #start: StartContext;
   readonly #options: GuardOptions;
   #birth: Promise<void> | undefined;
-  #member: StoreMember | undefined;
+  #running: { readonly member: StoreMember; readonly succession: Succession; readonly oldMasters: OldMasters } | undefined;
   #forces = false;
 
   private constructor(start: StartContext, options: GuardOptions) {
@@ -41,11 +44,22 @@ export class StartGuard {
     await (hasData ? refuseOlderDirectory(start) : guard.beforeBirth());
     if (hasData && options.forceNewCluster) guard.#forces = await decideForce(start);
     else if (options.forceNewCluster) start.log.warn("--force-new-cluster has no effect: there is no data yet", {});
+    if (!guard.#forces) await refuseReplaced(start);
     return guard;
   }
 
   get identity(): Identity {
     return this.#start.identity;
+  }
+
+  get rivals(): readonly RivalStatus[] {
+    return this.#running === undefined ? [] : [...this.#running.oldMasters.goingOn, ...this.#running.succession.rivals];
+  }
+
+  /** Of two clusters that go on, the older one keeps the front. */
+  get isContested(): boolean {
+    const { succession, oldMasters } = present(this.#running, "an open member");
+    return succession.isInDoubt || !oldMasters.areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
   beforeBirth(): Promise<void> {
@@ -61,27 +75,38 @@ export class StartGuard {
    *  and acknowledges nothing meanwhile. */
   async opened(member: StoreMember): Promise<void> {
     const start = this.#start;
-    this.#member = member;
     await stopOnError(member, async () => {
       if (enclosingCluster(start) !== undefined || startRecordOf(start) !== undefined)
         writeStartRecord(start.dataDir, { id: hexId(start.identity.id), clusterId: hexId(start.identity.clusterId) });
       if (this.#forces) await rememberForce(start);
+      const succession = new Succession(start, member);
+      this.#running = { member, succession, oldMasters: new OldMasters(start, member, succession) };
     });
+  }
+
+  answerStanding(request: Uint8Array): Promise<Uint8Array> {
+    return present(this.#running, "an open member").succession.answer(request);
   }
 
   /** Before clients are served. A leader ends the wait for silent peers; the checks go on, and end the process if they must. */
   async admit(member: StoreMember): Promise<void> {
-    const watch = new PeerWatch(this.#start, member);
+    const { succession, oldMasters } = present(this.#running, "an open member");
+    const watch = new PeerWatch(this.#start, member, succession);
+    void oldMasters.keepNotifying();
     // A member that was just born has asked its peers already.
     const checked = this.#birth === undefined ? watch.checkAtStart() : Promise.resolve();
-    await stopOnError(member, () => unlessLed(member, checked));
-    checked.then(() => watch.keepChecking()).catch((error: unknown) => member.stopped || this.#options.fatal(error));
+    // If a verdict ends the start first, no caller is left for this one.
+    checked.catch(() => {});
+    await stopOnError(member, () => unlessLed(member, checked).then(() => succession.settled()));
+    Promise.race([checked.then(() => watch.keepChecking()), succession.replaced]).catch(
+      (error: unknown) => member.stopped || this.#options.fatal(error),
+    );
   }
 
   removed(): void {
-    const member = this.#member;
-    if (member === undefined) return this.#options.removed?.();
-    awaitRemoval(this.#start, member)
+    if (this.#running === undefined) return this.#options.removed?.();
+    const { member, succession } = this.#running;
+    awaitRemoval(this.#start, member, succession)
       .catch((error: unknown) => this.#start.log.error("cannot record the member's removal", { why: String(error) }))
       .finally(() => member.stopped || this.#options.removed?.());
   }

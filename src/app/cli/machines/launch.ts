@@ -1,5 +1,6 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
 import { type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
+import { hexId } from "../../../lib/base/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import {
   controlSocketPath,
@@ -11,7 +12,7 @@ import {
   writeMachineFile,
 } from "../../cluster/index.js";
 import { pollUntil, statusOf } from "../../cluster/members/index.js";
-import { hasSystemd, installUnit, isHealthy, serviceProcesses, UNIT } from "../../machine/index.js";
+import { changeRecovery, hasSystemd, installUnit, isHealthy, serviceProcesses, UNIT, untilAccepted } from "../../machine/index.js";
 import { withClient } from "../../node-process/index.js";
 import { CliError, EXIT } from "../errors.js";
 import { asTyped, quoted } from "../hints.js";
@@ -34,7 +35,7 @@ export const SILENT: Log = { debug() {}, info() {}, warn() {}, error() {}, with:
  * Ends the phase `founding`: runs the only master in this process, for as long as it takes to make tokens for the next machines. If it has no
  * log yet, this start founds the cluster, which that of a service never does.
  */
-export async function finishFounding(dataDir: string, machine: MachineFile): Promise<readonly Invitation[]> {
+export async function finishFounding(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly Invitation[]> {
   const { spec, master } = await ownMaster(dataDir, machine, []);
   const { name, apiUrl: server = "" } = master;
   prepareCertificates(dataDir, spec, [master]);
@@ -54,6 +55,8 @@ export async function finishFounding(dataDir: string, machine: MachineFile): Pro
       setTimeout(reject, API_READY_MS_MAX, new CliError("TE0402", `the API of ${name} did not become ready`)).unref();
       running.serving?.then(resolve, reject);
     });
+    const record = recovery && { ...recovery, clusterId: hexId(running.member.parts.config.clusterId) };
+    if (record !== undefined) await untilAccepted((context) => changeRecovery(running.api, { ...context, user: "root" }, () => record));
     const access = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
     while (invitations.length < INVITATIONS) invitations.push(await inviteWhenServed(dataDir, access));
   } finally {

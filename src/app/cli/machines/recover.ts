@@ -8,21 +8,24 @@ import {
   holdsMemberData,
   MACHINE_FORMAT,
   type MachineFile,
+  type MasterStatus,
   masterDirectory,
   placeKeys,
+  type RecoveryFacts,
   readClusterBackup,
   readMachineFile,
   readStartRecord,
   writeMachineFile,
 } from "../../cluster/index.js";
-import { listedIn, settingsOf, stopService, unitOf } from "../../machine/index.js";
-import { describeBackup, recoverMember, snapshotAlone, storedIds } from "../../master/index.js";
+import { asOldMasters, hostOf, listedIn, settingsOf, stopService, unitOf } from "../../machine/index.js";
+import { readOrigin, recoverMember, snapshotAlone, storedIds } from "../../master/index.js";
 import { confirmOrRefuse } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
 import { unreadable } from "../verbs/restore.js";
+import { bumpOf, inherit } from "./inheritance.js";
 import { finishFounding, launch, printInvitations, SILENT } from "./launch.js";
 import {
   atPresentAddress,
@@ -41,6 +44,7 @@ import { refuseSurvivors } from "./survivors.js";
 
 export interface RecoverFlags extends PlaceFlags {
   readonly from?: string;
+  readonly bumpRevision?: string;
   readonly yes?: boolean;
 }
 
@@ -53,6 +57,7 @@ interface Source {
 /** Makes this machine the only master of a new cluster, with its own data or a backup's. An interrupted recovery can be repeated. */
 export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> {
   const dataDir = machineDirOf(flags);
+  const bump = bumpOf(flags.bumpRevision);
   const existing = readMachineFile(dataDir);
   const interrupted = existing?.phase.kind === "recovering" ? existing.phase.backup : undefined;
   const from = flags.from === undefined ? interrupted : resolve(flags.from);
@@ -60,18 +65,30 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
   const machine = existing === undefined ? newMachine(flags, source) : survivor(existing, flags);
   const wantsUnit = flags.service && (existing === undefined || unitOf(dataDir) === "own");
   await refuseUnfitMachine(dataDir, machine, { service: wantsUnit });
-  const isReplaced = machine.phase.kind === "founding" && flags.from === undefined;
-  if (!isReplaced && !(await replaceCluster({ dataDir, machine, source, flags }, out))) return EXIT.failed;
-  const founding = writeMachineFile(dataDir, { ...machine, phase: { kind: "founding" } });
+  const isReplaced = machine.phase.kind === "founding" && flags.from === undefined && flags.bumpRevision === undefined;
+  const founding = isReplaced ? writeMachineFile(dataDir, machine) : await replaceCluster({ dataDir, machine, source, flags, bump }, out);
+  if (founding === undefined) return EXIT.failed;
   const invitations = await finishFounding(dataDir, founding);
   await launch({ dataDir, machine: founding, wantsUnit }, out);
   printInvitations(dataDir, invitations, out);
-  out.print("  Old masters are refused until they join again. For those that are gone for good: trimast remove NAME");
+  printOldMasters(founding, out);
   return EXIT.done;
 }
 
+function printOldMasters({ recovery }: MachineFile, out: Out): void {
+  const masters = (recovery?.oldMasters ?? []).map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
+  if (masters === "") return;
+  out.print(`  Old masters are told to stop until they join again: ${masters}. For those that are gone for good: trimast remove NAME`);
+  out.print(
+    warn(
+      out.style,
+      "old masters that this cluster cannot reach, or that never lost their quorum, cannot be stopped: disable their services",
+    ),
+  );
+}
+
 async function readSource(path: string): Promise<Source> {
-  const { revision } = await describeBackup(path).catch(unreadable);
+  const { revision } = await readOrigin(path).catch(unreadable);
   try {
     return { path, revision, cluster: readClusterBackup(path) };
   } catch (error) {
@@ -110,30 +127,37 @@ interface Recovery {
   /** Undefined: the master's own data. */
   readonly source: Source | undefined;
   readonly flags: RecoverFlags;
+  readonly bump: number;
 }
 
-/** False if the operator has declined. */
-async function replaceCluster(recovery: Recovery, out: Out): Promise<boolean> {
+/** Resolves with the machine in the phase `founding`; undefined if the operator has declined. */
+async function replaceCluster(recovery: Recovery, out: Out): Promise<MachineFile | undefined> {
   const { dataDir, machine, source, flags } = recovery;
   const isNew = readMachineFile(dataDir) === undefined;
   const own = await ownMaster(dataDir, machine, isNew ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined);
   refuseSettings(own.spec);
   const directory = masterDirectory(dataDir, machine.name);
   if (source === undefined && !holdsMemberData(directory)) throw withoutData(dataDir, own, `${directory} holds no data`);
-  await refuseSurvivors({ dataDir, own, keys: isNew ? source?.cluster : undefined, usesOwnData: source === undefined });
-  for (const line of lossLines(recovery, own)) out.print(warn(out.style, line));
-  if (!(await confirmOrRefuse(flags, "recover", out))) return false;
+  const answers = await refuseSurvivors({ dataDir, own, keys: isNew ? source?.cluster : undefined, usesOwnData: source === undefined });
+  for (const line of [...lossLines(recovery, own), revisionLine(recovery)]) out.print(warn(out.style, line));
+  if (!(await confirmOrRefuse(flags, "recover", out))) return undefined;
   const { phase } = machine;
   const ids = await storedIds(directory);
   const replaces =
     (phase.kind === "recovering" ? phase.replaces : undefined) ?? (ids && hexId(ids.clusterId)) ?? readStartRecord(directory)?.clusterId;
-  writeMachineFile(dataDir, { ...machine, phase: { kind: "recovering", ...filled({ backup: source?.path, replaces }) } });
+  const begun = { ...machine, ...gatherKnown(recovery, { own, answers, replaces }) };
+  writeMachineFile(dataDir, { ...begun, phase: { kind: "recovering", ...filled({ backup: source?.path, replaces }) } });
   await stopService(dataDir);
   if (source?.cluster !== undefined) placeKeys(dataDir, source.cluster);
   const backup = await keepOwnData(recovery, own, out);
-  writeMachineFile(dataDir, { ...machine, phase: { kind: "recovering", backup, ...filled({ replaces }) } });
-  const { revision } = source ?? (await describeBackup(backup));
-  const done = await recoverMember({ dataDir, cluster: own.spec, master: own.master, log: SILENT }, backup, replaces).catch(unreadable);
+  const origin = await readOrigin(backup).catch(unreadable);
+  const { revision } = origin;
+  const inherited = await inherit({ dataDir, own, facts: begun.recovery, source: origin }, out);
+  const highest = Math.max(begun.knownRevision, inherited.revision);
+  const planned = { ...machine, recovery: inherited.facts, knownRevision: highest + recovery.bump };
+  writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...filled({ replaces }) } });
+  const stopped = { dataDir, cluster: own.spec, master: own.master, log: SILENT };
+  const done = await recoverMember(stopped, backup, replaces, planned.knownRevision - revision).catch(unreadable);
   rememberSpec(dataDir, { ...own.spec, masters: [own.master] });
   out.print(
     ok(
@@ -142,12 +166,33 @@ async function replaceCluster(recovery: Recovery, out: Out): Promise<boolean> {
     ),
   );
   if (done.setAside !== undefined) out.print(ok(out.style, `its earlier data is kept in ${done.setAside}`));
-  return true;
+  out.print(ok(out.style, `the revision is raised to ${done.revision}; the highest that this machine knew was ${highest}`));
+  return writeMachineFile(dataDir, { ...planned, phase: { kind: "founding" } });
 }
+
+/** What is known before any data is read, with that of an interrupted attempt. */
+function gatherKnown(
+  { machine, source }: Recovery,
+  { own, answers, replaces }: { readonly own: OwnMaster; readonly answers: readonly MasterStatus[]; readonly replaces: string | undefined },
+): { readonly recovery: RecoveryFacts; readonly knownRevision: number } {
+  const { ancestors = [], oldMasters = [] } = machine.recovery ?? {};
+  const listed = [...[own.spec, source?.cluster?.spec ?? own.spec].flatMap(listedIn), ...answers.flatMap(({ members = [] }) => members)];
+  return {
+    knownRevision: Math.max(machine.knownRevision ?? 0, ...answers.map(({ revision }) => revision)),
+    recovery: {
+      beganWallMs: Date.now(),
+      ancestors: replaces === undefined ? ancestors : [replaces, ...ancestors],
+      oldMasters: [...asOldMasters(listed), ...oldMasters],
+    },
+  };
+}
+
+const revisionLine = ({ bump }: Recovery): string =>
+  `the revision goes ${bump} above the highest on this machine. What clients saw elsewhere is unknown: after a recovery or restore on another machine, give a larger --bump-revision`;
 
 function lossLines({ dataDir, machine: { name }, source }: Recovery, { spec }: OwnMaster): readonly string[] {
   const others = spec.masters.flatMap((m) => (m.name === name ? [] : [m.name])).join(", ");
-  const alone = `${name} becomes the only master of a new cluster${others && `, without ${others}. Make sure that they are stopped, not merely cut off`}`;
+  const alone = `${name} becomes the only master of a new cluster${others && `, without ${others}. If they can be started, do that instead; if not, make sure that they are stopped, not merely cut off`}`;
   if (source === undefined)
     return [alone, `writes that ${name} has not received are lost: those made while it was down or cut off, and the very last ones`];
   const time = statSync(source.path).mtime.toISOString();

@@ -6,7 +6,7 @@ import type { CallContext, Member } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../../store/etcd/rpc/client/index.js";
 import { containerNodes, isOnNetwork, nodeGroupsOf, readMachineFile } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cluster/members/index.js";
-import { freeName, hostOf, isHealthy, isNameBound, untilAccepted } from "../../machine/index.js";
+import { forgetOldMaster, freeName, hostOf, isHealthy, isNameBound, untilAccepted } from "../../machine/index.js";
 import { releaseLeases } from "../../master/loops/index.js";
 import { drainNode, withClient } from "../../node-process/index.js";
 import { Catalog } from "../../registry/catalog/index.js";
@@ -41,7 +41,12 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
   );
   const nodes = await nodeNames(admin);
   const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
-  if (master === undefined && !nodes.includes(name) && !isBound) throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
+  const wasOld = master === undefined && (await endNotices(dataDir, view, name));
+  if (wasOld) out.print(ok(out.style, `the old master ${name} is no longer told of the recovery: make sure that it never starts again`));
+  if (master === undefined && !nodes.includes(name) && !isBound) {
+    if (wasOld) return EXIT.done;
+    throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
+  }
   const isRunning = master?.status !== undefined || (master === undefined && (await isNodeReady(admin, name)));
   if (isRunning && nodes.includes(name)) await drain(admin, name, flags, out);
   await withStoreOf(dataDir, view, async (clientOf) => {
@@ -113,7 +118,10 @@ async function drain(admin: HttpsOptions, name: string, { force }: RemoveFlags, 
 
 type ClientOf = (members: readonly MemberView[]) => RemoteEtcd;
 
-async function withStoreOf(dataDir: string, { file }: ClusterView, work: (clientOf: ClientOf) => Promise<void>): Promise<void> {
+const endNotices = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
+  withStoreOf(dataDir, view, (clientOf) => untilAccepted((context) => forgetOldMaster(clientOf(view.members), context, name)));
+
+async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (clientOf: ClientOf) => Promise<T>): Promise<T> {
   const clients: RemoteEtcd[] = [];
   const clientOf: ClientOf = (members) => {
     const answering = members.filter(({ status }) => status !== undefined);
@@ -123,7 +131,7 @@ async function withStoreOf(dataDir: string, { file }: ClusterView, work: (client
     clients.push(client);
     return client;
   };
-  await work(clientOf).finally(() => {
+  return work(clientOf).finally(() => {
     for (const client of clients) client.close();
   });
 }

@@ -16,7 +16,7 @@ interface Survey {
 }
 
 /** Asks all masters that this machine knows of, and throws if the cluster can go on without a recovery, or better from another machine. */
-export async function refuseSurvivors({ dataDir, own: { spec, master }, keys, usesOwnData }: Survey): Promise<void> {
+export async function refuseSurvivors({ dataDir, own: { spec, master }, keys, usesOwnData }: Survey): Promise<readonly MasterStatus[]> {
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
   const urls = spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
   const ask = (directory: string): Promise<readonly MasterStatus[]> => {
@@ -27,6 +27,7 @@ export async function refuseSurvivors({ dataDir, own: { spec, master }, keys, us
   const answers = keys === undefined ? await ask(dataDir) : await withKeys(keys, ask);
   const refusal = refuseRecovery({ name: master.name, usesOwnData, answers });
   if (refusal !== undefined) throw new CliError("TE1004", refusal.why, { fix: refusal.fix });
+  return answers;
 }
 
 async function withKeys<T>(keys: ClusterBackup, work: (directory: string) => Promise<T>): Promise<T> {

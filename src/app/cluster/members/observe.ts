@@ -26,6 +26,7 @@ import { clientFaultsIn, describeClientFault } from "./client-faults.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { describeLink, linkTroubles } from "./links.js";
 import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
+import { rivalFaults } from "./rival-faults.js";
 import { storeFaults } from "./store-faults.js";
 
 /** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
@@ -169,7 +170,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         fix: `see the log of its machine${isService ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
       });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
-    broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m));
+    broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));
     if (m.status?.front?.failure !== undefined)
       broken.push({
         what: `${m.name} cannot hold the front: ${m.status.front.failure}`,
