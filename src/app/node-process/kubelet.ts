@@ -129,6 +129,8 @@ async function openRuntime(
   const { NoRoomError, seedImages } = await import("../../node/images/index.js");
   const unseeded = ({ message }: Error): void => log.warn("cannot take over images from another node", { why: message });
   for (const from of choice.importedAt ?? []) await seedImages(join(options.directory, "images"), from).catch(unseeded);
+  // Under disk pressure a node may have removed all of its images, and must start all the same.
+  const hasRun = existsSync(join(options.directory, "images/images.json"));
   const runtime = await ContainerRuntime.open({
     ...options,
     ...(choice.nodeNetwork === undefined ? {} : { nodeNetwork: choice.nodeNetwork }),
@@ -136,8 +138,8 @@ async function openRuntime(
   for (const archive of choice.archives)
     await runtime.images.importFile(archive).catch((error: NodeJS.ErrnoException) => {
       // A cluster remembers its archives, which people move and delete. The images stay, also when the disk is almost full.
-      const isFull = error instanceof NoRoomError && runtime.images.list().length > 0;
-      if (error.code !== "ENOENT" && !isFull) throw error;
+      const isFull = error instanceof NoRoomError || error.code === "ENOSPC";
+      if (error.code !== "ENOENT" && !(isFull && hasRun)) throw error;
       log.warn("cannot import an image archive: using images that were imported before", { archive, why: error.message });
     });
   return runtime;

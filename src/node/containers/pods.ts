@@ -126,7 +126,7 @@ export class Pods {
     const pod = this.#records.get(id);
     if (pod === undefined || pod.isStopped) return;
     await this.#release(id, pod.config.ports);
-    await this.#records.save({ ...pod, isStopped: true });
+    await this.#records.saveIfRoom({ ...pod, isStopped: true });
   }
   async remove(id: string): Promise<void> {
     await this.stop(id);

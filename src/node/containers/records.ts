@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import { type ProcessRef, reviveRef } from "../../lib/host/process/index.js";
 import type { ContainerConfig, PodSandboxConfig, TimeMs } from "../cri/api/index.js";
 import type { LayerId } from "../images/index.js";
@@ -77,6 +78,11 @@ export class Records<T extends { readonly id: string }> {
     const path = join(this.directory(record.id), this.#name);
     await writeFile(`${path}.new`, JSON.stringify(record), { mode: 0o600 });
     await rename(`${path}.new`, path);
+    this.#records.set(record.id, record);
+  }
+  /** For what another process can find out or do again. On a full disk it is kept in memory alone: pods must end there to free it. */
+  async saveIfRoom(record: T): Promise<void> {
+    await this.save(record).catch(ignoreFullDisk);
     this.#records.set(record.id, record);
   }
   /** The record goes first: what is left of the directory is then removed by the next process, if this one dies. */

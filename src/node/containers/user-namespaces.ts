@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { chown, mkdir, mkdtemp, readdir, rm, rmdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import { runProgram, signalChild, startProgram } from "../../lib/host/programs/index.js";
 import { CriError, type IdRange, type Namespaces } from "../cri/api/index.js";
 import { type ImageStore, type MappedMount, mountIdMapped, readUserIds, unmountAll } from "../images/index.js";
@@ -96,7 +97,8 @@ async function whileHeld([program = "", ...args]: readonly string[], work: (pid:
 /** Why pods cannot have users of their own here; undefined if they can. */
 export async function whyNoUserNamespaces(directory: string, images: ImageStore): Promise<string | undefined> {
   if (readUserIds() !== "all") return "only root can give them";
-  const probe = await mkdtemp(join(directory, "users-"));
+  const probe = await mkdtemp(join(directory, "users-")).catch(ignoreFullDisk);
+  if (probe === undefined) return "the disk was full when the node started";
   const id = `probe-${process.pid}`;
   const ids: readonly IdRange[] = [{ containerId: 0, hostId: PROBE_ID, length: 1 }];
   const user = join(probe, "user");

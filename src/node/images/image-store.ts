@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { present } from "../../lib/base/index.js";
+import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import type { AppliedLayer } from "./apply-layer.js";
 import { BlobStore, type ByteSource } from "./blob-store.js";
 import { NoRoomError } from "./disk-room.js";
@@ -156,7 +157,8 @@ export class ImageStore {
     const image = this.find(name);
     if (image === undefined) return;
     this.#images.delete(image.id);
-    await this.#save();
+    // An image that is listed without its blobs is left out at the next start.
+    await this.#save().catch(ignoreFullDisk);
     await this.collect();
   }
   /** Removes the files of images that are gone. */

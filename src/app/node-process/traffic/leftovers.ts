@@ -10,8 +10,10 @@ import { DEVICE } from "./tunnel-plan.js";
 const fileIn = (folder: string): string => join(folder, "gateways.json");
 
 /** Records the addresses that a node gives to the loopback device. Unlike its routes and rules, they carry no mark. `folder`: the node's. */
-export const recordGateways = (folder: string, addresses: readonly string[]): void =>
-  replaceFile(fileIn(folder), `${JSON.stringify(addresses)}\n`);
+export function recordGateways(folder: string, addresses: readonly string[]): void {
+  // A restart must work on a full disk.
+  if (readGateways(folder).join() !== addresses.join()) replaceFile(fileIn(folder), `${JSON.stringify(addresses)}\n`);
+}
 
 /** Undoes what a node whose process has ended changed in the machine's network. Routes and the tunnel belong to all nodes of the machine. */
 export async function removeTraffic(

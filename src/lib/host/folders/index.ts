@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 export { errnoName } from "./errno-name.js";
 export { requireExecution, requireFileOwners, UnfitDisk } from "./unfit.js";
-export { existingFolder, freeBytesAt, type WriteFailure, writeFailureOf } from "./write-failure.js";
+export { existingFolder, freeBytesAt, ignoreFullDisk, type WriteFailure, writeFailureOf } from "./write-failure.js";
 
 /** Written before anything else: what lies beside it may be tidied and removed. */
 export const FOLDER_MARK = ".trimast.json";

@@ -41,3 +41,8 @@ export function freeBytesAt(path: string): number | undefined {
     return undefined;
   }
 }
+
+/** For a `catch` around a write that must not stop the work that frees a full disk. */
+export function ignoreFullDisk(error: unknown): undefined {
+  if (writeFailureOf(error) !== "noRoom") throw error;
+}

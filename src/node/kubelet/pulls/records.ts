@@ -1,5 +1,6 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ignoreFullDisk } from "../../../lib/host/folders/index.js";
 import type { Log } from "../../../lib/host/index.js";
 import type { CriApi } from "../../cri/api/index.js";
 import { addAccess, decideUse, type ImageAccess, type PulledImage, type PullSecret, repositoryOf } from "./access.js";
@@ -79,7 +80,7 @@ export class PullRecords {
     // One that was pulled meanwhile has another record by now.
     const gone = before.filter(([id, image]) => !present.has(id) && this.#pulled.get(id) === image);
     for (const [id] of gone) this.#pulled.delete(id);
-    if (gone.length > 0) await this.#save();
+    if (gone.length > 0) await this.#save().catch(ignoreFullDisk);
   }
 
   /** Which login a pull used is unknown if it ended without this process. */
@@ -89,7 +90,7 @@ export class PullRecords {
       if (image === undefined) continue;
       this.#pulling.delete(name);
       this.#pulled.set(image.id, this.#pulled.get(image.id) ?? {});
-      await this.#save();
+      await this.#save().catch(ignoreFullDisk);
     }
   }
   #add(id: string, repository: string, access: ImageAccess): Promise<void> {
