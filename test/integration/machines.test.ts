@@ -106,6 +106,24 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(await fleet.trimast("a", "token", "ls")).toContain("no tokens");
   });
 
+  test("a master that boots in the past keeps its certificates and waits; clocks that differ are named", async () => {
+    const statusOn = async (name: string) => (await fleet.exec(name, fleet.command("status"))).text;
+    const certificate = () => readFileSync(join(fleet.dataDir("c"), "pki/apiserver.crt"), "utf8");
+    const before = certificate();
+    await fleet.stop("c");
+    fleet.shiftClock("c", -400 * 86_400_000);
+    fleet.powerOn("c");
+    await until("c waits", () => fleet.log("c").includes("waiting for the clock"));
+    expect(await statusOn("c")).toContain("the clock of this machine is behind its certificates");
+    fleet.shiftClock("c", -600_000);
+    await until("a logs the drift", () => fleet.log("a").includes("prober found high clock drift"));
+    await until("status names it", async () => /the clock of \w is \d+ s (behind|ahead)/.test(await statusOn("a")));
+    fleet.shiftClock("c", 0);
+    await until("c notices the jump", () => fleet.log("c").includes("the clock has jumped"));
+    await fleet.expectMembers("c", 3);
+    expect(certificate()).toBe(before);
+  });
+
   test("a master whose data is gone stays down, and joins again under its name", async () => {
     await fleet.stop("a", "SIGKILL");
     rmSync(join(fleet.dataDir("a"), "a"), { recursive: true });
@@ -135,6 +153,11 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
   test("the last survivor recovers with all writes, and an old majority that returns is refused", async () => {
     await put("c", "k/3");
     await fleet.stop("b", "SIGKILL");
+    const status = await until("status names whom c waits for", async () => {
+      const { text } = await fleet.exec("c", fleet.command("status"));
+      return text.includes("waiting for a, b   fix: start a, b") && text;
+    });
+    expect(status).not.toContain("trimast remove");
     expect(await fleet.refusal("c", "recover")).toMatch(/are lost[\s\S]*TE0205/);
     lines = joinLines(await fleet.trimast("c", "recover", "--yes"));
     fleet.powerOn("c");

@@ -1,5 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { serviceProcesses } from "../../src/app/machine/processes.js";
@@ -37,6 +37,7 @@ export class Fleet {
   readonly lan = new Lan(this.directory);
   readonly addresses = new Map<string, string>();
   readonly #services = new Map<string, Service>();
+  readonly #clocks = new Map<string, NodeJS.ProcessEnv>();
   /** Flags of `init` and `join`. */
   readonly #setup: readonly string[];
 
@@ -55,7 +56,12 @@ export class Fleet {
   /** Starts a program on a machine, where `trimast` needs no `--data-dir`. */
   spawn(on: string, command: readonly string[], output: "pipe" | number = "pipe"): ChildProcess {
     const [program = "", ...args] = this.lan.inside(on, command);
-    const env = { ...cleanEnvironment(), TRIMAST_DATA_DIR: this.dataDir(on), KUBECONFIG: join(this.dataDir(on), "kubeconfig") };
+    const env = {
+      ...cleanEnvironment(),
+      ...this.#clocks.get(on),
+      TRIMAST_DATA_DIR: this.dataDir(on),
+      KUBECONFIG: join(this.dataDir(on), "kubeconfig"),
+    };
     return spawn(program, args, { cwd: this.directory, env, stdio: [output === "pipe" ? "pipe" : "ignore", output, output] });
   }
 
@@ -110,13 +116,14 @@ export class Fleet {
     return joinLines(await until(`${on} makes a token`, () => this.trimast(on, "token", "create", ...flags)))[0] ?? [];
   }
 
-  async status(on: string): Promise<FleetStatus> {
-    return JSON.parse((await this.exec(on, this.command("status", "-o", "json"))).stdout) as FleetStatus;
+  /** `before`: a program that starts the command, such as `nice`. */
+  async status(on: string, before: readonly string[] = []): Promise<FleetStatus> {
+    return JSON.parse((await this.exec(on, [...before, ...this.command("status", "-o", "json")])).stdout) as FleetStatus;
   }
   /** Waits until all of these are healthy, and there are no other members. */
-  async expectMembers(on: string, voters: number, learners = 0): Promise<FleetStatus> {
+  async expectMembers(on: string, voters: number, learners = 0, look = () => this.status(on)): Promise<FleetStatus> {
     const settled = async (): Promise<FleetStatus> => {
-      const status = await this.status(on);
+      const status = await look();
       const { quorum, members } = status;
       const roles = members.filter((m) => m.state !== "removed").map((m) => m.role);
       const isRight =
@@ -166,6 +173,13 @@ export class Fleet {
   async powerOff(name: string): Promise<void> {
     this.lan.setLink(name, "down");
     await this.stop(name, "SIGKILL");
+  }
+
+  /** For the machine's processes that start after the first call. */
+  shiftClock(name: string, ms: number): void {
+    const file = join(this.directory, `${name}.clock`);
+    writeFileSync(file, String(ms));
+    this.#clocks.set(name, { CLOCK_SHIFT_FILE: file, NODE_OPTIONS: `--require ${JSON.stringify(resolve("test/kit/shifted-clock.cjs"))}` });
   }
 
   /** As a new lease from DHCP. */

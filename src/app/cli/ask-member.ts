@@ -5,8 +5,11 @@ import type { ClusterFile, MasterStatus } from "../cluster/index.js";
 import { type AskMember, STATUS_TIMEOUT_MS } from "../cluster/members/index.js";
 import { tlsFor } from "./client-tls.js";
 
-/** Asks at a member's client port, with the certificates of the data directory. */
-export function askMemberOf(dataDir: string, file: ClusterFile): AskMember {
+/** OpenSSL's words: grpc-js passes on no code of a failed handshake. */
+const UNTIMELY = /certificate (has expired|is not yet valid)/;
+
+/** Asks at a member's client port, with the certificates of the data directory. `untimely`: its certificate is not valid by this clock. */
+export function askMemberOf(dataDir: string, file: ClusterFile, untimely?: (url: string) => void): AskMember {
   return async (url) => {
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {
@@ -16,7 +19,8 @@ export function askMemberOf(dataDir: string, file: ClusterFile): AskMember {
         if (error instanceof RemoteError && error.code === GRPC.unimplemented) return etcdStatus(options, context);
         throw error;
       });
-    } catch {
+    } catch (error) {
+      if (UNTIMELY.test(String(error))) untimely?.(url);
       // Whatever kept it from answering, also credentials that are missing here: its state is unknown.
       return undefined;
     }

@@ -38,8 +38,12 @@ const withoutMaster = (dataDir: string): CliError =>
 export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
 
 /** Adds what the members on other machines report. gRPC is loaded only if there is one to ask. */
-export const withRemoteMembers = (dataDir: string, here: ClusterView): Promise<ClusterView> =>
-  askEverywhere(here, async (url) => (await import("./ask-member.js")).askMemberOf(dataDir, here.file)(url));
+export async function withRemoteMembers(dataDir: string, here: ClusterView): Promise<ClusterView> {
+  const untimelyUrls: string[] = [];
+  const untimely = (url: string): void => void untimelyUrls.push(url);
+  const view = await askEverywhere(here, async (url) => (await import("./ask-member.js")).askMemberOf(dataDir, here.file, untimely)(url));
+  return { ...view, untimelyUrls };
+}
 
 export const observeEverywhere = async (dataDir: string): Promise<ClusterView> => withRemoteMembers(dataDir, await observe(dataDir));
 

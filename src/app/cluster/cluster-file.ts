@@ -155,7 +155,8 @@ function writeOwner(fd: number, unlock: () => void): void {
 /** By a crash. For a moment the file is there without its owner's number. */
 function isLeftBehind(path: string): boolean {
   try {
-    const ageMs = Date.now() - statSync(path).mtimeMs;
+    // After a power cut the clock may be far behind the file.
+    const ageMs = Math.abs(Date.now() - statSync(path).mtimeMs);
     const owner = parseRef(readFileSync(path, "utf8"));
     if (owner === undefined) return ageMs > FILE_LOCK_WAIT_MS;
     return ageMs > FILE_LOCK_HELD_MS_MAX || stateOf(owner) === "gone";

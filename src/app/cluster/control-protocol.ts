@@ -54,6 +54,8 @@ export interface MasterStatus {
   readonly backups?: BackupStatus;
   /** Missing without `spec.holdFront`. */
   readonly front?: FrontStatus;
+  /** Why no leader can be elected, and the voters that do not answer. Missing before 0.5.0. */
+  readonly deadlock?: { readonly why: string; readonly waitsFor: readonly string[] };
 }
 
 /** A master of a second cluster: one that force or `recover` made of this one, or the one that this one was made of. */
@@ -93,6 +95,8 @@ export interface LinkState {
   readonly cannotConnect: boolean;
   readonly roundTripMs?: number;
   readonly isSlow?: boolean;
+  /** By how much the peer's wall clock is ahead; negative: behind. Missing if they agree within a second, or that is unknown. */
+  readonly clockAheadMs?: number;
 }
 
 export interface ClusterMember {

@@ -1,10 +1,10 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Issued, issue, type Lifetime, makeCa } from "../../lib/pki/index.js";
+import { type Issued, issue, type Lifetime, lastingLifetime, makeCa } from "../../lib/pki/index.js";
 import { replaceFile } from "./durable-file.js";
 import { RENEW_BEFORE_MS } from "./limits.js";
-import { KeyDamaged, keptAuthority } from "./pki-files.js";
+import { isTimely, KeyDamaged, keptAuthority, readCertificate, readText } from "./pki-files.js";
 
 /** The certificate by which aggregated servers recognize the apiserver. They trust the user names that it sends. */
 export interface FrontProxy {
@@ -42,7 +42,8 @@ export function makeFrontProxy(directory: string): FrontProxy {
   const existing = readFrontProxy(directory);
   if (existing !== undefined) return existing;
   const ca = keptOrUndefined(directory) ?? savePair(directory, AUTHORITY, newAuthority());
-  const { certPem, keyPem } = savePair(directory, FRONT_PROXY_NAME, newClient(ca));
+  const old = readCertificate(readText(join(directory, `${FRONT_PROXY_NAME}.crt`)));
+  const { certPem, keyPem } = savePair(directory, FRONT_PROXY_NAME, newClient(ca, lastingLifetime(ca, old)));
   return { ca: ca.certPem, cert: certPem, key: keyPem };
 }
 
@@ -61,8 +62,9 @@ function readPair(directory: string, name: string): Issued | undefined {
   try {
     const [certPem, keyPem] = [`${name}.crt`, `${name}.key`].map((file) => readFileSync(join(directory, file), "utf8")) as [string, string];
     const certificate = new X509Certificate(certPem);
-    const isTimely = Date.parse(certificate.validFrom) <= Date.now() && Date.parse(certificate.validTo) - Date.now() > RENEW_BEFORE_MS;
-    return isTimely && certificate.checkPrivateKey(createPrivateKey(keyPem)) ? { certPem, keyPem } : undefined;
+    return isTimely(certificate, RENEW_BEFORE_MS) && certificate.checkPrivateKey(createPrivateKey(keyPem))
+      ? { certPem, keyPem }
+      : undefined;
   } catch {
     return undefined;
   }

@@ -169,7 +169,7 @@ export {
 export { type ClusterProcess, isAlive, isDoubtful, processState, signal } from "./process-state.js";
 export { quoted } from "./quoted.js";
 export { findMasters } from "./rebuild.js";
-export { firstExpiry, keepCertificates, prepareOwnCertificates, renewIfDue } from "./renewal.js";
+export { firstExpiry, futureBeginning, keepCertificates, prepareOwnCertificates, renewIfDue, SET_CLOCK, waitForClock } from "./renewal.js";
 export { DirectoryNotEmpty, Restoration } from "./restoration.js";
 export { readMark, refuseUnfinishedRestore } from "./restore-mark.js";
 export { isMastersCount, type MastersCount, readClusterConfig, readSettingsFile, SHIPPED, shippedCluster, shippedPath } from "./shipped.js";

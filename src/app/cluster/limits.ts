@@ -53,6 +53,13 @@ export const LOG_LOOK_MS = 60_000;
 export const RENEW_BEFORE_MS = 30 * 86_400_000;
 /** How often processes that go on for long look whether that is so. */
 export const CERTIFICATE_LOOK_MS = 60 * 60_000;
+/** A master waits so long for a clock that is behind its certificates. After that the clock may be right, and have been ahead when they were made. */
+export const CLOCK_WAIT_MS_MAX = 10 * 60_000;
+export const CLOCK_LOOK_MS = 2_000;
+/** A larger step of the wall clock is logged, and the certificates are checked. */
+export const CLOCK_JUMP_MS = 60_000;
+/** Clocks that differ by more are reported. Source: etcd's prober. */
+export const CLOCK_DRIFT_MS_MAX = 1_000;
 /** Between attempts to take over the front address after its previous holder has ended. */
 export const FRONT_RETRY_MS = 100;
 /** The same pause when the front is a DNS name. It usually resolves to a balancer or to the masters' own addresses, and each attempt is a

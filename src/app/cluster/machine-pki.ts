@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { endpointOf } from "../../lib/host/index.js";
-import { type Issued, issue } from "../../lib/pki/index.js";
+import { type Issued, issue, type Lifetime } from "../../lib/pki/index.js";
 import { replaceFile } from "./durable-file.js";
 import { type Access, contextName } from "./kubeconfig.js";
 import { DIRECTORY_MODE } from "./limits.js";
@@ -60,8 +60,9 @@ export function adminAccess(dataDir: string, cluster: ClusterSpec): Access | und
   }
 }
 
-const newMember = (ca: Issued, hosts: readonly string[]): Issued =>
+const newMember = (ca: Issued, hosts: readonly string[], lifetime: Lifetime): Issued =>
   issue(ca, {
+    ...lifetime,
     commonName: STORE_MEMBER,
     dnsNames: ["localhost", ...hosts.filter((h) => isIP(h) === 0)],
     ips: [...new Set(["127.0.0.1", "::1", ...hosts.filter((h) => isIP(h) !== 0)])],
@@ -72,7 +73,7 @@ function ensureStorePki(dataDir: string, hosts: readonly string[]): Issued {
   mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
   return alone(directory, () => {
     const ca = keptAuthority(directory, { file: STORE_AUTHORITY, commonName: STORE_AUTHORITY });
-    return keptLeaf(directory, { file: STORE_MEMBER, hosts }, ca, (by) => newMember(by, hosts));
+    return keptLeaf(directory, { file: STORE_MEMBER, hosts }, ca, (by, lifetime) => newMember(by, hosts, lifetime));
   });
 }
 

@@ -2,7 +2,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { type Issued, makeCa, readBundle, renewCa, writeBundle } from "../../lib/pki/index.js";
+import { type Issued, type Lifetime, lastingLifetime, makeCa, readBundle, renewCa, writeBundle } from "../../lib/pki/index.js";
 import { replaceFile } from "./durable-file.js";
 import { RENEW_BEFORE_MS } from "./limits.js";
 
@@ -33,7 +33,7 @@ export interface Authority {
   readonly keyPem: string | undefined;
 }
 
-/** Valid now, and for a while. One that begins in the future was made while the clock ran ahead. */
+/** Valid now, and for a while. */
 export function isTimely(certificate: X509Certificate, marginMs: number): boolean {
   const now = Date.now();
   return Date.parse(certificate.validFrom) <= now && Date.parse(certificate.validTo) - now > marginMs;
@@ -89,7 +89,7 @@ function withoutKey(file: string, known: ReadCertificate | undefined): Omit<Auth
   if (!isTimely(known.cert, 0))
     throw new KeyDamaged(
       `${file} is not valid now, and its key is not here to make another`,
-      "renew it where the key is kept, and copy it",
+      "check this machine's clock; if it is right, renew it where the key is kept, and copy it",
     );
   return { certPem: known.pem, keyPem: undefined };
 }
@@ -101,7 +101,12 @@ export interface LeafPlace {
 }
 
 /** What the authority vouches for: made again when it is damaged, over, not valid yet, another authority's, or lacks a name. */
-export function keptLeaf(directory: string, { file: name, hosts = [] }: LeafPlace, ca: Authority, make: (ca: Issued) => Issued): Issued {
+export function keptLeaf(
+  directory: string,
+  { file: name, hosts = [] }: LeafPlace,
+  ca: Authority,
+  make: (ca: Issued, lifetime: Lifetime) => Issued,
+): Issued {
   const [certPem, keyPem] = [readText(join(directory, `${name}.crt`)), readText(join(directory, `${name}.key`))];
   const cert = readCertificate(certPem);
   const key = keyPem === undefined ? undefined : readKey(keyPem);
@@ -117,7 +122,8 @@ export function keptLeaf(directory: string, { file: name, hosts = [] }: LeafPlac
       `${join(directory, `${name}.crt`)} must be made, and ${ca.file}.key is not here to sign it`,
       "make it where the key is kept: trimast certs --config FILE --out DIR",
     );
-  return save(directory, name, make({ certPem: ca.certPem, keyPem: ca.keyPem }));
+  const signer = { certPem: ca.certPem, keyPem: ca.keyPem };
+  return save(directory, name, make(signer, lastingLifetime(signer, cert)));
 }
 
 const names = (cert: X509Certificate, host: string): boolean =>

@@ -157,7 +157,7 @@ function lazyPair(make: () => Issued): Pki["kubeletClient"] {
 
 function makePki(dataDir: string, directory: string, more: PkiWants): Pki {
   const ca = keptAuthority(directory, { file: "ca", ...AUTHORITY, kubeconfig: kubeconfigPath(dataDir) });
-  const server = keptLeaf(directory, { file: "apiserver", hosts: more.ips }, ca, (by) => newServer(by, more.ips));
+  const server = keptLeaf(directory, { file: "apiserver", hosts: more.ips }, ca, (by, lifetime) => newServer(by, more.ips, lifetime));
   const admin = keptLeaf(directory, { file: "admin" }, ca, newAdmin);
   const kubeletClient = keptLeaf(directory, { file: KUBELET_CLIENT }, ca, newKubeletClient);
   const serviceAccountKey = keptKey(directory, "sa.key", newKey);

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { readClusterFile } from "./cluster-file.js";
-import { CERTIFICATE_LOOK_MS, RENEW_BEFORE_MS } from "./limits.js";
+import { CERTIFICATE_LOOK_MS, CLOCK_JUMP_MS, CLOCK_LOOK_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "./limits.js";
 import { prepareCertificates } from "./machine-pki.js";
 import { masterDirectory, pkiDirectory } from "./paths.js";
 import { isTimely, readCertificate } from "./pki-files.js";
@@ -45,6 +45,32 @@ export function firstExpiry(dataDir: string): Date | undefined {
   }
 }
 
+/** When the last of this machine's certificates begins, if the clock is behind that. Undefined also if they cannot be read. */
+export function futureBeginning(dataDir: string): Date | undefined {
+  try {
+    const beginnings = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validFrom)]));
+    const lastMs = Math.max(...beginnings);
+    return lastMs > Date.now() ? new Date(lastMs) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const SET_CLOCK = "set the clock: timedatectl set-ntp true";
+
+/** A machine without a clock battery boots in the past, and NTP corrects that soon. Changes nothing on disk. */
+export async function waitForClock({ dataDir, clock, log }: Omit<KeepCertificates, "cluster">, signal?: AbortSignal): Promise<void> {
+  const validFrom = futureBeginning(dataDir)?.toISOString();
+  if (validFrom === undefined) return;
+  log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK });
+  for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
+    await new Promise<void>((resolve) => clock.after(CLOCK_LOOK_MS, resolve));
+    if (signal?.aborted) return;
+    if (futureBeginning(dataDir) === undefined) return log.info("the clock has reached the certificates");
+  }
+  log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK });
+}
+
 export interface KeepCertificates {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
@@ -52,17 +78,30 @@ export interface KeepCertificates {
   readonly log: Log;
 }
 export function keepCertificates({ dataDir, cluster, clock, log }: KeepCertificates): { stop(): void } {
+  const stopped = new AbortController();
+  const readOffsetMs = (): number => clock.wallMs() - clock.monotonicMs();
+  let checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
   const renewing = new DelayedTask({
     clock,
     // Where another machine has the authority's key, people make them: the reason says how.
     failed: (error) => log.warn("certificates end soon and cannot be renewed", { why: error.message, fix: fixOf(error) }),
-    againMs: CERTIFICATE_LOOK_MS,
+    againMs: CLOCK_LOOK_MS,
     run: async () => {
-      if (renewIfDue(dataDir, cluster)) log.info("certificates renewed", { directory: pkiDirectory(dataDir) });
+      const jumpMs = Math.round(readOffsetMs() - checked.offsetMs);
+      if (Math.abs(jumpMs) > CLOCK_JUMP_MS) log.warn("the clock has jumped", { byMs: jumpMs });
+      else if (clock.monotonicMs() - checked.atMs < CERTIFICATE_LOOK_MS) return false;
+      checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
+      await waitForClock({ dataDir, clock, log }, stopped.signal);
+      if (!stopped.signal.aborted && renewIfDue(dataDir, cluster)) log.info("certificates renewed", { directory: pkiDirectory(dataDir) });
       return false;
     },
   });
-  renewing.after(CERTIFICATE_LOOK_MS);
-  return renewing;
+  renewing.after(CLOCK_LOOK_MS);
+  return {
+    stop: () => {
+      stopped.abort();
+      renewing.stop();
+    },
+  };
 }
 const fixOf = (error: Error): string | undefined => ("fix" in error && typeof error.fix === "string" ? error.fix : undefined);

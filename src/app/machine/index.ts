@@ -1,5 +1,6 @@
 export { type LinkAddress, movedAddress, ownAddresses, urlAt, usualAddress } from "./address.js";
 export { untilAccepted } from "./changes.js";
+export { isDiskFull, waitForRoom } from "./disk-room.js";
 export { type JoinRequest, type MasterAnswer, refuseName, type WorkerAnswer } from "./join-protocol.js";
 export { answerJoin, type JoinParts } from "./join-route.js";
 export { isHealthy, MembershipKeeper } from "./keeper.js";

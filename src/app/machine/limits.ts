@@ -23,6 +23,12 @@ export const EVEN_WITH_LEARNER_MS_MAX = 60_000;
 
 export const ADDRESS_LOOK_MS = 1_000;
 
+/** With less, a master would end at its next log segment (16 MiB). ext4 counts up to 16 MiB as free that not even root may use. */
+export const START_ROOM_BYTES_MIN = 32 * 1024 * 1024;
+export const ROOM_LOOK_MS = 1_000;
+/** If a master's start finds the disk full all the same, the node gets so long before the next try: a few rounds of eviction. */
+export const FULL_DISK_RETRY_MS = 60_000;
+
 export const NODE_RESTART_MS_MIN = 500;
 export const NODE_RESTART_MS_MAX = 10_000;
 /** A master hands over its work, and a node closes its connections, within this time. */

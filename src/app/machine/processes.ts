@@ -1,6 +1,7 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import { CLUSTER_LIMITS, isAlive, type ProcessRef, refOf, replaceFile, signal } from "../cluster/index.js";
 import { SERVICE_STOP_MS_MAX } from "./limits.js";
 import { stopUnit } from "./systemd.js";
@@ -24,7 +25,16 @@ export function serviceProcesses(dataDir: string): ServiceProcesses {
 
 export function recordProcess(dataDir: string, which: keyof ServiceProcesses, pid: number): void {
   mkdirSync(dirname(pathOf(dataDir)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
-  replaceFile(pathOf(dataDir), JSON.stringify({ ...serviceProcesses(dataDir), [which]: refOf(pid) }));
+  const text = JSON.stringify({ ...serviceProcesses(dataDir), [which]: refOf(pid) });
+  try {
+    replaceFile(pathOf(dataDir), text);
+  } catch (error) {
+    ignoreFullDisk(error);
+    const existing = statSync(pathOf(dataDir), { throwIfNoEntry: false });
+    if (existing === undefined) throw error;
+    // The file of the last run has its block already.
+    writeFileSync(pathOf(dataDir), text.padEnd(existing.size), { flag: "r+" });
+  }
 }
 
 /** Ends the master and the node; containers go on. Another service manager than systemd starts `serve` again, so the caller first takes the

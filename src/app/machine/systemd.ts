@@ -40,7 +40,7 @@ export function unitText({ dataDir, node, program, stayDownCode }: UnitFacts): s
 [Unit]
 Description=Trimast
 Wants=network-online.target
-After=network-online.target
+After=network-online.target time-sync.target
 RequiresMountsFor=${JSON.stringify(directory).replaceAll("%", "%%")}
 StartLimitIntervalSec=0
 

@@ -1,7 +1,7 @@
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import type { InjectorRequest } from "../../faults/injector/index.js";
 import { check, filled, hexId, type MemberId, memberId } from "../../lib/base/index.js";
-import { PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
+import { describeDeadlock, PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
 import {
   type BackupStatus,
   type ControlServer,
@@ -91,6 +91,7 @@ export function statusOf({
   const repairing = isWaiting?.() ? "state" : member.repairing;
   const status = member.status;
   const { syncMs } = metrics;
+  const { deadlock } = member.quorum;
   const cpu = process.cpuUsage();
   return {
     name,
@@ -119,6 +120,7 @@ export function statusOf({
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
     ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
     ...filled({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service }),
+    ...filled({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),
   };

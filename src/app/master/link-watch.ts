@@ -1,7 +1,7 @@
-import { hexId, type MemberId } from "../../lib/base/index.js";
+import { filled, hexId, type MemberId } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
-import { roundTripMs, type StoreMember } from "../../store/etcd/member/index.js";
-import type { LinkState } from "../cluster/index.js";
+import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
+import { CLUSTER_LIMITS, type LinkState } from "../cluster/index.js";
 
 /** Rounds without a frame from a peer, or without a connection to it, until that is reported. A round is half an election timeout. */
 const BROKEN_ROUNDS = 4;
@@ -15,6 +15,17 @@ interface Link {
   tripsMs: readonly number[];
   /** As last logged. */
   trouble: string | undefined;
+  clockAheadMs?: number | undefined;
+}
+
+/** By how much a peer's clock is ahead, if that is over the limit. A round trip that is too slow to tell leaves `beforeMs` standing. */
+export function judgeClock({ roundTripMs, wallMs }: Ping, ownWallMs: number, beforeMs: number | undefined): number | undefined {
+  if (wallMs === undefined) return undefined;
+  const errorMs = roundTripMs / 2;
+  const aheadMs = Math.round(wallMs + errorMs - ownWallMs);
+  const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
+  if (Math.abs(excessMs) <= errorMs) return beforeMs;
+  return excessMs > 0 ? aheadMs : undefined;
 }
 
 /**
@@ -46,6 +57,7 @@ export class LinkWatch {
       isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.heardFrames === heardFrames,
       cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
       ...(ms === undefined ? {} : { roundTripMs: ms, isSlow: ms > this.#roundMs }),
+      ...filled({ clockAheadMs: link?.clockAheadMs }),
     };
   }
 
@@ -70,11 +82,19 @@ export class LinkWatch {
       link.downRounds = view.up ? 0 : link.downRounds + 1;
       link.heardFrames = view.heardFrames;
       this.#log(view.id, link, this.stateOf(view));
-      void roundTripMs(member, view.id).then((ms) => {
-        link.tripsMs = Number.isFinite(ms) ? [...link.tripsMs, ms].slice(-SLOW_TRIPS) : [];
-      });
+      void pingPeer(member, view.id).then((ping) => this.#measure(view.id, link, ping));
     }
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#round());
+  }
+
+  #measure(id: MemberId, link: Link, ping: Ping | undefined): void {
+    const { clock, log } = this.#member.parts.host;
+    const beforeMs = link.clockAheadMs;
+    link.tripsMs = ping === undefined ? [] : [...link.tripsMs, ping.roundTripMs].slice(-SLOW_TRIPS);
+    link.clockAheadMs = ping && judgeClock(ping, clock.wallMs(), beforeMs);
+    if (ping === undefined || (beforeMs === undefined) === (link.clockAheadMs === undefined)) return;
+    if (link.clockAheadMs === undefined) log.info("clock drift has ended", { peer: hexId(id) });
+    else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
   }
 
   #log(id: MemberId, link: Link, { isSilent, cannotConnect, isSlow, roundTripMs: ms }: LinkState): void {

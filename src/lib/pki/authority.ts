@@ -50,9 +50,21 @@ export function makeCa(options: Subject & Lifetime = {}): Issued {
 export function renewCa(keyPem: string, options: Subject & { readonly old?: X509Certificate | undefined }): Issued {
   const privateKey = createPrivateKey(keyPem);
   const subject = options.old === undefined ? writeName(options) : subjectOf(options.old);
-  const { from, to } = validityOf(CA_DAYS);
-  const oldFrom = new Date(options.old?.validFrom ?? from);
-  return selfSignedCa({ privateKey, publicKey: createPublicKey(privateKey) }, subject, { from: oldFrom < from ? oldFrom : from, to });
+  return selfSignedCa({ privateKey, publicKey: createPublicKey(privateKey) }, subject, widen(validityOf(CA_DAYS), options.old));
+}
+
+/**
+ * For a leaf that is kept on disk: it begins with its CA, and covers the whole period of the one that it replaces. If the clock is wrong now,
+ * in either direction, the leaf is still valid after the clock is set.
+ */
+export function lastingLifetime(ca: Issued, old: X509Certificate | undefined): Lifetime {
+  const { from, to } = widen(validityOf(LEAF_DAYS), old);
+  const fromMs = Math.min(from.getTime(), Date.parse(new X509Certificate(ca.certPem).validFrom));
+  return { notBefore: new Date(fromMs), days: (to.getTime() - fromMs) / DAY_MS };
+}
+function widen({ from, to }: Validity, old: X509Certificate | undefined): Validity {
+  const [oldFrom, oldTo] = [new Date(old?.validFrom ?? from), new Date(old?.validTo ?? to)];
+  return { from: oldFrom < from ? oldFrom : from, to: oldTo > to ? oldTo : to };
 }
 /** A renewed certificate begins when the old one did, so it lasts longer than a new CA's. */
 export const isRenewedCa = ({ validFrom, validTo }: X509Certificate): boolean =>
@@ -113,7 +125,7 @@ export const keyPemOf = ({ privateKey }: Pick<KeyPair, "privateKey">): string =>
 
 const backdateMs = (days: number): number => Math.min(BACKDATE_MS_MAX, days * DAY_MS * BACKDATE_SHARE);
 function validityOf(days: number, notBefore = new Date(Date.now() - backdateMs(days))): Validity {
-  return { from: notBefore, to: new Date(notBefore.getTime() + days * DAY_MS) };
+  return { from: notBefore, to: new Date(notBefore.getTime() + Math.round(days * DAY_MS)) };
 }
 /** Shortened to the authority's own end. */
 export function endingWith(authority: X509Certificate, { from, to }: Validity): Validity {

@@ -5,6 +5,7 @@ export {
   keyPemOf,
   type LeafRequest,
   type Lifetime,
+  lastingLifetime,
   makeCa,
   newKeyPair,
   renewCa,

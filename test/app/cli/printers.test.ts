@@ -170,6 +170,7 @@ describe("status does not lie", () => {
     { name: "a port is closed", m1: peer({ cannotConnect: true }), says: [NO_MARGIN, "m1 cannot connect to m3"] },
     { name: "a master that has just started is not blamed", m1: peer({ isSilent: true }), m3: { isStarting: true }, says: [CARRIES] },
     { name: "a slow link", m1: peer({ isSlow: true, roundTripMs: 640 }), says: [CARRIES, "a round trip between m1 and m3 takes 640 ms"] },
+    { name: "clocks differ", m1: peer({ clockAheadMs: -600_000 }), says: [CARRIES, "the clock of m3 is 600 s behind that of m1"] },
     { name: "a slow disk", m1: { syncMs: 300 }, says: [CARRIES, "the disk of m1 is slow: a sync takes 300 ms"] },
     {
       name: "lag",
@@ -191,6 +192,15 @@ describe("status does not lie", () => {
     },
   ])("$name", ({ m1, m2, m3, says }) => {
     expect(linesOf(view(member(0, "running", m1), member(1, "running", { ...LEADER, ...m2 }), member(2, "running", m3)))).toEqual(says);
+  });
+
+  test("a deadlock is named, and force is advised only if no member is silent", () => {
+    const stuck = (i: number, ...waitsFor: string[]) =>
+      member(i, "running", { leader: "", repairing: "log", deadlock: { why: "WHY", waitsFor } });
+    const waiting = statusText(PLAIN, view(stuck(0, "m3"), stuck(1, "m3"), member(2, "down")));
+    expect(waiting).toMatch(/no leader can be elected: WHY {3}fix: .*trimast start --all/);
+    expect(waiting).not.toContain("force");
+    expect(statusText(PLAIN, view(stuck(0), stuck(1), stuck(2)))).toMatch(/elected: WHY.*lose the writes.*--force-new-cluster/);
   });
 
   test("a cluster that is stopped has lost no quorum", () => {

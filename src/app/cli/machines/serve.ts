@@ -1,5 +1,5 @@
 import type { Log } from "../../../lib/host/index.js";
-import { createNodeLog } from "../../../lib/host/node/index.js";
+import { createNodeClock, createNodeLog } from "../../../lib/host/node/index.js";
 import {
   controlSocketPath,
   holdsMemberData,
@@ -13,10 +13,21 @@ import {
   readMachineFile,
   refOf,
   updateClusterFile,
+  waitForClock,
   withMaster,
   writeMachineFile,
 } from "../../cluster/index.js";
-import { keepNode, MACHINE_LIMITS, MembershipKeeper, nodeArguments, recordProcess, serviceProcesses, specOf } from "../../machine/index.js";
+import {
+  isDiskFull,
+  keepNode,
+  MACHINE_LIMITS,
+  MembershipKeeper,
+  nodeArguments,
+  recordProcess,
+  serviceProcesses,
+  specOf,
+  waitForRoom,
+} from "../../machine/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { startError } from "../verbs/master.js";
 import { clusterIn } from "../view.js";
@@ -39,9 +50,14 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
   const machine = readyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
   const log = createNodeLog({});
+  if (machine.node !== undefined && isDiskFull(dataDir)) await outlastFullDisk(dataDir, machine, log, 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
       const { code, message, fix, exit } = await startError(machine.name, error);
+      if (code === "TE0115") {
+        log.error("the master cannot start", { why: message });
+        await outlastFullDisk(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
+      }
       throw new CliError(code, message, { fix, cause: error, exit: FOR_AN_OPERATOR.includes(code) ? EXIT.stayDown : exit });
     });
   else {
@@ -50,6 +66,24 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
     await keepNode(dataDir, () => nodeArguments(dataDir, moved), log);
   }
   return new Promise(() => {});
+}
+
+/**
+ * Runs the node alone, which evicts pods and deletes volumes through the other masters. With room the process ends, and its next start is an
+ * ordinary one: on a full disk the node cannot probe what its file system supports. Returns only if a node cannot help.
+ */
+async function outlastFullDisk(dataDir: string, stored: MachineFile, log: Log, atLeastMs: number): Promise<void> {
+  const spec = stored.role === "master" ? (await ownMaster(dataDir, stored)).spec : undefined;
+  if (stored.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, stored.name)) return;
+  log.warn("the disk is full: only the node runs until there is room", {
+    dataDir,
+    fix: "delete the pod and the PVC that filled it, or other files",
+  });
+  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(EXIT.done));
+  void keepNode(dataDir, () => nodeArguments(dataDir, atPresentAddress(stored, spec?.front), spec), log);
+  await waitForRoom(dataDir, atLeastMs);
+  log.info("the disk has room: ending for a restart", { dataDir });
+  process.exit(EXIT.done);
 }
 
 function readyMachine(dataDir: string): MachineFile {
@@ -90,6 +124,7 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
   const directory = masterDirectory(dataDir, name);
   refuseOutsider(dataDir, own);
   if (!holdsMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataRefusal(dataDir, spec, name);
+  await waitForClock({ dataDir, clock: createNodeClock(), log });
   prepareCertificates(dataDir, spec, [master]);
   rememberSpec(dataDir, spec);
   const socket = controlSocketPath(dataDir, name);

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { present } from "../../../lib/base/index.js";
+import { createNodeClock, createNodeLog } from "../../../lib/host/node/index.js";
 import {
   type ClusterFile,
   type ClusterSpec,
@@ -14,6 +15,7 @@ import {
   refuseUnfinishedRestore,
   rolesIn,
   updateClusterFile,
+  waitForClock,
   withMaster,
 } from "../../cluster/index.js";
 import { refuseForeignFiles, refuseForeignMember, rememberedCluster } from "../data-directory.js";
@@ -56,6 +58,7 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
   const spec = await keepSchedulerConfig(dataDir, planned.spec);
   const { runMaster } = await import("../../master/index.js");
+  await waitForClock({ dataDir, clock: createNodeClock(), log: createNodeLog({}) });
   prepareCertificates(resolve(dataDir), spec, [planned.mine]);
   const controlSocket = controlSocketPath(dataDir, name);
   const record = (): void =>

@@ -1,5 +1,5 @@
 import { filled } from "../../../lib/base/index.js";
-import { firstExpiry } from "../../cluster/index.js";
+import { firstExpiry, futureBeginning } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum } from "../../cluster/members/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
@@ -15,7 +15,8 @@ export interface StatusFlags {
 /** One screen: members, leader, faults, and how many more may fail. */
 export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const view = { ...(await observeEverywhere(dataDir)), ...filled({ certificatesExpire: firstExpiry(dataDir)?.toISOString() }) };
+  const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureBeginning(dataDir)?.toISOString() };
+  const view = { ...(await observeEverywhere(dataDir)), ...filled(dates) };
   out.print(await statusIn(flags.output ?? "text", view, out));
   return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;
 }

@@ -23,6 +23,8 @@ import {
 } from "../index.js";
 import { backupFaults } from "./backup-faults.js";
 import { clientFaultsIn, describeClientFault } from "./client-faults.js";
+import { clockFaults } from "./clock-faults.js";
+import { deadlockFaults } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { describeLink, linkTroubles } from "./links.js";
 import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
@@ -55,6 +57,10 @@ export interface ClusterView {
   readonly freeBytes?: number;
   /** When the first of this machine's certificates ends, as an ISO time. Only `status` reads it. */
   readonly certificatesExpire?: string;
+  /** When the last of them begins, if that is in the future. */
+  readonly certificatesBegin?: string;
+  /** Client URLs whose certificate has expired or is not valid yet, by this machine's clock. */
+  readonly untimelyUrls?: readonly string[];
 }
 
 /** Asks all masters of this machine how they are. */
@@ -133,8 +139,9 @@ function processesDown(file: ClusterFile): readonly ProcessPlan[] {
   return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
 }
 
-function downMaster({ dataDir }: ClusterView, name: string): { readonly what: string; readonly fix: string } {
+function downMaster({ dataDir, certificatesBegin }: ClusterView, name: string): { readonly what: string; readonly fix: string } {
   const isLost = dataDir !== undefined && hasLostData(dataDir, name);
+  if (!isLost && certificatesBegin !== undefined) return { what: `${name} is down`, fix: "set the clock first" };
   if (dataDir !== undefined && isMachineDirectory(dataDir))
     return isLost
       ? { what: `${name} is down, and its data is gone`, fix: JOIN_AGAIN }
@@ -153,8 +160,14 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const isFull = freeBytes < FREE_DISK_BYTES_MIN;
   if (isFull) {
     const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
-    broken.push({ what, fix: "free some space there; then trimast start --all, if masters are down" });
+    broken.push({
+      what,
+      fix: `free some space there; then ${isService ? "the master starts by itself" : "trimast start --all, if masters are down"}`,
+    });
   }
+  broken.push(...clockFaults(view), ...deadlockFaults(view, isService));
+  // Without a leader in sight, the fault may be this machine's, and no member can be removed.
+  const mayRemove = (m: MemberView): boolean => isService && view.quorum.leader !== null && !view.untimelyUrls?.includes(m.clientUrl);
   for (const m of view.members) {
     if (m.state === "down") broken.push(downMaster(view, m.name));
     // After --force-new-cluster its directory may have the only copy of some writes.
@@ -167,7 +180,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     if (isUnknown(m))
       broken.push({
         what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
-        fix: `see the log of its machine${isService ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
+        fix: `see the log of its machine${mayRemove(m) ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
       });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
     broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));

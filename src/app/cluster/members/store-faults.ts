@@ -1,7 +1,7 @@
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
 import type { ClusterView, MemberView } from "./observe.js";
 
-interface Broken {
+export interface Broken {
   readonly what: string;
   readonly fix: string;
 }
@@ -55,5 +55,6 @@ function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[]
 
 function repairFix({ quorum, members }: ClusterView): string {
   if (quorum.leader !== null) return "none needed";
+  if (members.some((m) => m.status?.deadlock !== undefined)) return "ends when there is a leader";
   return members.some((m) => m.state === "down") ? "trimast start --all" : "if no leader is elected: trimast down, then trimast verify";
 }

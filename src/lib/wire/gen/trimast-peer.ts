@@ -533,6 +533,7 @@ export interface Answer {
   roundTripMs: number;
   quorumAgeMs: number;
   isRepairing: boolean;
+  wallMs: number;
 }
 export interface AnswerInit {
   readonly number?: number | undefined;
@@ -548,6 +549,7 @@ export interface AnswerInit {
   readonly roundTripMs?: number | undefined;
   readonly quorumAgeMs?: number | undefined;
   readonly isRepairing?: boolean | undefined;
+  readonly wallMs?: number | undefined;
 }
 export const Answer = {
   encode(m: AnswerInit, w: Writer = Writer.create()): Writer {
@@ -564,10 +566,11 @@ export const Answer = {
     if (m.roundTripMs) w.uint32(88).uint32(m.roundTripMs);
     if (m.quorumAgeMs) writeCounter(w.uint32(96), m.quorumAgeMs);
     if (m.isRepairing) w.uint32(104).bool(m.isRepairing);
+    if (m.wallMs) writeCounter(w.uint32(112), m.wallMs);
     return w;
   },
   decode(r: Reader, end: number = r.len): Answer {
-    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0, quorumAgeMs: 0, isRepairing: false };
+    const m: Answer = { number: 0, error: "", ttl: 0, grantedTtl: 0, hash: 0, compactRevision: 0, revision: 0, freeDiskBytes: 0, index: 0, summary: 0, roundTripMs: 0, quorumAgeMs: 0, isRepairing: false, wallMs: 0 };
     while (r.pos < end) {
       const tag = r.uint32();
       switch (tag) {
@@ -609,6 +612,9 @@ export const Answer = {
           break;
         case 104:
           m.isRepairing = r.bool();
+          break;
+        case 112:
+          m.wallMs = readSigned(r);
           break;
         default:
           r.skipType(tag & 7);

@@ -15,7 +15,7 @@ export type { AbsentLog, AuthParts, AutoCompaction, MemberConfig, MemberParts, T
 export { type Deadlock, describeDeadlock } from "./quorum.js";
 export { adviceFor, CannotRecover, WrongDirectory } from "./refusals.js";
 export { type Replay, replayEtcdEntries } from "./replay.js";
-export { roundTripMs } from "./round-trips.js";
+export { type Ping, pingPeer } from "./round-trips.js";
 export { RULES, type Rule } from "./rules.js";
 export { readMemberIdentity, type Survey, type SurveyParts, surveyMember } from "./survey.js";
 export { timesOf } from "./times.js";

@@ -35,6 +35,8 @@ export async function answerCall(member: AnswerPort, call: Call): Promise<Answer
 
 async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
   switch (call.kind) {
+    case CallKind.NONE:
+      return { wallMs: Math.floor(member.parts.host.clock.wallMs()) };
     case CallKind.LEASE_RENEW:
       return { ttl: await renewHere(member, leaseId(call.id)) };
     case CallKind.LEASE_TIME_TO_LIVE:

@@ -11,10 +11,22 @@ export interface RoundTripPort extends ClockPort, Pick<LeadershipPort, "id"> {
   readonly peers: Pick<Peers, "call">;
 }
 
-/** A call that asks for nothing: every member answers it, with an error. Infinity without an answer. */
-export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<number> {
+export interface Ping {
+  readonly roundTripMs: number;
+  /** The peer's wall clock at some moment of the round trip. Releases before 0.5.0 answer without it. */
+  readonly wallMs: number | undefined;
+}
+
+/** A call that every member answers. Undefined without an answer. */
+export async function pingPeer(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
   const beganMs = member.nowMs();
-  return (await member.peers.call(to, { kind: CallKind.NONE })) === "unreachable" ? Number.POSITIVE_INFINITY : member.nowMs() - beganMs;
+  const answer = await member.peers.call(to, { kind: CallKind.NONE });
+  return answer === "unreachable" ? undefined : { roundTripMs: member.nowMs() - beganMs, wallMs: answer.wallMs || undefined };
+}
+
+/** Infinity without an answer. */
+export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<number> {
+  return (await pingPeer(member, to))?.roundTripMs ?? Number.POSITIVE_INFINITY;
 }
 
 /** How long this member would wait for a majority if it led. */
