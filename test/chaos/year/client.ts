@@ -12,6 +12,8 @@ import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
 import { type ClientKind, CONFIG_MAPS, STORE_PREFIX } from "./clients.js";
 
 const BEAT_MS = 100;
+/** After a served request over a new connection: each handshake costs both ends CPU. A longer pause only lengthens the measured waits. */
+const CONNECTION_BEAT_MS = 300;
 /** Requests that take longer are in the log. */
 const SLOW_MS = 300;
 const LOOK_MS = 500;
@@ -35,7 +37,11 @@ function look() {
   };
 }
 let known = look();
+let lookedMs = performance.now();
 setInterval(() => {
+  const lateMs = Math.round(performance.now() - lookedMs - LOOK_MS);
+  lookedMs = performance.now();
+  if (lateMs > SLOW_MS) process.stderr.write(`${new Date().toISOString()} ${kind}: its own timer was ${lateMs} ms late\n`);
   try {
     known = look();
   } catch {
@@ -97,10 +103,14 @@ const REQUESTS: Readonly<Record<ClientKind, (number: number) => Promise<number>>
 
 for (let number = 0; ; number++) {
   const beganMs = Date.now();
+  let beatMs = BEAT_MS;
   await REQUESTS[kind](number).then(
-    (revision) => process.stdout.write(`${Date.now()} ${number} ${revision}\n`),
+    (revision) => {
+      process.stdout.write(`${Date.now()} ${number} ${revision}\n`);
+      if (kind === "a node" || kind === "the front") beatMs = CONNECTION_BEAT_MS;
+    },
     ({ message }: Error) => process.stderr.write(`${new Date().toISOString()} ${kind}: ${message}\n`),
   );
   if (Date.now() - beganMs > SLOW_MS) process.stderr.write(`${new Date().toISOString()} ${kind}: took ${Date.now() - beganMs} ms\n`);
-  await sleep(BEAT_MS);
+  await sleep(beatMs);
 }

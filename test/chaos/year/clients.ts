@@ -17,10 +17,16 @@ export interface Served {
   readonly revision: number;
 }
 
-/** The longest time in a span without a served request. */
-export function longestGapMs(served: readonly Served[], fromMs: number, toMs: number): number {
+export interface Gap {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+export const lengthOf = ({ fromMs, toMs }: Gap): number => toMs - fromMs;
+
+/** The times in a span without a served request. */
+export function gapsIn(served: readonly Served[], fromMs: number, toMs: number): readonly Gap[] {
   const times = [fromMs, ...served.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs && atMs < toMs), toMs];
-  return Math.max(...times.slice(1).map((atMs, before) => atMs - (times[before] ?? atMs)));
+  return times.slice(1).map((atMs, before) => ({ fromMs: times[before] ?? atMs, toMs: atMs }));
 }
 
 /** A recovery keeps the revisions up to the one that it names, and goes on far beyond them. */

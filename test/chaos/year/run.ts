@@ -6,8 +6,9 @@ import { Fleet } from "../../kit/fleet.js";
 import { pod, WEB } from "../../kit/node-cluster.js";
 import { until } from "../../kit/until.js";
 import { testImage } from "../../node/containers/machine.js";
-import { CLIENTS, type ClientKind, longestGapMs, missingWrites, type Served, STORE_PREFIX } from "./clients.js";
+import { CLIENTS, type ClientKind, gapsIn, lengthOf, missingWrites, type Served, STORE_PREFIX } from "./clients.js";
 import { moveHome, pointerOf, STEPS, type Step, settle, type Year } from "./steps.js";
+import { Tracer } from "./trace.js";
 
 const MACHINES = { a: "10.79.0.1", b: "10.79.0.2", c: "10.79.0.3", d: "10.79.0.4", e: "10.79.0.5", w: "10.79.0.9", desk: "10.79.0.50" };
 const FRONT = "10.79.0.100";
@@ -146,6 +147,7 @@ export async function runYear({
 }): Promise<YearReport> {
   const fleet = new Fleet(MACHINES, ["--images", "image.tar"]);
   const clients = new Clients();
+  const tracer = new Tracer(fleet);
   const rows: YearRow[] = [];
   const wrong: string[] = [];
   let writes = { acknowledged: 0, named: 0 };
@@ -161,7 +163,10 @@ export async function runYear({
       await settle(year);
       await clients.areServed();
       const toMs = Date.now();
-      rows.push({ step, seconds: (toMs - fromMs) / 1_000, gapsMs: KINDS.map((kind) => longestGapMs(clients.of(kind), fromMs, toMs)) });
+      const gapsOf = (kind: ClientKind) => gapsIn(clients.of(kind), fromMs, toMs);
+      rows.push({ step, seconds: (toMs - fromMs) / 1_000, gapsMs: KINDS.map((kind) => Math.max(...gapsOf(kind).map(lengthOf))) });
+      for (const kind of step.hasMajority ? KINDS : [])
+        for (const gap of gapsOf(kind)) if (lengthOf(gap) > GAP_MS_MAX) progress(tracer.trace(kind, gap));
       if ((await expectWhole(year)) !== container) wrong.push(`${step.name}: the worker's container was restarted`);
       const { lost, ...counts } = await checkWrites(year, clients);
       writes = counts;
@@ -170,6 +175,7 @@ export async function runYear({
   } catch (error) {
     wrong.push(`${(error as Error).message}\nlogs: ${fleet.directory}`);
   } finally {
+    tracer.stop();
     clients.stop();
     await fleet.close({ keepsFiles: wrong.length > 0 || slowGaps(rows).length > 0 });
   }

@@ -31,11 +31,16 @@ export function moveHome(year: Year, name: string): void {
 const OFF_MS = 10_000;
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
+/** Commands that only observe, or stand in for a power cut, must not take the cores from what is measured. Each costs about a second of CPU. */
+const NICE = ["nice", "-n", "19"];
+const POLL_MS = 2_000;
+const pollStatus = (fleet: Fleet, on: string) => wait(POLL_MS).then(() => fleet.status(on, NICE));
+
 /** Containers, links and rules end with the power too. */
 async function losePower({ fleet }: Year, names: readonly string[]): Promise<void> {
   await Promise.all(names.map((name) => fleet.powerOff(name)));
   await wait(OFF_MS);
-  for (const name of names) await fleet.trimast(name, "uninstall", "--keep-data", "--yes");
+  for (const name of names) await fleet.run(name, [...NICE, ...fleet.command("uninstall", "--keep-data", "--yes")]);
 }
 
 /** The leader, after the commands have moved to another master. */
@@ -66,7 +71,7 @@ async function shrink(year: Year, count: number): Promise<void> {
 
 export function settle({ fleet, home, masters: { length } }: Year): Promise<unknown> {
   const learners = 1 - (length % 2);
-  return fleet.expectMembers(home, length - learners, learners);
+  return fleet.expectMembers(home, length - learners, learners, () => pollStatus(fleet, home));
 }
 
 async function recover(year: Year): Promise<void> {
@@ -128,7 +133,7 @@ export const STEPS: readonly Step[] = [
       const address = "10.79.0.20";
       year.fleet.changeAddress(await takeLeader(year), address);
       await until("the others know it", async () =>
-        (await year.fleet.status(year.home)).members.some((m) => m.peerUrl.includes(`${address}:`)),
+        (await pollStatus(year.fleet, year.home)).members.some((m) => m.peerUrl.includes(`${address}:`)),
       );
     },
   },

@@ -106,3 +106,20 @@ test("a single endpoint is never probed, and an idle client probes no more", asy
   await vi.advanceTimersByTimeAsync(PROMISE_MS);
   expect([alone.servers[0].probes, several.servers[1].probes, vi.getTimerCount()]).toEqual([0, 0, 0]);
 });
+
+test.each([0, 150, 300, 450, 550])(
+  "a writer at a leader that loses power %i ms after a probe outlasts the slowest election",
+  async (phaseMs) => {
+    const { servers, call } = world("a", "b", "c");
+    for (let ms = 0; ms <= phaseMs; ms += 50) {
+      call("write");
+      await vi.advanceTimersByTimeAsync(50);
+    }
+    const lostMs = clock.monotonicMs();
+    for (const server of servers) server.fromMs = server.name === "a" ? NEVER : lostMs + 2_000;
+    for (let write = call("write"); !write.some((outcome) => "answer" in outcome); await vi.advanceTimersByTimeAsync(50)) {
+      expect(clock.monotonicMs() - lostMs).toBeLessThan(2_500);
+      if (write.length > 0) write = call("write");
+    }
+  },
+);
