@@ -141,7 +141,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "node/images/format": { may: ["lib/base"], pure: true },
   // node: files with owners and modes, digests, gzip.
-  "node/images": { may: ["lib/base", "lib/host/programs", "lib/http", "node/images/format"], node: true },
+  "node/images": { may: ["lib/base", "lib/host/folders", "lib/host/programs", "lib/http", "node/images/format"], node: true },
   // A unix socket, through which the command line uses the images of a node that runs.
   "node/images/service": { may: ["lib/base", "lib/http", "node/images"], node: true },
   "node/containers/oci": { may: ["node/cri/api", "node/images/format"], pure: true },
@@ -651,6 +651,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/kubelet/config": { may: ["lib/base", "kube/api", "kube/meta", "node/cri/api"], pure: true },
   "node/kubelet": {
     may: [
+      "lib/host/folders",
       "lib/pki",
       "lib/base/yaml",
       "node/kubelet/log-folders",
@@ -708,6 +709,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "dashboard/ui": { may: ["dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"] },
   "app/machine": {
     may: [
+      "lib/host/folders",
       "app/cluster",
       "kube/api",
       "kube/client",
