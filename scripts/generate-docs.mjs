@@ -87,7 +87,7 @@ const VARIABLES = [
   ["HTTP_PROXY HTTPS_PROXY NO_PROXY", "the proxy for image pulls"],
   [
     "XDG_DATA_HOME XDG_CACHE_HOME",
-    "where the list of clusters (`LOCALAPPDATA` on Windows), the code cache and the folders of `trimast envtest` are kept",
+    "where the list of clusters (`LOCALAPPDATA` on Windows), the code cache, the peer key and the folders of `trimast envtest` are kept",
   ],
   ["NO_COLOR FORCE_COLOR", "turn colours off or on"],
 ].map(([names, effect]) => [names.split(" ").map(code).join(", "), effect]);

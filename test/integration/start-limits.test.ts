@@ -6,8 +6,6 @@ import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { RECORD_BYTES_MAX } from "../../src/store/wal/limits.js";
 import { Workshop } from "../kit/command-line.js";
 import { TestCluster } from "../kit/masters.js";
-import { missingLinux } from "../kit/missing.js";
-import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 
@@ -44,9 +42,12 @@ test("maxRequest in a file is refused with its place", async () => {
   expect((await at.run(["config", "print", "--config", "c.yaml"])).stderr).toMatch(/c\.yaml:1:.*write at most 64Mi/s);
 });
 
-test.skipIf(lacks(missingLinux()))("a peer transport that cannot tell users apart is refused", async () => {
-  const up = ["up", "--detach", "--masters", "1", "--ports", "auto", "--roles", "store", "--data-dir", "d"];
-  expect((await at.run(up, { env: { TRIMAST_PEER_NET: "grpc-js" } })).stderr).toContain("cannot keep other users");
+test("masters elect a leader over the other peer transport", async () => {
+  const up = ["up", "--detach", "--ports", "auto", "--roles", "store", "--data-dir", "d"];
+  const started = await at.run(up, { env: { TRIMAST_PEER_NET: "grpc-js" } });
+  const put = await at.run(["kv", "put", "a", "b", "--data-dir", "d"]);
+  await at.run(["down", "--data-dir", "d"]);
+  expect([started.code, put.code], started.stderr + put.stderr).toEqual([0, 0]);
 });
 
 test("a request that maxRequest allows reaches the other members", async () => {

@@ -403,10 +403,5 @@ async function peerNet(options: WireNetOptions): Promise<Net> {
   if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
   // It would speak plain text to an address that says https.
   if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peers within TLS need the usual transport");
-  // It does not show whose a connection is.
-  if (options.admit !== undefined)
-    throw new Error(
-      'TRIMAST_PEER_NET=grpc-js cannot keep other users of this machine off the peer port: unset it, or set allowedUsers to "*"',
-    );
-  return grpcNet(options.limits);
+  return grpcNet(options.limits, options.admit);
 }

@@ -14,6 +14,8 @@ export interface LinkHandlers {
   onFrame(frame: Bytes): void;
   /** Called once, also for a link that never opened. */
   onClose(reason: string): void;
+  /** The other side is on this machine, and may take up to `limitMs` to check who dials. Before `onOpen`, if at all. */
+  onQueued?(limitMs: number): void;
   /** The other side accepted the link. */
   onOpen?(): void;
 }

@@ -16,3 +16,9 @@ export const PEER_SILENCE_MS = 5_000;
 /** Share of a core for reading the system's connection tables while clients connect without end, and what may be spent at once before. */
 export const OWNER_SHARE = 0.2;
 export const OWNER_BURST_MS = 1_000;
+/** In a busy process a read mostly waits for the event loop, which costs nothing. Without this limit the pauses would multiply that wait. */
+export const OWNER_PAUSE_MS_MAX = 250;
+/** The user of a connection that sends nothing for so long is looked up, so that other users cannot fill the peer port. */
+export const PROOF_WAIT_MS = 250;
+/** How long a dial over loopback waits for the listener to look up its user. A new dial would only queue for the same lookup again. */
+export const ADMISSION_MS_MAX = 60_000;

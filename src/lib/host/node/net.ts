@@ -1,6 +1,9 @@
 import * as grpc from "@grpc/grpc-js";
 import type { Bytes } from "../../base/index.js";
-import type { Link, LinkHandlers, Net } from "../index.js";
+import { endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
+import { ADMISSION_MS_MAX } from "./limits.js";
+import { openPeerPort } from "./peer-port.js";
+import { type AdmitSocket, isLoopback } from "./socket-owner.js";
 
 export interface NetLimits {
   readonly linkQueueBytesMax: number;
@@ -30,8 +33,8 @@ interface Duplex {
   on(event: "error" | "end" | "close" | "cancelled" | "status", run: (cause?: unknown) => void): unknown;
 }
 
-/** Links as long-lived gRPC streams over plain text, with one message per frame. */
-export function grpcNet(limits: NetLimits): Net {
+/** Links as long-lived gRPC streams over plain text, with one message per frame. The library hides the sockets that it dials, so they carry no proof. */
+export function grpcNet(limits: NetLimits, admit?: AdmitSocket): Net {
   const options: grpc.ChannelOptions = {
     "grpc.max_receive_message_length": limits.frameBytesMax,
     "grpc.max_send_message_length": limits.frameBytesMax,
@@ -41,7 +44,7 @@ export function grpcNet(limits: NetLimits): Net {
   };
   return {
     dial: (address, handlers) => dial(address, handlers, options, limits),
-    listen: (address, accept) => listen(address, accept, options, limits),
+    listen: (address, accept) => listen(address, accept, options, { limits, admit }),
   };
 }
 
@@ -55,6 +58,8 @@ function dial(address: string, handlers: LinkHandlers, options: grpc.ChannelOpti
     client.close();
   });
   call.on("metadata", () => handlers.onOpen?.());
+  const at = endpointOf(address);
+  if (at.kind === "tcp" && (at.host === "localhost" || isLoopback(at.host))) queueMicrotask(() => handlers.onQueued?.(ADMISSION_MS_MAX));
   return link;
 }
 
@@ -62,7 +67,7 @@ async function listen(
   address: string,
   accept: (link: Link) => LinkHandlers,
   options: grpc.ChannelOptions,
-  limits: NetLimits,
+  { limits, admit }: { readonly limits: NetLimits; readonly admit: AdmitSocket | undefined },
 ): Promise<{ close(): Promise<void> }> {
   const server = new grpc.Server(options);
   server.addService(SERVICE as unknown as grpc.ServiceDefinition, {
@@ -79,11 +84,13 @@ async function listen(
       late.handlers = accept(link);
     },
   });
-  await new Promise<void>((resolve, reject) => {
-    server.bindAsync(hostPort(address), grpc.ServerCredentials.createInsecure(), (error) => (error ? reject(error) : resolve()));
-  });
+  const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
+  const port = await openPeerPort(endpointOf(address), { admit, serve: (socket) => injector.injectConnection(socket) });
   return {
-    close: async () => server.forceShutdown(),
+    close: () => {
+      server.forceShutdown();
+      return port.close();
+    },
   };
 }
 

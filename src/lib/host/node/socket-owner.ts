@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { endianness } from "node:os";
 import { type Ip, parseIp, plainBytes } from "../../base/ip/index.js";
 import { socketsOfContainers } from "./containers.js";
-import { OWNER_BURST_MS, OWNER_SHARE } from "./limits.js";
+import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE } from "./limits.js";
 
 /** Resolves to undefined if the connection is allowed, otherwise to the reason for refusing it. */
 export type AdmitSocket = (socket: Socket) => Promise<string | undefined>;
@@ -38,7 +38,7 @@ export function admitOwner(allowed: AllowedUsers, owners: SocketOwners = new Soc
  */
 const isGuarded = ({ localAddress = "", remoteAddress = "", destroyed }: Socket): boolean =>
   destroyed || isLoopback(localAddress) || isLoopback(remoteAddress);
-const isLoopback = (address: string): boolean => address === "::1" || /^(?:::ffff:)?127\./.test(address);
+export const isLoopback = (address: string): boolean => address === "::1" || /^(?:::ffff:)?127\./.test(address);
 
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
 
@@ -111,7 +111,8 @@ class SharedReader<T> {
   #spend(startedMs: number): number {
     const nowMs = performance.now();
     const grownMs = (nowMs - this.#countedMs) * OWNER_SHARE;
-    this.#budgetMs = Math.min(OWNER_BURST_MS, this.#budgetMs + grownMs) - (nowMs - startedMs);
+    const leftMs = Math.min(OWNER_BURST_MS, this.#budgetMs + grownMs) - (nowMs - startedMs);
+    this.#budgetMs = Math.max(leftMs, -OWNER_PAUSE_MS_MAX * OWNER_SHARE);
     this.#countedMs = nowMs;
     return Math.max(0, -this.#budgetMs / OWNER_SHARE);
   }

@@ -1,14 +1,15 @@
-import { connect, createServer, Socket } from "node:net";
+import { connect, Socket } from "node:net";
 import type { Bytes } from "../../base/index.js";
 import { type CallHandler, type GrpcCall, GrpcClientSession, GrpcServerSession } from "../../wire/grpc/index.js";
 import { UNHEARD } from "../../wire/http/index.js";
 import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
 import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
 import { type EtcdCaller, etcdVersionAt, refuseHttp1 } from "./foreign-peer.js";
-import { HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_CONNECTIONS_MAX, PEER_PING_MS, PEER_SILENCE_MS, TCP_KEEP_ALIVE_MS } from "./limits.js";
-import { openAtEachAddress } from "./name-addresses.js";
+import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER_SILENCE_MS } from "./limits.js";
 import type { NetLimits } from "./net.js";
-import type { AdmitSocket } from "./socket-owner.js";
+import { openPeerPort } from "./peer-port.js";
+import { type AdmitSocket, isLoopback } from "./socket-owner.js";
+import { connectWithProof } from "./user-proof.js";
 
 const STREAM_PATH = "/trimast.peer.v1.Peer/Stream";
 const UNKNOWN = 2;
@@ -28,7 +29,7 @@ export interface WireNetOptions {
   /** Answers clients that only know peer addresses, such as a member that is about to join. */
   readonly calls?: PeerPortCalls;
   readonly security?: PeerSecurity | undefined;
-  /** Admits clients that connect in plain text. Default: all. */
+  /** Admits clients that connect in plain text without a proof of their user. Default: all. */
   readonly admit?: AdmitSocket | undefined;
   /** Called when a request from an etcd member was refused: it took this port for one of its own members'. */
   readonly etcdRefused?: (caller: EtcdCaller) => void;
@@ -41,15 +42,12 @@ export interface WireNetOptions {
 export function wireNet(options: WireNetOptions): Net {
   return {
     dial: (address, handlers) => dial(address, handlers, options),
-    listen: async (address, accept) => {
-      const servers = await openAtEachAddress(endpointOf(address), (at) => listen(at, { ...options, accept }));
-      return { close: async () => void (await Promise.all(servers.map((server) => server.close()))) };
-    },
+    listen: async (address, accept) => listen(endpointOf(address), { ...options, accept }),
   };
 }
 
-function open(endpoint: Endpoint, security: PeerSecurity | undefined): Socket {
-  if (!endpoint.secure) return connect({ ...addressOf(endpoint), noDelay: true });
+function open(endpoint: Endpoint, security: PeerSecurity | undefined, connectPlain = connectWithProof): Socket {
+  if (!endpoint.secure) return connectPlain({ ...addressOf(endpoint), noDelay: true });
   if (security !== undefined) return security.connect(endpoint);
   // A member was added with an https address: report an error on the link instead of crashing.
   return new Socket().destroy(new Error("the address is https, and there are no peer certificates here"));
@@ -125,6 +123,11 @@ function dial(address: string, handlers: LinkHandlers, { limits, security }: Wir
     isWaiting = true;
   });
   const heard = giveUpSilent(socket, limits, () => session.connection.isSettled && session.connection.ping(PING_PAYLOAD));
+  socket.once("connect", () => {
+    if (endpoint.secure || !isLoopback(socket.remoteAddress ?? "")) return;
+    heard(ADMISSION_MS_MAX);
+    handlers.onQueued?.(ADMISSION_MS_MAX);
+  });
   socket.on("data", (chunk: Buffer) => {
     heard();
     isWaiting = false;
@@ -156,16 +159,17 @@ const PING_PAYLOAD = new Uint8Array(8);
 /**
  * Pings the peer, and closes the socket when nothing arrives for several pings: the peer or the network between is gone. Returns a function
  * to call for every received chunk. Pings are counted instead of time, so that a stall of this process does not look like silence.
+ * `graceMs` prolongs the wait for the next chunk.
  */
-function giveUpSilent(socket: Socket, { silenceMs = PEER_SILENCE_MS }: NetLimits, ping: () => unknown): () => void {
+function giveUpSilent(socket: Socket, { silenceMs = PEER_SILENCE_MS }: NetLimits, ping: () => unknown): (graceMs?: number) => void {
   let silent = 0;
   const timer = setInterval(() => {
     if (silent++ >= silenceMs / PEER_PING_MS) socket.destroy(new Error("the peer is silent"));
     else ping();
   }, PEER_PING_MS);
   socket.once("close", () => clearInterval(timer));
-  return () => {
-    silent = 0;
+  return (graceMs = 0) => {
+    silent = -graceMs / PEER_PING_MS;
   };
 }
 
@@ -183,7 +187,7 @@ export async function askEtcdVersion(
   { security, timeoutMs }: Pick<PeerQuestion, "security" | "timeoutMs">,
 ): Promise<string | undefined> {
   const endpoint = endpointOf(address);
-  return etcdVersionAt(open(endpoint, security), { host: authorityOf(endpoint), timeoutMs });
+  return etcdVersionAt(open(endpoint, security, connect), { host: authorityOf(endpoint), timeoutMs });
 }
 
 /** Sends one unary request to a peer port. Resolves to undefined without a valid answer in time. */
@@ -236,30 +240,13 @@ interface Listening extends WireNetOptions {
 
 async function listen(endpoint: Endpoint, at: Listening): Promise<{ close(): Promise<void> }> {
   if (endpoint.secure && at.security === undefined) throw new Error(`${authorityOf(endpoint)} is https and there are no peer certificates`);
-  const sockets = new Set<Socket>();
   const secured = endpoint.secure ? at.security?.accept((socket) => serve(socket, at)) : undefined;
-  const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: TCP_KEEP_ALIVE_MS }, (socket) => {
-    sockets.add(socket);
-    socket.on("close", () => sockets.delete(socket));
-    socket.on("error", () => socket.destroy());
-    if (secured !== undefined) secured.take(socket);
-    else if (at.admit === undefined) serve(socket, at);
-    else at.admit(socket).then((refusal) => (refusal === undefined ? serve(socket, at) : socket.destroy()));
-  });
-  // Connections of unknown clients must not crowd out the members': above the limit new ones are closed, and idle ones time out.
-  server.maxConnections = PEER_CONNECTIONS_MAX;
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(addressOf(endpoint), () => {
-      server.removeListener("error", reject);
-      resolve();
-    });
-  });
+  if (secured === undefined) return openPeerPort(endpoint, { admit: at.admit, serve: (socket) => serve(socket, at) });
+  const port = await openPeerPort(endpoint, { admit: undefined, serve: (socket) => secured.take(socket) });
   return {
-    close: async () => {
-      secured?.close();
-      for (const socket of sockets) socket.destroy();
-      await new Promise<void>((resolve) => server.close(() => resolve()));
+    close: () => {
+      secured.close();
+      return port.close();
     },
   };
 }

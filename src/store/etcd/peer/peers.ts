@@ -358,20 +358,24 @@ export class Peers {
     const url = urls[peer.dials++ % Math.max(1, urls.length)];
     if (url === undefined) return this.#scheduleRedial(peer);
     const { clock, net, peerUrls, answerMs } = this.#options;
-    const waitForAnswer = (): void => {
-      peer.state = { kind: "dialling", link, timer: clock.after(answerMs, () => link.close()) };
+    const waitForAnswer = (limitMs: number): void => {
+      peer.state = { kind: "dialling", link, timer: clock.after(limitMs, () => link.close()) };
+    };
+    const waitAgain = (limitMs: number): void => {
+      if (peer.state.kind !== "dialling" || peer.state.link !== link) return;
+      peer.state.timer?.cancel();
+      waitForAnswer(limitMs);
     };
     const link: Link = net.dial(url, {
+      onQueued: (limitMs) => waitAgain(limitMs + answerMs),
       onOpen: () => {
         link.send(helloFrame(this.#options, peer.id, { peerUrls }));
-        if (peer.state.kind !== "dialling" || peer.state.link !== link) return;
-        peer.state.timer?.cancel();
-        waitForAnswer();
+        waitAgain(answerMs);
       },
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
       onClose: (reason) => this.#outgoingClosed(peer, link, reason),
     });
-    waitForAnswer();
+    waitForAnswer(answerMs);
   }
 
   #onOutgoing(peer: Peer, link: Link, bytes: Bytes): void {

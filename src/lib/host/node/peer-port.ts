@@ -1,0 +1,49 @@
+import { createServer, type Socket } from "node:net";
+import { addressOf, type Endpoint } from "../index.js";
+import { PEER_CONNECTIONS_MAX, TCP_KEEP_ALIVE_MS } from "./limits.js";
+import { openAtEachAddress } from "./name-addresses.js";
+import type { AdmitSocket } from "./socket-owner.js";
+import { admitByProof } from "./user-proof.js";
+
+interface PeerPortOptions {
+  /** Decides on connections without a proof. Undefined: all are served. */
+  readonly admit: AdmitSocket | undefined;
+  readonly serve: (socket: Socket) => void;
+}
+interface PeerPort {
+  close(): Promise<void>;
+}
+
+/** The listening sockets of both transports. */
+export async function openPeerPort(endpoint: Endpoint, options: PeerPortOptions): Promise<PeerPort> {
+  const servers = await openAtEachAddress(endpoint, (at) => listen(at, options));
+  return { close: async () => void (await Promise.all(servers.map((server) => server.close()))) };
+}
+
+async function listen(endpoint: Endpoint, options: PeerPortOptions): Promise<PeerPort> {
+  const sockets = new Set<Socket>();
+  let { admit } = options;
+  const server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: TCP_KEEP_ALIVE_MS }, (socket) => {
+    sockets.add(socket);
+    socket.on("close", () => sockets.delete(socket));
+    socket.on("error", () => socket.destroy());
+    if (admit === undefined) options.serve(socket);
+    else void admit(socket).then((refusal) => (refusal === undefined && !socket.destroyed ? options.serve(socket) : socket.destroy()));
+  });
+  // Connections of unknown clients must not crowd out the members': above the limit new ones are closed, and idle ones time out.
+  server.maxConnections = PEER_CONNECTIONS_MAX;
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject);
+    server.listen(addressOf(endpoint), () => {
+      server.removeListener("error", reject);
+      resolve();
+    });
+  });
+  admit &&= admitByProof(admit);
+  return {
+    close: async () => {
+      for (const socket of sockets) socket.destroy();
+      await new Promise<void>((resolve) => server.close(() => resolve()));
+    },
+  };
+}

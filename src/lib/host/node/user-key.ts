@@ -1,0 +1,64 @@
+import { randomBytes } from "node:crypto";
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+
+const KEY_BYTES = 32;
+const OPEN_TO_OTHERS = 0o077;
+
+/**
+ * A secret that all processes of this user share, made on first use. It names the boot that made it, so one that came with a disk image or a
+ * restored cache is replaced. It is read at each use: processes agree again after it was deleted, or made by two at once. Undefined without a
+ * cache folder of the user's own, and on other systems than Linux.
+ */
+export function userKey(): Buffer | undefined {
+  try {
+    const path = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trimast", "peer.key");
+    const boot = readFileSync("/proc/sys/kernel/random/boot_id");
+    const existing = readKey(path, boot);
+    if (existing !== undefined || !isOwnFolder(dirname(path))) return existing;
+    writeKey(path, boot);
+    return readKey(path, boot);
+  } catch {
+    return undefined;
+  }
+}
+
+function readKey(path: string, boot: Buffer): Buffer | undefined {
+  if (!existsSync(path)) return undefined;
+  const file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  try {
+    const { uid, mode, size } = fstatSync(file);
+    if (uid !== process.getuid?.() || (mode & OPEN_TO_OTHERS) !== 0 || size !== boot.length + KEY_BYTES) return undefined;
+    const bytes = readFileSync(file);
+    return boot.equals(bytes.subarray(0, boot.length)) ? bytes : undefined;
+  } finally {
+    closeSync(file);
+  }
+}
+
+function writeKey(path: string, boot: Buffer): void {
+  const draft = `${path}.${randomBytes(8).toString("hex")}`;
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  try {
+    writeFileSync(draft, Buffer.concat([boot, randomBytes(KEY_BYTES)]), { flag: "wx", mode: 0o600 });
+    renameSync(draft, path);
+  } finally {
+    rmSync(draft, { force: true });
+  }
+}
+
+/** Under sudo, HOME may be another user's. */
+const isOwnFolder = (path: string): boolean => (existsSync(path) ? statSync(path).uid === process.getuid?.() : isOwnFolder(dirname(path)));

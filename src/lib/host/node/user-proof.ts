@@ -1,0 +1,83 @@
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { existsSync, readlinkSync } from "node:fs";
+import { connect, type NetConnectOpts, type Socket } from "node:net";
+import { PROOF_WAIT_MS } from "./limits.js";
+import { type AdmitSocket, isLoopback } from "./socket-owner.js";
+import { userKey } from "./user-key.js";
+
+/*
+ * A member that dials over loopback proves that it runs as the listener's user: an HMAC, with that user's key, of both ends of the connection
+ * and of the time before it dialled. The ends make it useless on a relayed connection. The time must be after the listener got its port, so
+ * a proof that an earlier owner of the port has seen is useless too, even from the same source port.
+ */
+
+const TIME_BYTES = 8;
+const PROOF_BYTES = TIME_BYTES + 32;
+/** An HTTP/2 frame of an unassigned type on stream 0, which earlier releases ignore. It ends the dialler's first write. */
+const FRAME_HEAD = Buffer.from([0, 0, PROOF_BYTES, 0xf7, 0, 0, 0, 0, 0]);
+
+const endOf = (address = "", port = 0): string => `${address.replace("::ffff:", "")} ${port}`;
+const localEnd = (socket: Socket): string => endOf(socket.localAddress, socket.localPort);
+const remoteEnd = (socket: Socket): string => endOf(socket.remoteAddress, socket.remotePort);
+
+/** Addresses and monotonic times have a meaning only within these. Older kernels have no time namespaces. */
+const namespaces = (): readonly string[] =>
+  ["/proc/self/ns/net", "/proc/self/ns/time"].map((path) => (existsSync(path) ? readlinkSync(path) : ""));
+
+function proofFrame(from: string, to: string, dialledNs: bigint): Buffer | undefined {
+  const key = userKey();
+  if (key === undefined) return undefined;
+  const time = Buffer.alloc(TIME_BYTES);
+  time.writeBigUInt64BE(dialledNs);
+  const signed = [...namespaces(), from, to, dialledNs].join("\n");
+  return Buffer.concat([FRAME_HEAD, time, createHmac("sha256", key).update(signed).digest()]);
+}
+
+/** The caller must write HTTP/2's preface in this turn of the loop. */
+export function connectWithProof(options: NetConnectOpts): Socket {
+  const dialledNs = process.hrtime.bigint();
+  const socket = connect(options);
+  socket.cork();
+  return socket.once("connect", () => {
+    const frame = isLoopback(socket.remoteAddress ?? "") ? proofFrame(localEnd(socket), remoteEnd(socket), dialledNs) : undefined;
+    if (frame !== undefined && socket.writable) socket.write(frame);
+    socket.uncork();
+  });
+}
+
+function hasProof(socket: Socket, first: Buffer, boundNs: bigint): boolean {
+  const at = first.indexOf(FRAME_HEAD);
+  const end = at + FRAME_HEAD.length + PROOF_BYTES;
+  if (at < 0 || end > first.length) return false;
+  const dialledNs = first.readBigUInt64BE(at + FRAME_HEAD.length);
+  if (dialledNs <= boundNs || dialledNs > process.hrtime.bigint()) return false;
+  const expected = proofFrame(remoteEnd(socket), localEnd(socket), dialledNs);
+  return expected !== undefined && timingSafeEqual(expected, first.subarray(at, end));
+}
+
+/** Admits a connection by its proof, or else as `admit` decides. Call it after the port is bound. The socket keeps what it has received. */
+export function admitByProof(admit: AdmitSocket): AdmitSocket {
+  const boundNs = process.hrtime.bigint();
+  return (socket) =>
+    new Promise((resolve) => {
+      let isLookedUp = false;
+      const decide = (refusal: string | undefined): void => {
+        clearTimeout(timer);
+        socket.off("readable", peek);
+        resolve(refusal);
+      };
+      const lookUp = (): void => {
+        if (!isLookedUp) void admit(socket).then(decide);
+        isLookedUp = true;
+      };
+      const peek = (): void => {
+        const first = socket.read() as Buffer | null;
+        if (first === null) return decide("the connection is gone");
+        socket.unshift(first);
+        if (hasProof(socket, first, boundNs)) decide(undefined);
+        else lookUp();
+      };
+      const timer = setTimeout(lookUp, PROOF_WAIT_MS).unref();
+      socket.once("readable", peek);
+    });
+}

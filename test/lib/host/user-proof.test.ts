@@ -1,0 +1,112 @@
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { connect, createServer, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import type { Link, LinkHandlers, Net } from "../../../src/lib/host/index.js";
+import { type AdmitSocket, askPeerPort, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
+import { ADMISSION_MS_MAX } from "../../../src/lib/host/node/limits.js";
+import { userKey } from "../../../src/lib/host/node/user-key.js";
+import { missingLinux } from "../../kit/missing.js";
+import { lacks } from "../../kit/needs.js";
+import { freePorts } from "../../kit/ports.js";
+import { until } from "../../kit/until.js";
+
+const limits = { linkQueueBytesMax: 1024, frameBytesMax: 1024 };
+const host = "127.0.0.1";
+const refuse: AdmitSocket = async () => "another user";
+
+describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
+  let [port, otherPort, cache] = [0, 0, ""];
+  const servers: { close(): unknown }[] = [];
+  beforeEach(async () => {
+    [port = 0, otherPort = 0] = await freePorts(2);
+    cache = mkdtempSync(join(tmpdir(), "trimast-proof-"));
+    vi.stubEnv("XDG_CACHE_HOME", cache);
+  });
+  afterEach(async () => {
+    vi.useRealTimers();
+    vi.unstubAllEnvs();
+    for (const server of servers.splice(0)) await server.close();
+    rmSync(cache, { recursive: true });
+  });
+
+  async function listen(net: Net): Promise<void> {
+    servers.push(await net.listen(`http://${host}:${port}`, (link) => ({ onFrame: (bytes) => void link.send(bytes), onClose() {} })));
+  }
+  const isServed = (net = wireNet({ limits }), at = port, more: Partial<LinkHandlers> = {}): Promise<boolean> =>
+    new Promise((resolve) => {
+      const link: Link = net.dial(`http://${host}:${at}`, {
+        ...more,
+        onOpen: () => void link.send(Buffer.from("hello")),
+        onFrame: () => {
+          resolve(true);
+          link.close();
+        },
+        onClose: () => resolve(false),
+      });
+    });
+
+  test("admits links and single requests without a lookup", async () => {
+    await listen(wireNet({ limits, admit: () => new Promise(() => {}), calls: async (_, request) => request }));
+    expect(await isServed()).toBe(true);
+    const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10 };
+    expect(await askPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
+  });
+
+  test("does not count through a relay", async () => {
+    await listen(wireNet({ limits, admit: refuse }));
+    const relay = createServer((from) => from.pipe(connect(port, host).on("error", () => from.destroy())).pipe(from));
+    servers.push(relay);
+    await once(relay.listen(otherPort, host), "listening");
+    expect(await isServed(undefined, otherPort)).toBe(false);
+  });
+
+  test("does not count if it was sent to the port's earlier owner, even from the same source port", async () => {
+    const earlier = createServer();
+    await once(earlier.listen(port, host), "listening");
+    const dialled = isServed();
+    const [socket] = (await once(earlier, "connection")) as [Socket];
+    const [first] = (await once(socket, "data")) as [Buffer];
+    const localPort = socket.remotePort ?? 0;
+    socket.resetAndDestroy();
+    await Promise.all([dialled, once(earlier.close(), "close")]);
+    await listen(wireNet({ limits, admit: refuse }));
+    const again = connect({ port, host, localPort, localAddress: host });
+    again.on("data", () => again.destroy()).write(first);
+    await once(again, "close");
+    expect(again.bytesRead).toBe(0);
+  });
+
+  test("without one, a dial outlasts a slow lookup", async () => {
+    writeFileSync(join(cache, "trimast"), "no folder");
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    let finish: ((refusal: undefined) => void) | undefined;
+    await listen(wireNet({ limits, admit: () => new Promise((resolve) => (finish = resolve)) }));
+    const onQueued = vi.fn();
+    const served = isServed(undefined, port, { onQueued });
+    await until("the lookup runs", () => finish !== undefined);
+    vi.advanceTimersByTime(ADMISSION_MS_MAX);
+    finish?.(undefined);
+    expect(await served).toBe(true);
+    expect(onQueued).toHaveBeenCalledWith(ADMISSION_MS_MAX);
+  });
+
+  test.each([undefined, "another user"])("grpc-js follows the lookup: %s", async (refusal) => {
+    const net = await grpcNet(limits, async () => refusal);
+    await listen(net);
+    expect(await isServed(net)).toBe(refusal === undefined);
+    if (refusal === undefined) expect(await isServed()).toBe(true);
+  });
+
+  test("a key that others could read, or that is of another boot, is replaced", () => {
+    const [first, path] = [userKey(), join(cache, "trimast/peer.key")];
+    expect(userKey()).toEqual(first);
+    chmodSync(path, 0o644);
+    expect(userKey()).not.toEqual(first);
+    const older = Buffer.alloc(first?.length ?? 0);
+    writeFileSync(path, older);
+    expect(userKey()).not.toEqual(older);
+  });
+});
