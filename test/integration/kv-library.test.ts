@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { connect, LockLost, OutcomeUnknown, open, type RemoteStore, StartRefused } from "../../src/app/master/kv.js";
+import { connect, LockLost, OutcomeUnknown, open, type RemoteStore, StartRefused, WrongDirectory } from "../../src/app/master/kv.js";
 import { present } from "../../src/lib/base/index.js";
 import { aborted, DECISIONS, queued, take } from "../app/kv/decisions.js";
 import { TestCa } from "../kit/certificates.js";
@@ -134,4 +134,26 @@ test("three members with TLS: a wiped one is refused and joins again, and one th
     await aborted(signal);
   };
   await expect(joined.lock("l", work, { ttl: "3s" })).rejects.toThrow(LockLost);
+});
+
+test("a single store grows, and its members start with the new peers, but not with each other's directories", async () => {
+  const [a = "", b = ""] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const start = async (directory: string, more: object = {}) => {
+    const kv = await open({ dataDir: join(folder, `grown-${directory}`), ...more });
+    onTestFinished(() => kv.close());
+    return kv;
+  };
+  const peers = { a, b };
+  const single = await start("a");
+  await single.put("k", "1");
+  await single.close();
+  await expect(start("a", { name: "a", peers })).rejects.toThrow("a store with one member");
+  const first = await start("a", { name: "a", peers: { a } });
+  await expect(start("b", { name: "b", peers })).rejects.toThrow("join: true");
+  await first.api.memberAdd({}, { peerUrls: [`http://${b}`], isLearner: false });
+  const second = await start("b", { name: "b", peers, join: true });
+  await Promise.all([first.close(), second.close()]);
+  await expect(start("a", { name: "b", peers })).rejects.toThrow(WrongDirectory);
+  const both = await Promise.all(["a", "b"].map((name) => start(name, { name, peers })));
+  for (const kv of both) expect((await kv.get("k"))?.text, LOST).toBe("1");
 });

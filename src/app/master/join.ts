@@ -8,6 +8,7 @@ import { refuseEarlierLife, refuseStartedMember } from "./birth.js";
 import { refuseEtcdMembers } from "./foreign.js";
 import { type Ids, readIdentityFile, type StoredIds, WAL_DIRECTORY, writeIdentity } from "./identity-file.js";
 import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
+import { askPeers } from "./peer-answers.js";
 import type { Identity, StartPlace } from "./start-context.js";
 
 export { type Identity, WAL_DIRECTORY };
@@ -57,11 +58,13 @@ async function joinCluster(place: StartPlace, founder: Identity): Promise<Identi
   const endpoints = others.flatMap((m) => (m.advertiseClientUrls.length > 0 ? m.advertiseClientUrls : m.advertisePeerUrls));
   if (endpoints.length === 0) return { ...founder, founder: false };
   const asClient = others.some((m) => m.advertiseClientUrls.length > 0);
-  const identity = await ask(endpoints, spec, asClient ? security.asClient : asPeer).catch((error: unknown) => {
-    // With authentication on, client ports answer users only, and a joining member is none.
-    if (error instanceof EtcdError && error.code === "userEmpty") return ask(peers, spec, asPeer);
-    throw error;
-  });
+  const identity = await ask(endpoints, spec, { tls: asClient ? security.asClient : asPeer, arePeerPorts: !asClient }).catch(
+    (error: unknown) => {
+      // With authentication on, client ports answer users only, and a joining member is none.
+      if (error instanceof EtcdError && error.code === "userEmpty") return ask(peers, spec, { tls: asPeer, arePeerPorts: true });
+      throw error;
+    },
+  );
   // Before the id is stored: after a refusal the member is added again, and gets another one.
   refuseEarlierLife({ ...place, identity });
   refuseStartedMember({ ...place, identity }, identity.members);
@@ -85,17 +88,36 @@ async function fromLog(disk: Disk): Promise<Ids> {
   return ids;
 }
 
-async function ask(endpoints: readonly string[], spec: MasterSpec, tls: RemoteTls | undefined): Promise<Identity> {
+/** As a member, whose user a busy peer need not look up. Undefined if none answers. */
+async function listAsMember(urls: readonly string[], linearizable: boolean) {
+  const askOne = async (url: string) => {
+    const [answer] = await askPeers([{ name: "", peerUrls: [url] }], { security: undefined, linearizable });
+    if (answer === undefined) throw new Error(`${url} does not answer`);
+    return { header: { clusterId: answer.clusterId }, members: answer.members.map((m): Member => ({ ...m, id: memberId(m.id) })) };
+  };
+  return Promise.any(urls.map(askOne)).catch(() => undefined);
+}
+
+interface Asking {
+  readonly tls: RemoteTls | undefined;
+  readonly arePeerPorts: boolean;
+}
+
+async function ask(endpoints: readonly string[], spec: MasterSpec, { tls, arePeerPorts }: Asking): Promise<Identity> {
   // Most starts are those of founders, which need not ask.
   const { RemoteEtcd } = await import("../../store/etcd/rpc/client/index.js");
   const api = new RemoteEtcd({ endpoints, ...(tls === undefined ? {} : { tls }) });
   try {
     const soon = () => ({ deadlineMonotonicMs: performance.now() + JOIN_TIMEOUT_MS });
     const isMine = (m: Member): boolean => m.peerUrls.some((u) => spec.advertisePeerUrls.includes(u));
-    const seen = await api.memberList(soon(), { linearizable: false });
+    // The client also says why there is no answer.
+    const listMembers = async (linearizable: boolean) =>
+      (arePeerPorts && tls === undefined ? await listAsMember(endpoints, linearizable) : undefined) ??
+      api.memberList(soon(), { linearizable });
+    const seen = await listMembers(false);
     // The only other voter knows all there is to know, and has no majority until this member is there: a linearizable read would wait for it.
     const knowsAll = seen.members.some(isMine) && seen.members.filter((m) => !m.isLearner && !isMine(m)).length === 1;
-    const list = knowsAll ? seen : await api.memberList(soon(), { linearizable: true });
+    const list = knowsAll ? seen : await listMembers(true);
     const mine = list.members.find(isMine);
     if (!mine) {
       throw new Error(

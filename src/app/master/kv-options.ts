@@ -11,7 +11,7 @@ export interface OpenOptions {
   readonly listen?: string;
   /** This member, one of `peers`. */
   readonly name?: string;
-  /** Name and host:port of every member, this one included. The same in each process. */
+  /** Name and host:port of every member, this one included. The same in each process at the first start; later the data has the list. */
   readonly peers?: Readonly<Record<string, string>>;
   /** PEM files. Peers, and clients of `listen`, must show a certificate that the CA has signed. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string; readonly trustedCaFile: string };
@@ -31,7 +31,7 @@ export interface OpenPlan {
   readonly signal: AbortSignal | undefined;
 }
 
-const SINGLE = "embedded";
+export const SINGLE = "embedded";
 const PATH = "open: options";
 const { fieldsOf, flag, optionsOf, orElse, record, refuse, text } = readers;
 

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Bytes, utf8 } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
@@ -11,9 +12,11 @@ import {
   type RangeInput,
   readers,
 } from "../../store/etcd/checked/index.js";
+import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { StartRefused } from "../cluster/index.js";
 import { createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.js";
+import { configuredUrls, judgePeers, listedUrls, type PeersVerdict } from "./kv-members.js";
 import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
 import { openInMemory } from "./memory/index.js";
@@ -74,6 +77,8 @@ export interface EmbeddedStore {
 const { bytes, callback, flag, listOf, record, refuse, text } = readers;
 /** A member that has no majority after this time says so. */
 const WAIT_WARNING_MS = 10_000;
+const REPLAY_MS_MAX = 60_000;
+const REPLAY_POLL_MS = 10;
 
 const createSession = (api: etcd.EtcdApi, nowMs?: () => number): Session =>
   new Session({ api, clock: createNodeClock(), random: createNodeRandom(), nowMs });
@@ -123,7 +128,14 @@ async function start({ signal, ...plan }: OpenPlan, log: Log, fatal: (cause: unk
   signal?.throwIfAborted();
   const peers = plan.cluster.masters.flatMap((master) => master.peerUrls).join();
   if (peers === "") return startMaster({ ...plan, log, fatal });
-  const warning = setTimeout(() => log.warn("waiting for a majority of the peers to start", { peers }), WAIT_WARNING_MS);
+  let opened: { readonly member: StoreMember; readonly verdict: PeersVerdict } | undefined;
+  const inspect = async (member: StoreMember): Promise<void> => {
+    opened = { member, verdict: await refuseOtherMember(plan, member) };
+  };
+  const warning = setTimeout(() => {
+    log.warn("waiting for a majority of the peers to start", { peers });
+    if (opened !== undefined) warnOfOtherPeers(plan, opened.member, log);
+  }, WAIT_WARNING_MS);
   const removed = (): void => fatal(new Error(`${plan.name} was removed from the store's members`));
   // A joining member waits inside startMaster, until it has a state or is stopped.
   let abort = (): void => {};
@@ -133,17 +145,57 @@ async function start({ signal, ...plan }: OpenPlan, log: Log, fatal: (cause: unk
     else signal?.addEventListener("abort", abort);
   };
   try {
-    const master = await startMaster({ ...plan, log, fatal, waiting, removed });
+    const master = await startMaster({ ...plan, log, fatal, waiting, removed, inspect, dataDecides: true });
     await awaitMajority(master, signal);
+    if (opened?.verdict.kind === "moved") await recordAddress(master, opened.verdict.peerUrls);
+    warnOfOtherPeers(plan, master.member, log);
     return master;
   } catch (error) {
-    if (!(error instanceof StartRefused) || error.refusal.reason !== "lostData") throw error;
-    const fix = "at a running member call api.memberRemove and api.memberAdd for it, then open an empty directory with join: true";
+    if (!(error instanceof StartRefused) || !["lostData", "otherCluster"].includes(error.refusal.reason)) throw error;
+    const fix =
+      "at a running member call api.memberRemove for it if it is listed, and api.memberAdd, then open an empty directory with join: true";
     throw new StartRefused({ ...error.refusal, fix });
   } finally {
     clearTimeout(warning);
     signal?.removeEventListener("abort", abort);
   }
+}
+
+type Plan = Omit<OpenPlan, "signal">;
+
+/** After a crash, the last change of the members may be in the log alone. A single member commits all of its log by itself. */
+async function judgeAfterReplay(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+  const { commit, lastIndex } = member.raft.status();
+  for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
+    const [own, members] = [member.state.members.get(member.id), member.state.members.list()];
+    const verdict: PeersVerdict = own === undefined ? { kind: "fits" } : judgePeers(plan, own, members);
+    const isReplayed = member.state.appliedIndex >= (members.length === 1 ? lastIndex : commit);
+    if (verdict.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return verdict;
+  }
+}
+
+async function refuseOtherMember(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+  // Earlier releases opened these too: with `join`, or with the peers that founded the store, however it has changed since.
+  const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
+  const verdict = await judgeAfterReplay(plan, member);
+  if (verdict.kind !== "refused" || isTrusted) return verdict;
+  await member.stop({ transfer: false });
+  throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
+}
+
+async function recordAddress(master: RunningMaster, peerUrls: readonly string[]): Promise<void> {
+  try {
+    await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls });
+  } catch (error) {
+    await master.stop({ transfer: false });
+    throw error;
+  }
+}
+
+function warnOfOtherPeers(plan: Plan, member: StoreMember, log: Log): void {
+  const [peers, members] = [configuredUrls(plan).join(), listedUrls(member.state.members.list()).join()];
+  const fix = "correct peers, or change the members with api.memberAdd, api.memberRemove or api.memberUpdate";
+  if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
 }
 
 /** Any response to a linearizable read shows a majority, also a refusal. Stops the member if the signal aborts first. */

@@ -89,6 +89,8 @@ export interface MasterOptions {
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
+  /** The member is open, and has not published its name yet. A rejection ends the start; the callee stops the member. */
+  readonly inspect?: (member: StoreMember) => Promise<void>;
   /** The member is open. The start goes on after this, and may still fail. */
   readonly opened?: (watched: WatchedMember) => void;
   /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
@@ -195,6 +197,7 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   const member = await openMember(options, { host, config, guard, metrics });
   await guard.opened(member);
   peerCalls.set(STANDING_PATH, (request) => guard.answerStanding(request));
+  await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
   const api = new MasterApi(member);
   const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });

@@ -1,0 +1,29 @@
+import type { Member } from "../../store/etcd/api/index.js";
+import { type OpenPlan, SINGLE } from "./kv-options.js";
+
+type Listed = Pick<Member, "name" | "peerUrls">;
+
+export type PeersVerdict =
+  /** `moved`: the store's only member has another address, and can record that by itself. */
+  | { readonly kind: "fits" }
+  | { readonly kind: "moved"; readonly peerUrls: readonly string[] }
+  | { readonly kind: "refused"; readonly why: string };
+
+export const configuredUrls = ({ cluster }: Pick<OpenPlan, "cluster">): readonly string[] =>
+  cluster.masters.flatMap((m) => m.peerUrls).sort();
+export const listedUrls = (members: readonly Listed[]): readonly string[] => members.flatMap((m) => m.peerUrls).sort();
+
+/** The data says which members there are. `name` and `peers` only show whether this is the directory that the caller means. */
+export function judgePeers(plan: Pick<OpenPlan, "cluster" | "name">, own: Listed, members: readonly Listed[]): PeersVerdict {
+  const peerUrls = plan.cluster.masters.find((m) => m.name === plan.name)?.peerUrls ?? [];
+  const refuse = (why: string): PeersVerdict => ({ kind: "refused", why });
+  const isAlone = members.length === 1;
+  // The other peers would found a second store beside this one.
+  if (isAlone && plan.cluster.masters.length > 1)
+    return refuse("a store with one member: open it with only that one in peers, then add each other with api.memberAdd and join: true");
+  if (own.peerUrls.some((url) => peerUrls.includes(url))) return { kind: "fits" };
+  if (isAlone && [plan.name, SINGLE, ""].includes(own.name)) return { kind: "moved", peerUrls };
+  // The others may have recorded its new address while it was down.
+  if (own.name === plan.name && listedUrls(members).some((url) => configuredUrls(plan).includes(url))) return { kind: "fits" };
+  return refuse(`the member ${own.name} at ${own.peerUrls.join()}: use another data directory, or that name and address`);
+}
