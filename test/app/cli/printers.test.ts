@@ -167,7 +167,7 @@ describe("status does not lie", () => {
 
   test.each<{ name: string; m1: Partial<MasterStatus>; m2?: Partial<MasterStatus>; m3?: Partial<MasterStatus>; says: string[] }>([
     { name: "one direction is silent", m1: peer({ isSilent: true }), says: [NO_MARGIN, "nothing that m3 sends reaches m1"] },
-    { name: "a port is closed", m1: peer({ cannotConnect: true }), says: [NO_MARGIN, "m1 cannot connect to m3"] },
+    { name: "a port is closed", m1: peer({ cannotConnect: true }), says: [NO_MARGIN, "m1 is still connecting to m3"] },
     { name: "a master that has just started is not blamed", m1: peer({ isSilent: true }), m3: { isStarting: true }, says: [CARRIES] },
     { name: "a slow link", m1: peer({ isSlow: true, roundTripMs: 640 }), says: [CARRIES, "a round trip between m1 and m3 takes 640 ms"] },
     { name: "clocks differ", m1: peer({ clockAheadMs: -600_000 }), says: [CARRIES, "the clock of m3 is 600 s behind that of m1"] },
@@ -201,6 +201,16 @@ describe("status does not lie", () => {
     expect(waiting).toMatch(/no leader can be elected: WHY {3}fix: .*trimast start --all/);
     expect(waiting).not.toContain("force");
     expect(statusText(PLAIN, view(stuck(0), stuck(1), stuck(2)))).toMatch(/elected: WHY.*lose the writes.*--force-new-cluster/);
+  });
+
+  test.each([
+    ["127.0.0.1", "m1 is still connecting to m2, m3   fix: wait"],
+    ["10.0.0.1", "m1 cannot connect to m2, m3   fix: check the network and the firewalls"],
+  ])("a master without links to %s has one line", (host, line) => {
+    const peers = ["m2", "m3"].map((name) => ({ name, up: false, cannotConnect: true }));
+    const all = [member(0, "running", { peers }), member(1, "running", LEADER), member(2, "running")];
+    const text = statusText(PLAIN, view(...all.map((m, i) => ({ ...m, peerUrl: `http://${host}:238${i}` }))));
+    expect(text.split("\n").filter((one) => one.includes("connect"))).toEqual([expect.stringContaining(line)]);
   });
 
   test("a cluster that is stopped has lost no quorum", () => {

@@ -44,6 +44,7 @@ import {
   EXIT_TIMEOUT_MS,
   endMasters,
   hasQuorum,
+  linkTroubles,
   MasterStuck,
   pause,
   pollUntil,
@@ -99,12 +100,28 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   for (const name of whole) out.print(ok(out.style, `${name} started   ${Math.round(performance.now() - began)} ms`));
   refuseLostData(dataDir, file.spec, missing);
   if (!flags.all) started.add(...(await startThese(dataDir, nodes, out)));
-  if (flags.all && hasQuorum((await observe(dataDir)).quorum)) await startWhatIsDown(dataDir, started, out);
+  if (flags.all && (await hasQuorumOnceConnected(dataDir, out))) await startWhatIsDown(dataDir, started, out);
   const view = await observe(dataDir);
   for (const line of quorumLines(out.style, view)) out.print(line);
-  if (!hasQuorum(view.quorum)) out.print(inDirectory("    next: trimast start --all", dataDir));
+  const next = view.members.some((m) => m.state === "down") ? "trimast start --all" : "trimast status";
+  if (!hasQuorum(view.quorum)) out.print(inDirectory(`    next: ${next}`, dataDir));
   started.check();
   return EXIT.done;
+}
+
+const CONNECT_MS_MAX = 30_000;
+const CONNECT_POLL_MS = 500;
+
+/** On a busy machine, masters answer here before they have links to each other. */
+async function hasQuorumOnceConnected(dataDir: string, out: Out): Promise<boolean> {
+  const decide = async (): Promise<{ readonly isThere: boolean } | undefined> => {
+    const { quorum, members } = await observe(dataDir);
+    const isConnecting = !hasQuorum(quorum) && linkTroubles(members).some(({ kind }) => kind === "noConnection");
+    return isConnecting ? undefined : { isThere: hasQuorum(quorum) };
+  };
+  const first = await decide();
+  if (first === undefined) out.print("    the masters are still connecting");
+  return (first ?? (await pollUntil(CONNECT_MS_MAX, decide, CONNECT_POLL_MS)))?.isThere === true;
 }
 
 /** Without masters that were removed from the cluster, or run on other machines; with `named`, such a master is an error. */

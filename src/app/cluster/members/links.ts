@@ -1,3 +1,4 @@
+import { isLoopback } from "../index.js";
 import type { MemberView } from "./observe.js";
 
 export interface LinkTrouble {
@@ -30,7 +31,27 @@ export function linkTroubles(members: readonly MemberView[]): readonly LinkTroub
   );
 }
 
-export function describeLink({ from, to, kind, roundTripMs }: LinkTrouble): string {
+const isLocal = ({ peerUrl }: MemberView): boolean =>
+  peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
+
+/** One line for each master and kind of broken link, and one for each slow pair. */
+export function linkFaults(
+  troubles: readonly LinkTrouble[],
+  members: readonly MemberView[],
+): readonly { readonly what: string; readonly fix: string }[] {
+  return troubles.flatMap((link) => {
+    const alike = link.kind === "slow" ? [link] : troubles.filter(({ from, kind }) => from === link.from && kind === link.kind);
+    if (alike[0] !== link) return [];
+    const names = alike.map(({ to }) => to);
+    const to = names.join(", ");
+    if (!members.filter(({ name }) => names.includes(name)).every(isLocal))
+      return [{ what: describeLink({ ...link, to }), fix: "check the network and the firewalls between them" }];
+    const what = link.kind === "noConnection" ? `${link.from} is still connecting to ${to}` : describeLink({ ...link, to });
+    return [{ what, fix: `wait, if the machine is busy; otherwise see the log of ${link.from}` }];
+  });
+}
+
+function describeLink({ from, to, kind, roundTripMs }: LinkTrouble): string {
   switch (kind) {
     case "noConnection":
       return `${from} cannot connect to ${to}`;

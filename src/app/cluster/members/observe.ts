@@ -26,7 +26,7 @@ import { clientFaultsIn, describeClientFault } from "./client-faults.js";
 import { clockFaults } from "./clock-faults.js";
 import { deadlockFaults } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
-import { describeLink, linkTroubles } from "./links.js";
+import { linkFaults, linkTroubles } from "./links.js";
 import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
 import { rivalFaults } from "./rival-faults.js";
 import { storeFaults } from "./store-faults.js";
@@ -180,7 +180,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     if (isUnknown(m))
       broken.push({
         what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
-        fix: `see the log of its machine${mayRemove(m) ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
+        fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${mayRemove(m) ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
       });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
     broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));
@@ -205,7 +205,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   ])
     broken.push({ what, fix: "trimast heal" });
   const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));
-  for (const link of linkTroubles(view.members))
-    if (!isInjected(link.from, link.to)) broken.push({ what: describeLink(link), fix: "check the network and the firewalls between them" });
+  const troubles = linkTroubles(view.members).filter(({ from, to }) => !isInjected(from, to));
+  broken.push(...linkFaults(troubles, view.members));
   return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
 }
