@@ -1,10 +1,11 @@
 // Plays the table of src/app/access: each route, and each socket that is found open on a real machine, as each kind of caller.
 import type { ChildProcess } from "node:child_process";
-import { chmodSync, readFileSync } from "node:fs";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CALLERS, LISTENERS, ROUTES } from "../../src/app/access/index.js";
 import { readClusterFile } from "../../src/app/cluster/index.js";
+import { serviceProcesses } from "../../src/app/machine/index.js";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { makeRequest } from "../../src/lib/pki/index.js";
 import { Fleet } from "../kit/fleet.js";
@@ -276,6 +277,22 @@ describe.skipIf(lacks(missingForNodeCluster()))("the table of access", () => {
       await until("y is ready", () => api.isReady(RESOURCES.nodes, "y"));
       await fleet.trimast("a", "remove", "y");
     }
+    await until("y needs a token", async () => (await fleet.refusal("y", "join", MASTER)).includes("Unauthorized"));
+    await fleet.stop("y");
+  });
+
+  test("a worker that has moved, and knows no master's address, comes back without a token", async () => {
+    await fleet.trimast("y", ...workerLine, ...fleet.setupFlags("y"));
+    const kubeconfig = join(fleet.dataDir("y"), "join.kubeconfig");
+    writeFileSync(kubeconfig, readFileSync(kubeconfig, "utf8").replace(/server: .*/, "server: https://10.83.0.99:6443"));
+    fleet.changeAddress("y", "10.83.0.55");
+    fleet.powerOn("y");
+    await until("its node runs", () => serviceProcesses(fleet.dataDir("y")).node);
+    expect(await fleet.trimast("y", "join", MASTER)).toContain(`y now uses ${API}`);
+    await until("y is ready", () => api.isReady(RESOURCES.nodes, "y"));
+    const clone = ["--data-dir", join(fleet.directory, "clone-y"), ...fleet.setupFlags("y")];
+    expect(await fleet.refusal("b", ...workerLine, ...clone)).toContain("is running at 10.83.0.55");
+    await fleet.trimast("a", "remove", "y");
     await fleet.stop("y");
   });
 

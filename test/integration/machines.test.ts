@@ -140,6 +140,20 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await fleet.expectMembers("a", 3);
   });
 
+  test("when all addresses change, and two are exchanged, one master's address brings the cluster back", async () => {
+    const moved = { a: "10.78.0.11", b: "10.78.0.3", c: "10.78.0.22" };
+    await Promise.all(Object.keys(moved).map((name) => fleet.powerOff(name)));
+    for (const [name, address] of Object.entries(moved)) fleet.changeAddress(name, address);
+    for (const name of Object.keys(moved)) fleet.powerOn(name);
+    expect(await fleet.refusal("d", "join", moved.a)).toContain("the token is missing");
+    expect(await until("a runs", () => fleet.trimast("a", "join", moved.a))).toContain("on the other machines");
+    for (const name of ["b", "c"]) expect(await fleet.trimast(name, "join", moved.a)).toContain("is connected to a");
+    const urls = Object.values(moved).map((address) => `https://${address}:2380`);
+    await until("all are listed", async () => (await fleet.status("a")).members.map((m) => m.peerUrl).join() === urls.join());
+    await fleet.expectMembers("c", 3);
+    expect(await keysOn("b"), LOST).toEqual(["k/1", "k/2"]);
+  });
+
   test("a rolling restart goes over all machines, and touches none while one is missing", async () => {
     const text = await fleet.trimast("c", "restart", "--rolling");
     for (const name of ["a", "b", "c"]) expect(text).toContain(`${name} restarted`);
@@ -152,6 +166,11 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
 
   test("the last survivor recovers with all writes, and an old majority that returns is refused", async () => {
     await put("c", "k/3");
+    // It comes back as Ready at an address that the machine no longer has.
+    const ready = { conditions: [{ type: "Ready", status: "True" }], addresses: [{ type: "InternalIP", address: "10.78.0.1" }] };
+    const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "a", namespace: "kube-node-lease" } };
+    const items = [{ apiVersion: "v1", kind: "Node", metadata: { name: "a" }, status: ready }, lease];
+    await fleet.run("c", ["kubectl", "create", "--validate=false", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "List", items }));
     await fleet.stop("b", "SIGKILL");
     const status = await until("status names whom c waits for", async () => {
       const { text } = await fleet.exec("c", fleet.command("status"));

@@ -82,9 +82,10 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   "Multi-machine": {
     init: ["found a cluster: this machine becomes a master and a node, run by a service", "init", "init --address 10.0.0.1"],
     join: [
-      "add this machine to a cluster, with the line that init or token create prints",
+      "add this machine to a cluster, with the line that init or token create prints; without a token, tell it a master's new address",
       "join 10.0.0.1 TOKEN",
       "join 10.0.0.1 --worker --token-file -",
+      "join 192.168.1.7",
     ],
     token: ["manage the tokens with which machines join"],
     "token create": ["print the line with which a machine joins", "token create", "token create --worker --ttl 2h"],

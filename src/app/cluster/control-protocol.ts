@@ -30,6 +30,8 @@ export interface MasterStatus {
   readonly peers: readonly (Partial<LinkState> & {
     readonly name: string;
     readonly up: boolean;
+    /** Where the link leads, which the member list may not have yet. Missing without a link, and before 0.5.0. */
+    readonly url?: string | undefined;
     /** Raft messages that were sent since the start, by kind; missing from older masters. */
     readonly sent?: Readonly<Record<string, number>>;
   })[];
@@ -158,6 +160,12 @@ export interface MasterProgram {
   readonly node: string;
   readonly file: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+/** POST /peer-address: the member with this id, in hexadecimal, may have moved to this peer URL. */
+export interface PeerAddressRequest {
+  readonly id: string;
+  readonly url: string;
 }
 
 /** POST /probe: one entry through the whole log, changing nothing. */

@@ -55,6 +55,7 @@ export {
   type MasterStatus,
   type NamesRequest,
   type OwnFaults,
+  type PeerAddressRequest,
   type PeerFaultView,
   type ProbeAnswer,
   type RivalStatus,

@@ -1,22 +1,22 @@
 import { createHash } from "node:crypto";
 import { type Node, RESOURCES } from "../../kube/api/index.js";
-import { isConflict, isNotFound, type RestClient, repeatIfUnknown } from "../../kube/client/index.js";
+import { isConflict, type RestClient, repeatIfUnknown } from "../../kube/client/index.js";
 import { badRequest, failure } from "../../kube/meta/index.js";
 import { filled, hexId, utf8Text } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
-import { type Links, type MasterSettings, readClusterFile, readMachineFile, sharedKeys } from "../cluster/index.js";
+import { CLUSTER_LIMITS, type Links, type MasterSettings, readClusterFile, readMachineFile, sharedKeys } from "../cluster/index.js";
 import { urlAt } from "./address.js";
 import { admit } from "./admission.js";
 import { untilAccepted } from "./changes.js";
 import { type JoinRequest, type MasterAnswer, type MasterRequest, readJoinRequest, type WorkerAnswer } from "./join-protocol.js";
-import { isNameBound } from "./node-names.js";
+import { isNameBound, unlessMissing } from "./node-names.js";
 import { settingsOf, settingsText } from "./settings.js";
 import { isMasterProof, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";
 
 export interface JoinParts {
   readonly dataDir: string;
-  readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
+  readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove" | "status">;
   /** With an administrator's rights. */
   readonly client: RestClient;
   readonly links: Pick<Links, "isDown">;
@@ -64,14 +64,20 @@ async function admitWorker(parts: JoinParts, request: JoinRequest): Promise<Work
 }
 
 /** Machines that were cloned often have the same host name. */
-async function refuseRunningNode({ client }: JoinParts, { name, address }: JoinRequest): Promise<void> {
-  const node = await client
-    .resource<Node>(RESOURCES.nodes)
-    .get(name)
-    .catch((error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error)));
-  const isReady = node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
-  const at = node?.status?.addresses?.filter(({ type }) => type === "InternalIP").map((one) => one.address) ?? [];
-  if (isReady && !at.includes(address)) throw failure("Conflict", `a node named ${name} is running at ${at.join()}: choose another --name`);
+async function refuseRunningNode(parts: JoinParts, { name, address }: JoinRequest): Promise<void> {
+  const node = await parts.client.resource<Node>(RESOURCES.nodes).get(name).catch(unlessMissing);
+  if (node === undefined) return;
+  const isReady = node.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
+  const at = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((one) => one.address) ?? [];
+  if (isReady && !at.includes(address) && !(await isStale(parts, node)))
+    throw failure("Conflict", `a node named ${name} is running at ${at.join()}: choose another --name`);
+}
+
+/** A recovery brings back Nodes as Ready, and makes the revision jump. A node that runs has renewed its Lease after that jump. */
+async function isStale({ client, etcd }: JoinParts, node: Node): Promise<boolean> {
+  const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(unlessMissing);
+  const { header } = await etcd.status({});
+  return header.revision - Number((lease ?? node).metadata.resourceVersion) >= CLUSTER_LIMITS.KUBERNETES_BUMP;
 }
 
 async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Promise<void> {

@@ -1,8 +1,11 @@
+import { placeOfUrl } from "../../lib/base/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/member/index.js";
 import type { MasterStatus } from "../cluster/index.js";
-import { BEHIND_ENTRIES_MAX, KEEP_EVERY_MS, MASTERS_MAX } from "./limits.js";
+import { urlAt } from "./address.js";
+import { BEHIND_ENTRIES_MAX, FIND_EVERY_MS, KEEP_EVERY_MS, MASTERS_MAX } from "./limits.js";
+import { nextPeerUrls } from "./moves.js";
 import { mayChange, nextVoteChange, type Seat } from "./votes.js";
 
 export interface KeeperOptions {
@@ -15,12 +18,13 @@ export interface KeeperOptions {
 
 const AS_ROOT = { user: "root" } as const;
 
-/** Keeps this master's entry in the member list right: its address, and whether it votes. */
+/** Keeps this master's entry in the member list right: its address, and whether it votes. Finds masters that have moved. */
 export class MembershipKeeper {
   readonly #options: KeeperOptions;
   readonly #api: MemberApi;
   readonly #log: Log;
   readonly #task: DelayedTask;
+  readonly #search: DelayedTask;
   #listed = "";
   #failure = "";
   /** Since when the rule has asked for this change of the master's own vote. */
@@ -34,10 +38,15 @@ export class MembershipKeeper {
     const run = (): Promise<boolean> => this.#keep().then(() => options.member.stopped);
     this.#task = new DelayedTask({ clock: host.clock, againMs: KEEP_EVERY_MS, run, failed: (error) => this.#report(error) });
     this.#task.after(0);
+    const find = (): Promise<boolean> => this.#findMoved().then(() => options.member.stopped);
+    const failed = ({ message }: Error): void => this.#log.warn("cannot ask for the other masters' addresses", { why: message });
+    this.#search = new DelayedTask({ clock: host.clock, againMs: FIND_EVERY_MS, run: find, failed });
+    this.#search.after(FIND_EVERY_MS);
   }
 
   stop(): void {
     this.#task.stop();
+    this.#search.stop();
   }
 
   async #keep(): Promise<void> {
@@ -54,9 +63,27 @@ export class MembershipKeeper {
     this.#failure = "";
   }
 
+  /** Two masters that have both moved cannot tell each other, and the log does not reach one that the leader cannot find. A third may reach both. */
+  async #findMoved(): Promise<void> {
+    const { member, ask } = this.#options;
+    const views = member.peers.views();
+    if (views.every(({ up }) => up)) return;
+    for (const { id, url } of views) {
+      const [listed] = member.state.members.get(id)?.clientUrls ?? [];
+      if (url === undefined || listed === undefined) continue;
+      const status = await ask(urlAt(placeOfUrl(url).host, placeOfUrl(listed).port));
+      for (const peer of status?.peers ?? []) {
+        const moved = member.state.members.list().find(({ name }) => name === peer.name);
+        if (moved !== undefined && peer.url !== undefined) member.peers.suggestAddress(moved.id, peer.url);
+      }
+    }
+  }
+
   async #tellAddress({ id, peerUrls: listed }: Member): Promise<void> {
-    const peerUrls = this.#options.member.parts.config.advertisePeerUrls;
-    if (listed.join() === peerUrls.join()) return;
+    const { parts, state, peers } = this.#options.member;
+    const linked = peers.views().flatMap(({ url }) => url ?? []);
+    const peerUrls = nextPeerUrls({ id, present: parts.config.advertisePeerUrls }, state.members.list(), linked);
+    if (peerUrls === undefined) return;
     await this.#api.memberUpdate(AS_ROOT, { id, peerUrls });
     this.#log.info("the cluster has this master's new address", { from: listed.join(), to: peerUrls.join() });
   }

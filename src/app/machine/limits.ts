@@ -21,6 +21,8 @@ export const EVEN_MS_MAX = 3_000;
 /** The same while a learner is listed that does not answer yet. */
 export const EVEN_WITH_LEARNER_MS_MAX = 60_000;
 
+/** How often a master that lacks a link asks those that it reaches where they reach the others. */
+export const FIND_EVERY_MS = 3_000;
 export const ADDRESS_LOOK_MS = 1_000;
 
 /** With less, a master would end at its next log segment (16 MiB). ext4 counts up to 16 MiB as free that not even root may use. */

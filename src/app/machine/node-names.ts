@@ -3,7 +3,8 @@ import { deleteByName, isNotFound, type RestClient, repeatIfUnknown } from "../.
 import { bindingName, bindingObject, canBind, NODE_BINDINGS, readBinding } from "../../kube/meta/index.js";
 import { REVOKED_KEYS_MAX } from "./limits.js";
 
-const unlessMissing = (error: unknown): Promise<undefined> => (isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error));
+export const unlessMissing = (error: unknown): Promise<undefined> =>
+  isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error);
 const bindingsOf = (client: RestClient) => client.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace);
 const bindingOf = (client: RestClient, node: string) => bindingsOf(client).get(bindingName(node)).catch(unlessMissing).then(readBinding);
 

@@ -9,6 +9,7 @@ import {
   type FaultRequests,
   type FrontStatus,
   type MasterStatus,
+  type PeerAddressRequest,
   type PeerFaultView,
   type ProbeAnswer,
   type RivalStatus,
@@ -64,6 +65,12 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       options.faults.setClock(offsetMs, forMs);
     },
     "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
+    "POST /peer-address": (body) => {
+      const { id, url } = body as PeerAddressRequest;
+      if (!URL.canParse(url)) throw new Error(`${url} is no URL`);
+      if (!options.member.peers.suggestAddress(memberId(BigInt(`0x${id}`)), url)) throw new Error(`${id} is no member that it knows`);
+      return {};
+    },
     "POST /probe": () => probe(options),
     "POST /start": (body) => options.start(body as StartOthersRequest),
     "POST /stop": (body) => {
@@ -115,7 +122,7 @@ export function statusOf({
     clientFaults: faults.clients.all,
     peers: member.peers
       .views()
-      .map((v) => ({ name: nameOf(member, v.id), up: v.up, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
+      .map((v) => ({ name: nameOf(member, v.id), up: v.up, url: v.url, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
     members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
     ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),

@@ -7,6 +7,7 @@ import { findIssuer, readBundle } from "../../lib/pki/index.js";
 import { CLUSTER_LIMITS, replaceFile } from "../cluster/index.js";
 import { shareLeft } from "./certificates.js";
 import { CLIENT, type NodePlace, requestPair, requestWithToken } from "./client-certificate.js";
+import { kubeconfigText } from "./token.js";
 import { withClient } from "./with-client.js";
 
 const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
@@ -55,6 +56,20 @@ export async function isSavedCertificateRefused({ kubeconfig, name, directory }:
 const isRefused = (as: HttpsOptions): Promise<boolean> =>
   withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
 const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
+
+/** Writes another server into a kubeconfig with a token, once that has shown the cluster's CA and accepted the node's saved certificate. */
+export async function moveToServer(
+  { kubeconfig, name, directory }: NodeCredentialsOptions,
+  server: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const kept = CLIENT.read(directory, name);
+  if (kept === undefined) throw new Error("the node has no certificate");
+  const { token, ...stored } = readKubeconfig(kubeconfig);
+  const access = { ...stored, ...readKeptBundle({ kubeconfig, directory }), ...kept, server };
+  await withClient(access, "kubelet", (client) => client.json({ method: "GET", path: "/version", signal }));
+  replaceFile(kubeconfig, kubeconfigText(server, stored.ca ?? "", token?.() ?? ""));
+}
 
 type BundlePlace = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
 const bundleFile = (directory: string): string => join(directory, "pki", "ca.crt");

@@ -116,7 +116,7 @@ async function serveEndpoint(
 }
 
 export { untilReachable } from "./api-wait.js";
-export { isSavedCertificateRefused, nodeCredentials, renewIfDue } from "./credentials.js";
+export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./credentials.js";
 export { drainNode } from "./drain.js";
 export { enrollNode } from "./enroll.js";
 export { deleteFormerNodes } from "./former-nodes.js";

@@ -50,6 +50,7 @@ import {
   refuseUninstalled,
   rememberSpec,
 } from "./place.js";
+import { reconnect } from "./reconnect.js";
 import { printSettled } from "./settled.js";
 import { deleteToken } from "./token.js";
 
@@ -68,8 +69,18 @@ interface Joining {
   readonly inviter: Inviter;
 }
 
-/** Adds this machine to a cluster. It can be repeated after any step; a master whose data is lost or outdated gets a new member. */
+/** Adds this machine to a cluster; without a token, tells a machine that has joined where its cluster is now. */
 export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
+  const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(machineDirOf(flags)) : undefined;
+  if (member?.phase.kind !== "ready") return joinWithToken(flags, out);
+  if (flags.worker && member.role !== "worker") throw alreadySetUp(member, "--worker");
+  refuseOtherPlace(flags, member);
+  await reconnect(machineDirOf(flags), member, serverOf(flags.master), out);
+  return EXIT.done;
+}
+
+/** It can be repeated after any step; a master whose data is lost or outdated gets a new member. */
+async function joinWithToken(flags: JoinFlags, out: Out): Promise<ExitCode> {
   const [dataDir, token, server] = [machineDirOf(flags), tokenOf(flags), serverOf(flags.master)];
   const existing = establishedMachine(dataDir, flags);
   const isDone = existing?.phase.kind === "ready" && existing.token?.id === token.id && !(await isRemoved(dataDir, existing));

@@ -94,10 +94,12 @@ interface Peer {
   urls: readonly string[];
   /** Replaces `urls` until the log changes them. */
   movedTo?: readonly string[] | undefined;
-  /** Where its last hello said that it listens. */
+  /** Where it listens according to its last hello, or to `suggestAddress`. */
   claimedUrls?: readonly string[] | undefined;
   /** The last dial led to no link. */
   isUnreachable?: boolean;
+  /** Of the last dial. */
+  url?: string;
   dials: number;
   state: State;
   redialMs: number;
@@ -124,6 +126,8 @@ interface Peer {
 export interface PeerView {
   readonly id: MemberId;
   readonly up: boolean;
+  /** Where it has answered, while the link is up. */
+  readonly url?: string | undefined;
   readonly state: "waiting" | "dialling" | "up" | "stopped";
   readonly dials: number;
   /** Monotonic; when the present link came up. */
@@ -200,6 +204,7 @@ export class Peers {
     return [...this.#peers.values()].map((p) => ({
       id: p.id,
       up: p.state.kind === "up",
+      url: p.state.kind === "up" ? p.url : undefined,
       state: p.state.kind,
       dials: p.dials,
       upSinceMs: p.upSinceMs,
@@ -247,6 +252,16 @@ export class Peers {
   sendSnapshotChunk(to: MemberId, chunk: SnapshotChunkInit): boolean {
     const peer = this.#peers.get(to);
     return peer !== undefined && this.#sendFrame(peer, { snapshot: chunk });
+  }
+
+  /** Another source than the peer says where that listens. As with its own claim, the known address must fail first. False for a stranger. */
+  suggestAddress(id: MemberId, url: string): boolean {
+    const peer = this.#peers.get(id);
+    if (peer === undefined) return false;
+    if (peer.state.kind === "up") return true;
+    peer.claimedUrls = [url];
+    if (this.#follow(peer) && peer.state.kind === "dialling") peer.state.link.close();
+    return true;
   }
 
   setFault(id: MemberId, fault: PeerFault | undefined): void {
@@ -357,6 +372,7 @@ export class Peers {
     const urls = peer.movedTo ?? peer.urls;
     const url = urls[peer.dials++ % Math.max(1, urls.length)];
     if (url === undefined) return this.#scheduleRedial(peer);
+    peer.url = url;
     const { clock, net, peerUrls, answerMs } = this.#options;
     const waitForAnswer = (limitMs: number): void => {
       peer.state = { kind: "dialling", link, timer: clock.after(limitMs, () => link.close()) };

@@ -1,0 +1,24 @@
+import type { MemberId } from "../../lib/base/index.js";
+import type { Member } from "../../store/etcd/api/index.js";
+import { urlAt } from "./address.js";
+import { hostOf } from "./settings.js";
+
+type Listed = Pick<Member, "id" | "peerUrls">;
+/** No master listens there. */
+const PARKING_PORT = 1;
+
+/**
+ * What a master that now listens at `present` writes into its entry; undefined if nothing. The list takes no address twice, so masters that
+ * have exchanged addresses would wait for each other. One whose old address is in use by another (`linked`) first gives that up.
+ */
+export function nextPeerUrls(
+  own: { readonly id: MemberId; readonly present: readonly string[] },
+  members: readonly Listed[],
+  linked: readonly string[],
+): readonly string[] | undefined {
+  const listed = members.find(({ id }) => id === own.id)?.peerUrls ?? [];
+  if (listed.join() === own.present.join()) return undefined;
+  const isTaken = members.some(({ id, peerUrls }) => id !== own.id && peerUrls.some((url) => own.present.includes(url)));
+  const isInTheWay = listed.some((url) => linked.includes(url));
+  return isTaken && isInTheWay ? own.present.map((url) => urlAt(hostOf(url), PARKING_PORT)) : own.present;
+}
