@@ -60,7 +60,7 @@ export class Operator {
       node.release = TODAY;
       return true;
     }
-    if (error.refusal === "logAbsent") return !node.disk.paths().some((path) => path.endsWith(".wal"));
+    if (error.message.includes("mount its disk")) return !node.disk.paths().some((path) => path.endsWith(".wal"));
     if (error.refusal !== "oldCopy" || !this.forgetful.has(node)) return false;
     this.#stage.gone.add(node);
     this.#stage.spawn(() => this.#remove(node));

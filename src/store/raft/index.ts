@@ -3,7 +3,6 @@ import type { Raft, RaftConfig, RaftStart } from "./types.js";
 
 export { raiseFloor, reaches, UNKNOWN_INDEX } from "./floor.js";
 export { DEFAULT_RAFT_LIMITS } from "./limits.js";
-export { ELECTION_RULES, type ElectionRule } from "./rules.js";
 export type {
   Effects,
   Entry,

@@ -1,5 +1,4 @@
 import type { Bytes, Index, MemberId, Random, Term } from "../../lib/base/index.js";
-import type { ElectionRule } from "./rules.js";
 
 /** `data` is opaque to raft, but `membership` entries are counted: only one change may be unapplied at a time. */
 export type EntryKind = "command" | "membership" | "empty";
@@ -52,6 +51,19 @@ export interface Floor extends LogPosition {
 
 /** A vote that counts only if every voter agrees: the voter may have lost ("doubt") or has lost ("loss") data that the candidate lacks. */
 export type Objection = "doubt" | "loss";
+
+/** The rules of an election after a loss. etcd/member/rules.ts describes them. */
+export type ElectionRule =
+  | "objectionInDoubt"
+  | "objectionAfterLoss"
+  | "objectionWithoutState"
+  | "objectionSpendsVote"
+  | "formerLeaderTrusted"
+  | "unanimousOverride"
+  | "tooManyLosses"
+  | "lossRevealed"
+  | "floorLowered"
+  | "floorReached";
 
 interface Addressed {
   readonly from: MemberId;

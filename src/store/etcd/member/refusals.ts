@@ -9,14 +9,24 @@ export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
 
+/** Programs of release 0.4.0 know four refusals, so each later one appears as the nearest of these. */
+const PUBLISHED = {
+  votesUnknown: "votesUnknown",
+  lineageUnknown: "votesUnknown",
+  oldCopy: "oldCopy",
+  onlyLogLost: "onlyLogLost",
+  logAbsent: "onlyLogLost",
+  onlyStateLost: "onlyStateLost",
+} as const satisfies Record<Refusal, Refusal>;
+
 /** The data directory is damaged in a way that the member cannot repair by itself. Nothing in it was deleted. */
 export class CannotRecover extends Error {
   override readonly name = "CannotRecover";
-  readonly refusal: Refusal;
+  readonly refusal: (typeof PUBLISHED)[Refusal];
 
   constructor(refusal: Refusal, why: string, config: Advised) {
     super(`${why}. ${adviceFor(refusal, config)}`);
-    this.refusal = refusal;
+    this.refusal = PUBLISHED[refusal];
   }
 }
 

@@ -1,8 +1,15 @@
-import { ELECTION_RULES } from "../../raft/index.js";
-
 /** The rules of election and repair. A host can count how often each one decides: the simulator must reach them all. */
 export const RULES = {
-  ...ELECTION_RULES,
+  objectionInDoubt: "a voter whose last write may be torn objects to a candidate",
+  objectionAfterLoss: "a voter that lost entries objects to a candidate",
+  objectionWithoutState: "a voter without a state objects to a worse log instead of refusing it",
+  objectionSpendsVote: "a vote with an objection is the voter's one vote of the term",
+  formerLeaderTrusted: "a voter does not object to the process that made all entries which it may have lost",
+  unanimousOverride: "the votes of all voters win in spite of objections",
+  tooManyLosses: "the votes of all voters do not win, because too many have a proven loss",
+  lossRevealed: "a follower learns from the leader that it lost entries",
+  floorLowered: "the leader gives a floor its index",
+  floorReached: "a durable log reaches its floor",
   floorAtStart: "a start finds that entries may be missing",
   logRewritten: "a damaged log is written again from what is readable",
   absentLogRefused: "a start waits for a log that is absent",
