@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { type ClusterId, check, copyBytes, hexId, type Index, index, NO_MEMBER, type Term, term } from "../../lib/base/index.js";
+import { type ClusterId, check, copyBytes, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
 import type { EtcdTail } from "../../store/etcd/database/index.js";
-import { ClusterMembers, replayEtcdEntries, SPEAKS } from "../../store/etcd/member/index.js";
+import { beginIncarnation, ClusterMembers, restoredSource, SPEAKS } from "../../store/etcd/member/index.js";
 import { beginLoad, encodeNumbers, META_ALARM, META_COMPACT, MVCC_FROM, MVCC_TO, recordRevision } from "../../store/mvcc/index.js";
 import { createWal } from "../../store/wal/index.js";
 import { type ClusterSpec, Restoration, STAGING_FOLDER } from "../cluster/index.js";
@@ -108,14 +108,14 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
     // Loads all of it as a start does: what a start would refuse is refused here.
     const hashPassword = createPasswords(COST.normal).hash;
     const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
-    const revision = await replayEtcdEntries(replay, source.tail ?? { entries: [], alarms: [] });
-    const applied = backend.checkpointed?.appliedIndex ?? at.index;
+    const loaded = await restoredSource(replay, source.tail ?? { entries: [], alarms: [] });
     const identity = { clusterId: members.clusterId, memberId };
-    const hardState = { term: at.term, vote: NO_MEMBER, commit: applied };
-    const wal = await createWal({ disk, directory: "wal", log, identity, start: { index: applied, term: at.term }, hardState });
-    await wal.close();
+    await beginIncarnation(loaded, {
+      backend,
+      beginLog: async (start, hardState) => (await createWal({ disk, directory: "wal", log, identity, start, hardState })).close(),
+    });
     await writeIdentity(disk, { id: memberId, clusterId: members.clusterId, founders: foundersId });
-    return { revision, pairs, clusterId: hexId(members.clusterId), memberId: hexId(memberId) };
+    return { revision: loaded.state.mvcc.revision(), pairs, clusterId: hexId(members.clusterId), memberId: hexId(memberId) };
   } finally {
     await backend.close();
   }

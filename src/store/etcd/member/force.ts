@@ -3,9 +3,9 @@ import type { Disk } from "../../../lib/host/index.js";
 import { listSetAside, removeScratch } from "../../disposal/index.js";
 import type { HardState, LogPosition } from "../../raft/types.js";
 import type { Wal } from "../../wal/types.js";
-import { applySilently, type State } from "./applier.js";
-import { checkpointMeta } from "./checkpoints.js";
+import type { State } from "./applier.js";
 import { descendantOf, type Lineage, writeLineage } from "./lineage.js";
+import { beginIncarnation } from "./new-incarnation.js";
 import type { Resume } from "./open.js";
 import type { MemberParts } from "./options.js";
 import type { PromiseFile } from "./promise.js";
@@ -42,7 +42,7 @@ export interface Alone {
   readonly lineage: Lineage;
 }
 
-/** Entries beyond the commit index may have been acknowledged by the lost members, so all of them are applied. */
+/** An interrupted call can be repeated. */
 export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Resume): Promise<Alone> {
   const { host, config, walDirectory } = parts;
   const { wal, store, promise, state } = survivor;
@@ -54,13 +54,8 @@ export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Re
   // Before the members change. After a crash in between, the survivor still lists the others, and they follow it into the new incarnation.
   const lineage = descendantOf(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
-  applySilently(state, plan.entries);
-  state.members.keepOnly(config.id);
-  await store.checkpoint(checkpointMeta(state));
-  const base = { index: state.appliedIndex, term: state.appliedTerm };
-  const hardState = { ...plan.hardState, commit: base.index };
-  // The members changed outside the log, so it must never be replayed from its birth.
-  await wal.reset(base, hardState);
+  const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;
+  const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });
   await promise.update({ floor: undefined, hasPeers: false, isRetired: false, peers: new Map() });
   parts.onRule?.("forced");
   return { base, hardState, lineage };

@@ -1,20 +1,21 @@
-import { type Bytes, index, term } from "../../../lib/base/index.js";
+import { type Bytes, index, NO_MEMBER } from "../../../lib/base/index.js";
 import * as rpc from "../../../lib/wire/gen/etcd-rpc.js";
 import { Command, LeaseCheckpointCommand } from "../../../lib/wire/gen/trimast-command.js";
 import type { Backend } from "../../backend/types.js";
 import type { BeginLoad } from "../../mvcc/types.js";
+import type { Entry } from "../../raft/types.js";
 import { type EtcdRequest, type EtcdTail, parseRequest, REQUEST_FIELD } from "../database/index.js";
-import { Applier, NO_TOKENS, type State } from "./applier.js";
-import { checkpointMeta } from "./checkpoints.js";
+import type { State } from "./applier.js";
 import { COMMAND_KINDS } from "./commands.js";
 import { LEASE_TTL_MIN_SECONDS, REQUEST_BYTES_MAX, TXN_OPS_MAX } from "./limits.js";
 import { loadAuth } from "./load.js";
 import type { ClusterMembers } from "./membership.js";
+import type { Source } from "./new-incarnation.js";
 import type { AuthParts } from "./options.js";
 import { SPEAKS } from "./versions.js";
 
 export interface Replay {
-  /** Holds a checkpoint, and gets one when the entries are applied. No member runs on it. */
+  /** Holds a checkpoint. No member runs on it. */
   readonly backend: Backend;
   readonly members: ClusterMembers;
   readonly beginLoad: BeginLoad;
@@ -23,36 +24,25 @@ export interface Replay {
   readonly hashPassword: AuthParts["passwords"]["hash"];
 }
 
-const nothing = (): void => {};
-
-/** Applies what a real etcd had in its log and not yet in its database. The store's revision then. */
-export async function replayEtcdEntries(replay: Replay, { entries, alarms }: EtcdTail): Promise<number> {
+/** Loads a restored checkpoint. Its tail is what a real etcd had in its log and not yet in its database. */
+export async function restoredSource(replay: Replay, { entries, alarms }: EtcdTail): Promise<Source> {
   const { backend, members } = replay;
   const before = backend.checkpointed;
   if (before === undefined) throw new Error("the entries follow a checkpoint");
   const mvcc = await loadWithoutLimits(replay);
   const state: State = { mvcc, auth: await loadAuth(backend), members, appliedIndex: before.appliedIndex, appliedTerm: before.appliedTerm };
-  const applier = new Applier(0, state, {
-    waiting: () => undefined,
-    resolve: nothing,
-    membershipApplied: nothing,
-    membersChanged: nothing,
-    termBegan: nothing,
-    compacted: nothing,
-    tokens: NO_TOKENS,
-  });
   // etcd logs writes that it then refuses because of an alarm. They must be refused here too.
   for (const { memberId, alarm } of alarms)
     mvcc.apply({ kind: "alarm", action: "activate", memberId, alarm: alarm === rpc.AlarmType.CORRUPT ? "corrupt" : "nospace" });
-  for (const entry of entries) {
-    const request = parseRequest(entry);
-    const data = request && (await toCommand(request, replay.hashPassword));
-    // Counted from our checkpoint on, in its term: these numbers are the log's, not the keyspace's.
-    if (data) applier.apply([{ index: index(state.appliedIndex + 1), term: term(state.appliedTerm), kind: "command", data }]);
+  async function* tail(): AsyncGenerator<Entry> {
+    for (const entry of entries) {
+      const request = parseRequest(entry);
+      const data = request && (await toCommand(request, replay.hashPassword));
+      // Counted from our checkpoint on, in its term: these numbers are the log's, not the keyspace's.
+      if (data) yield { index: index(state.appliedIndex + 1), term: state.appliedTerm, kind: "command", data };
+    }
   }
-  for (const { memberId, alarm } of mvcc.alarms()) mvcc.apply({ kind: "alarm", action: "deactivate", memberId, alarm });
-  await backend.checkpoint(checkpointMeta(state));
-  return mvcc.revision();
+  return { kind: "restored", state, tail: tail(), promised: { term: state.appliedTerm, vote: NO_MEMBER } };
 }
 
 async function loadWithoutLimits({ backend, beginLoad, mvccRange }: Replay): Promise<State["mvcc"]> {
