@@ -1,9 +1,13 @@
+import { existsSync, renameSync } from "node:fs";
 import { test } from "vitest";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
+import { until } from "../kit/until.js";
+import { violation } from "../kit/violation.js";
 import { ACCIDENTS } from "./accidents/cases.js";
 import { faultsOf, playAccident, TRIMAST } from "./accidents/run.js";
+import { Site } from "./accidents/site.js";
 
 const probe = mountSmallDisk(1);
 probe?.remove();
@@ -17,3 +21,32 @@ for (const accident of Object.values(ACCIDENTS)) {
     expect(faults, [...faults, result.lastLines].join("\n")).toEqual([]);
   });
 }
+
+test
+  .skipIf(isLacking)
+  .concurrent("logs that are absent after a clean stop are awaited; force in every unit makes one cluster", async (context) => {
+    const { expect, onTestFinished } = context;
+    const site = await Site.create(TRIMAST);
+    onTestFinished(() => site.close());
+    const [first, second] = site.machines;
+    const log = `${second.dataDir}/wal`;
+    const startRefused = async () => {
+      second.start();
+      await until("the start is refused", () => !second.isRunning);
+      return second.log;
+    };
+    await site.start();
+    await Promise.all(site.machines.map((machine) => machine.stop("SIGTERM")));
+    renameSync(log, `${second.disk}/away`);
+    expect(await startRefused()).toContain("mount its disk");
+    expect(existsSync(log)).toBe(false);
+    renameSync(`${second.disk}/away`, log);
+
+    for (const machine of site.machines) machine.flags = [...machine.flags, "--force-new-cluster"];
+    await site.start([first]);
+    expect(await startRefused()).toContain("goes on without m2");
+    await first.stop();
+    second.start();
+    const { members } = await until("it answers", () => second.call("cluster/member/list"));
+    expect(members, violation("a second member was forced")).toHaveLength(3);
+  });

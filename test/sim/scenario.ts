@@ -92,7 +92,7 @@ class Scenario {
       },
       died: (node) => operator.restartLater(node),
       refused: (node, error) => operator.refused(node, error),
-      mayReplaceLog: (node, { isLoss }) => !this.#withLogDisk.has(node) && (!isLoss || stage.leader !== undefined),
+      mayReplaceLog: (node) => !this.#withLogDisk.has(node) && stage.leader !== undefined,
       reached: (node, step) => this.nemesis.reached(node, step),
     };
   }

@@ -15,7 +15,7 @@ export async function mayReplaceLog(
   { isLoss, peers }: AbsentLog,
 ): Promise<boolean> {
   if (hasLogDisk(dataDir)) return false;
-  if (!isLoss) return true;
+  if (peers.every(({ isLearner }) => isLearner)) return !isLoss;
   log.warn("the log is missing: waiting for the other members to have a leader", {});
   for (const endMs = performance.now() + timesOf(cluster.store).requestMs; performance.now() < endMs; await sleep(ASK_AGAIN_MS)) {
     const led = await askPeers(peers, { security: security.peer, linearizable: true });

@@ -2,12 +2,12 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { openLevelBackend } from "../../store/backend/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { ClusterMembers, FORCED_FILE, hasForceActed, planOpen, surveyMember } from "../../store/etcd/member/index.js";
+import { ClusterMembers, FORCED_FILE, hasForceActed, planOpen, recordForce, surveyMember } from "../../store/etcd/member/index.js";
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
 import { openWal } from "../../store/wal/index.js";
 import { masterDirectory, quoted, REMOVED_FILE, readStartRecord, StartRefused } from "../cluster/index.js";
 import { WAL_DIRECTORY } from "./identity-file.js";
-import { askForQuorum, askPeers, hasMajorityWithout, namesOf, type Peer, type PeerAnswer } from "./peer-answers.js";
+import { askForQuorum, askPeers, hasMajorityWithout, listsMember, namesOf, type Peer, type PeerAnswer } from "./peer-answers.js";
 import { markRemoved } from "./removal.js";
 import { askStanding, type Loss } from "./standing.js";
 import { configuredPeers, enclosingCluster, rejoinFix, type StartContext } from "./start-context.js";
@@ -29,6 +29,7 @@ export async function decideForce(start: StartContext): Promise<boolean> {
   }
   const answers = await askPeers(withConfigured(start, stored), { security: security.peer });
   const ours = answers.filter((answer) => answer.clusterId === identity.clusterId && answer.memberId !== identity.id);
+  await refuseLeftBehind(start, ours);
   const fix = `start without ${FLAG}; if this master cannot: ${rejoinFix(start)}. To go on alone all the same, stop them first`;
   if (await canElectWith(start, ours))
     throw new StartRefused({ reason: "force", what: `${FLAG}: the quorum is not lost, a majority can be reached (${namesOf(ours)})`, fix });
@@ -36,6 +37,20 @@ export async function decideForce(start: StartContext): Promise<boolean> {
   if (led.length > 0) throw new StartRefused({ reason: "force", what: `${FLAG}: the cluster has a leader (${namesOf(led)})`, fix });
   if (stored.length > 0) warnOfLoss(start, stored, ours);
   return true;
+}
+
+/** The flag may be in every unit. It is spent here, or a restart would found a second cluster as soon as the forced one is away. */
+async function refuseLeftBehind(start: StartContext, answers: readonly PeerAnswer[]): Promise<void> {
+  const { identity, security, disk, spec } = start;
+  const isDenial = (answer: PeerAnswer): boolean => !listsMember(answer, identity.id);
+  const names = namesOf((await askForQuorum(answers.filter(isDenial), security.peer)).filter(isDenial));
+  if (names === "") return;
+  await recordForce(disk, { isAsked: true, hasActed: false });
+  throw new StartRefused({
+    reason: "force",
+    what: `${FLAG}: the quorum is not lost, the cluster goes on without ${spec.name} (${names})`,
+    fix: `remove the flag; ${rejoinFix(start)}. To go on alone all the same, stop them and delete ${quoted(join(start.dataDir, FORCED_FILE))}`,
+  });
 }
 
 function warnOfLoss({ log, spec }: StartContext, others: readonly Member[], answers: readonly PeerAnswer[]): void {

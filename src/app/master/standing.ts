@@ -4,7 +4,7 @@ import { askPeerPort, type PeerSecurity } from "../../lib/host/node/index.js";
 /** On the peer port. Request and response are a `Standing` as JSON; an empty request only asks. Releases before 0.5.0 do not answer. */
 export const STANDING_PATH = "/trimast.Master/Standing";
 const STANDING_BYTES_MAX = 64 * 1024;
-const ANSWER_MS_MAX = 3_000;
+export const STANDING_MS_MAX = 3_000;
 
 /** Whether a member lacks entries that it acknowledged. */
 export type Loss = "none" | "possible" | "proven";
@@ -41,7 +41,7 @@ export function decodeStanding(bytes: Uint8Array): Standing | undefined {
 }
 
 export async function askStanding(url: string, security: PeerSecurity | undefined, own?: Standing): Promise<Standing | undefined> {
-  const limits = { timeoutMs: ANSWER_MS_MAX, answerBytesMax: STANDING_BYTES_MAX };
+  const limits = { timeoutMs: STANDING_MS_MAX, answerBytesMax: STANDING_BYTES_MAX };
   const bytes = await askPeerPort(url, { path: STANDING_PATH, request: encodeStanding(own), security, ...limits });
   return bytes && decodeStanding(bytes);
 }

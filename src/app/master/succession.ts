@@ -4,8 +4,8 @@ import { MemberApi, type StoreMember } from "../../store/etcd/member/index.js";
 import { type RivalStatus, readMachineFile } from "../cluster/index.js";
 import { type RecoveryRecord, readRecovery } from "../machine/index.js";
 import { isSuccessor } from "./ids.js";
-import { namesOf, type PeerAnswer } from "./peer-answers.js";
-import { askStanding, decodeStanding, encodeStanding, type Standing } from "./standing.js";
+import { askForQuorum, askPeers, listsMember, namesOf, type PeerAnswer } from "./peer-answers.js";
+import { askStanding, decodeStanding, encodeStanding, STANDING_MS_MAX, type Standing } from "./standing.js";
 import type { StartContext } from "./start-context.js";
 import { isFellow, listMarks, replacedRefusal, writeMark } from "./succession-marks.js";
 import { lossOf, succeeds, vouches } from "./succession-rules.js";
@@ -159,12 +159,27 @@ export class Succession {
       const successorAgeMs = ageMs === undefined ? undefined : ageMs + performance.now() - heardMs;
       return isFellow(start, peer) && vouches({ quorumAgeMs: peer.quorumAgeMs, successorAgeMs, hasOverruled: peer.overruled.includes(id) });
     };
-    const isVouchedFor = (await Promise.all(urls.map(ask))).includes(true);
+    const isVouchedFor = (await Promise.all([...urls.map(ask), ageMs !== undefined && this.#isLedByEarlierRelease()])).includes(true);
     if (member.stopped) return;
     if (isVouchedFor) return this.#goOn(descendant);
     const what = describe(descendant, start.spec.name);
     if (ageMs !== undefined) writeMark(start, `replaced-${id}`, [what, ...urls]);
     throw replacedRefusal(start, id, what);
+  }
+
+  /** Releases before 0.5.0 state no age, and no notice stops them. If they are a working majority, stopping this master would only halt their upgrade. */
+  async #isLedByEarlierRelease(): Promise<boolean> {
+    const { identity, security } = this.#start;
+    const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
+    const isEarlierAndLed = async (voter: (typeof voters)[number]): Promise<boolean> => {
+      // A master serves both calls from the same moment on, so one that answers only the first is of an earlier release.
+      const [answer] = await askPeers([voter], { security: security.peer, timeoutMs: STANDING_MS_MAX });
+      if (answer === undefined || (await askStanding(answer.url, security.peer)) !== undefined) return false;
+      const [led] = await askForQuorum([answer], security.peer);
+      return led?.clusterId === identity.clusterId && listsMember(led, identity.id);
+    };
+    const answers = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(isEarlierAndLed));
+    return answers.filter(Boolean).length > voters.length / 2;
   }
 
   /** Without the descendant's age the verdict is a guess, and is not stored. */

@@ -30,12 +30,14 @@ export class Incarnation implements IncarnationPort {
   readonly #member: LineagePort;
   readonly #fatal: (error: unknown) => void;
   #lineage: Lineage;
+  #knownSinceMs: number;
   #adoption: Promise<void> | undefined;
   #successor: (Successor & { readonly heardMs: number }) | undefined;
 
   constructor(member: LineagePort, lineage: Lineage, fatal: (error: unknown) => void) {
     this.#member = member;
     this.#lineage = lineage;
+    this.#knownSinceMs = member.nowMs();
     this.#fatal = fatal;
   }
 
@@ -48,7 +50,11 @@ export class Incarnation implements IncarnationPort {
   }
 
   describeTo(id: MemberId): LineageInit {
-    return { incarnations: this.#lineage, wallMs: Math.floor(this.#member.parts.host.clock.wallMs()), listsReceiver: this.#lists(id) };
+    const member = this.#member;
+    // A clock that was set back cannot make the incarnation younger than this process's knowledge of it.
+    const earliestMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
+    const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), earliestMs));
+    return { incarnations: this.#lineage, wallMs, listsReceiver: this.#lists(id) };
   }
 
   /** A new member is refused too, until it has stored its cluster's incarnation: the next dial succeeds. */
@@ -80,6 +86,7 @@ export class Incarnation implements IncarnationPort {
     onRule?.("incarnationAdopted");
     host.log.info("joined a cluster that was once forced to go on alone", { incarnation: lineage.at(-1)?.id.toString(16) ?? "" });
     this.#lineage = lineage;
+    this.#knownSinceMs = this.#member.nowMs();
     this.#adoption = undefined;
   }
 

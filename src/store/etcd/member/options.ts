@@ -66,7 +66,7 @@ export type Tokens =
   | { readonly kind: "signed"; sign(claims: Identity): Promise<string>; verify(token: string): Identity | undefined };
 
 export interface AbsentLog {
-  /** It may have entries that the state lacks, so a new log needs a leader to fill it. */
+  /** It may have entries that the state lacks. */
   readonly isLoss: boolean;
   /** The other members, as far as the state or the configuration names them. */
   readonly peers: readonly Member[];

@@ -55,12 +55,6 @@ export class QuorumWatch {
     return this.#member.status.leader !== NO_MEMBER;
   }
 
-  /** `ageMs` after asking the others, who may have run for longer than this process. */
-  async askAgeMs(): Promise<number> {
-    const ages = await Promise.all(this.#otherVoters().map((id) => this.#ask(id)));
-    return Math.max(this.ageMs, ...ages.map((answer) => answer?.quorumAgeMs ?? 0));
-  }
-
   /** Called periodically. */
   check(): void {
     const { times, status } = this.#member;

@@ -15,7 +15,13 @@ function memberOf(lineage: Lineage, hasState = true) {
   const { disk } = newDisk();
   const time = { ms: 0 };
   const state = { members: { get: () => (hasState ? {} : undefined) } };
-  const port = { id: SELF, state, nowMs: () => time.ms, times: timesOf({ electionMs: 1_000 }), parts: { host: { disk, log: SILENT } } };
+  const port = {
+    id: SELF,
+    state,
+    nowMs: () => time.ms,
+    times: timesOf({ electionMs: 1_000 }),
+    parts: { host: { disk, log: SILENT, clock: { wallMs: () => 0 } } },
+  };
   return { disk, time, incarnation: new Incarnation(port as never, lineage, (error) => expect.unreachable(String(error))) };
 }
 
@@ -56,4 +62,10 @@ test("one sound copy of the lineage is enough, and none is not taken for the fir
   expect(await readLineage(sim.disk)).toEqual({ lineage: [A], needsRewrite: true });
   sim.place("lineage.2", undefined);
   expect((await readLineage(sim.disk)).lineage).toBe("damaged");
+});
+
+test("an incarnation ages though the clock was set back behind its beginning", () => {
+  const { incarnation, time } = memberOf([A]);
+  time.ms = 7_000;
+  expect(incarnation.describeTo(PEER).wallMs).toBe(A.beganWallMs + 7_000);
 });
