@@ -43,10 +43,17 @@ async function losePower({ fleet }: Year, names: readonly string[]): Promise<voi
   for (const name of names) await fleet.run(name, [...NICE, ...fleet.command("uninstall", "--keep-data", "--yes")]);
 }
 
+/**
+ * With another master's credentials the clients are made again, and begin at their first endpoint. If that happened during the accident, one
+ * wait would hold the failovers of two clients.
+ */
+const NEW_CREDENTIALS_MS = 3_000;
+
 /** The leader, after the commands have moved to another master. */
 async function takeLeader(year: Year): Promise<string> {
   const leader = (await year.fleet.status(year.home)).quorum.leader ?? "";
   moveHome(year, year.masters.find((name) => name !== leader) ?? "");
+  await wait(NEW_CREDENTIALS_MS);
   return leader;
 }
 
