@@ -1,5 +1,5 @@
 import { existsSync, renameSync } from "node:fs";
-import { test } from "vitest";
+import { test, vi } from "vitest";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";
@@ -13,7 +13,8 @@ const probe = mountSmallDisk(1);
 probe?.remove();
 const isLacking = lacks(probe === undefined ? NO_SMALL_DISK : undefined, missingProgram("prlimit"));
 
-// Side by side: they mostly wait.
+// Side by side, because they mostly wait.
+vi.setConfig({ maxConcurrency: 3 });
 for (const accident of Object.values(ACCIDENTS)) {
   test.skipIf(isLacking).concurrent(`${accident.says}: ${accident.expected}`, async ({ expect }) => {
     const result = await playAccident(TRIMAST, accident);

@@ -12,6 +12,7 @@ const QUICK = [...GROUPS.map((group) => `${group}/`), "tidy/", "runner/", "oracl
 const LONG = [
   "sim/sim.test.ts",
   "sim/canaries.test.ts",
+  "sim/rules.test.ts",
   "sim/raft/raft-sim.test.ts",
   "sim/late-followers.test.ts",
   "sim/writes/writes.test.ts",

@@ -8,7 +8,7 @@ const TABLE = {
   none: { says: "nothing is wrong", seed: 1 },
   ackBeforeSync: {
     says: "an entry is acknowledged before it is durable",
-    seed: 42,
+    seed: 5,
     wal: (wal) => {
       let last: Promise<void> = Promise.resolve();
       return delegate(wal, {
@@ -21,7 +21,7 @@ const TABLE = {
   },
   tornTailBelieved: {
     says: "an acknowledged last batch is taken for a torn tail and dropped",
-    seed: 1,
+    seed: 2,
     contents: (contents) => ({ ...contents, entries: contents.entries.slice(0, -2) }),
   },
   checkpointReordered: {

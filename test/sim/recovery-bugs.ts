@@ -35,7 +35,7 @@ const hadFloor = new WeakSet<Node>();
 export const RECOVERY_BUGS = {
   poisonEntry: {
     says: "an entry passes the checks and cannot be stored",
-    seed: 157,
+    seed: 89,
     caughtAs: /key of \d+ bytes/,
     backend: (backend) => {
       const put = backend.put.bind(backend);
@@ -48,7 +48,7 @@ export const RECOVERY_BUGS = {
   },
   birthOverState: {
     says: "a state without a log is taken for a new member's, and the history is applied again",
-    seed: 7,
+    seed: 1,
     caughtAs: /states differ|CORRUPT|the log says|is lost|where the log has|later start|takes part|Contradiction|gave up a state/,
     parts: (parts, node) => {
       if (hasLog(node) || node.store.meta === undefined) return parts;
@@ -58,7 +58,7 @@ export const RECOVERY_BUGS = {
   },
   errorIsDamage: {
     says: "a file that cannot be read is taken for a damaged one",
-    seed: 67,
+    seed: 37,
     caughtAs: /gave up a state that is sound/,
     parts: (parts) => ({
       ...parts,
@@ -67,7 +67,7 @@ export const RECOVERY_BUGS = {
   },
   unfinishedStartsAreDamage: {
     says: "starts that were interrupted are taken for damage",
-    seed: 3,
+    seed: 1,
     caughtAs: /gave up a state that is sound/,
     parts: (parts, node) => {
       const before = unfinishedStarts.get(node) ?? 0;
@@ -86,25 +86,25 @@ export const RECOVERY_BUGS = {
   },
   votesAfterLoss: {
     says: "a member that lost the end of its log votes as if it had not",
-    seed: 16,
+    seed: 1,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createRaft(config, { ...start, floor: undefined }),
   },
   damageIsTorn: {
     says: "a damaged last batch is taken for one that was never acknowledged",
-    seed: 68,
+    seed: 71,
     caughtAs: LOST_WRITES,
     contents: (contents) => ({ ...contents, isTailInDoubt: false }),
   },
   campaignsAfterLoss: {
     says: "a member that lost the end of its log refuses others its vote, and votes for itself",
-    seed: 26,
+    seed: 1,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { ownVoteIgnoresFloor: true }),
   },
   secondDamageEndsTheBan: {
     says: "a member that is started again during its repair forgets that it lost entries",
-    seed: 108,
+    seed: 1,
     caughtAs: LOST_WRITES,
     parts: (parts, node) => ({
       ...parts,
@@ -127,7 +127,7 @@ export const RECOVERY_BUGS = {
   },
   indexWithoutTerm: {
     says: "after a crash in an installation the old log is kept, because it has an entry at the snapshot's index",
-    seed: 51,
+    seed: 99,
     caughtAs: /the log on disk falls from term/,
     contents: (contents, { store: { meta } }) => ({
       ...contents,
@@ -136,7 +136,7 @@ export const RECOVERY_BUGS = {
   },
   damagedLeaderStays: {
     says: "a leader that finds damage while it sends a snapshot only logs it",
-    seed: 44,
+    seed: 14,
     caughtAs: /has read damaged data, and goes on/,
     backend: (backend) => {
       const snapshot = backend.snapshot.bind(backend);
@@ -172,7 +172,7 @@ export const RECOVERY_BUGS = {
   },
   readsAcrossInstallation: {
     says: "the old index reads the new backend while a snapshot is installed",
-    seed: 14,
+    seed: 24,
     caughtAs: /is in the index and not in the backend/,
     parts: (parts, node) => {
       const late: { backend?: Awaited<ReturnType<typeof parts.openBackend>> } = {};
@@ -206,7 +206,7 @@ export const RECOVERY_BUGS = {
   },
   foundersFromFlags: {
     says: "a replay from the cluster's birth begins with the members that today's flags name",
-    seed: 83,
+    seed: 3,
     caughtAs: /states differ|CORRUPT|two leaders|two different entries|lacks committed entry|has another entry|no service/,
     parts: (parts, node, world) => {
       if (parts.config.initialMembers.length > 0 || node.joined) return parts;
@@ -222,7 +222,7 @@ export const RECOVERY_BUGS = {
   },
   forceDropsEntries: {
     says: "a member that is forced to go on alone drops the entries beyond its commit index",
-    seed: 1,
+    seed: 2,
     caughtAs: /went on alone without revision|lacks committed entry/,
     parts: (parts, node) => ({
       ...parts,
@@ -253,7 +253,7 @@ export const RECOVERY_BUGS = {
   },
   wipedMemberAdmitted: {
     says: "a member whose directory was emptied or put back from a copy is admitted under its old id",
-    seed: 9,
+    seed: 42,
     caughtAs: /takes part, though its directory was replaced/,
     parts: (parts) => {
       const { net } = parts.host;
@@ -276,13 +276,13 @@ export const RECOVERY_BUGS = {
   },
   objectionKeepsVote: {
     says: "a vote with an objection is not used up",
-    seed: 1,
+    seed: 32,
     caughtAs: /votes twice|two leaders/,
     raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
   },
   revealedLossIgnored: {
     says: "a follower ignores the leader's report that it has lost entries",
-    seed: 1,
+    seed: 27,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { revealedLossIgnored: true }),
   },
@@ -294,7 +294,7 @@ export const RECOVERY_BUGS = {
   },
   formerLeaderDoubted: {
     says: "a follower with a torn write objects to the leader that sent it",
-    seed: 1,
+    seed: 9,
     caughtAs: /though the former leader runs/,
     raft: (config, start) => {
       const raft = createRaft(config, start);
@@ -307,25 +307,25 @@ export const RECOVERY_BUGS = {
   },
   absentLogReplaced: {
     says: "a log whose disk is not mounted is begun again",
-    seed: 1,
+    seed: 19,
     caughtAs: /did not settle after the accident/,
     parts: (parts) => ({ ...parts, mayReplaceLog: async () => true }),
   },
   alarmWaitsForItsMember: {
     says: "only the member that raised an alarm for disk room ends it",
-    seed: 1,
+    seed: 8,
     caughtAs: /though a majority has room again/,
     member: ({ state }) => void Object.defineProperty(state.members.shortOfRoom, "add", { value: () => {} }),
   },
   forcedAtEachStart: {
     says: "--force-new-cluster acts at each start",
-    seed: 1,
+    seed: 3,
     caughtAs: /forced a second time|two leaders|two different entries|lacks committed entry|no other member to rebuild/,
     parts: (parts) => hiding(parts, (path) => path === "forced"),
   },
   incarnationForgotten: {
     says: "a forced member that lost its state takes the old cluster for its own",
-    seed: 1,
+    seed: 3,
     caughtAs: /is linked to the forced one|does not know that it was replaced/,
     parts: (parts) => hiding(parts, (path) => path.startsWith("lineage")),
   },

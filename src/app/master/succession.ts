@@ -172,7 +172,7 @@ export class Succession {
     const { identity, security } = this.#start;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
     const isEarlierAndLed = async (voter: (typeof voters)[number]): Promise<boolean> => {
-      // A master serves both calls from the same moment on, so one that answers only the first is of an earlier release.
+      // A master serves its standing before its members, so one that answers only this is of an earlier release.
       const [answer] = await askPeers([voter], { security: security.peer, timeoutMs: STANDING_MS_MAX });
       if (answer === undefined || (await askStanding(answer.url, security.peer)) !== undefined) return false;
       const [led] = await askForQuorum([answer], security.peer);

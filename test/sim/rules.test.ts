@@ -1,0 +1,58 @@
+// A rule that never decides in a simulation is untested, however many seeds run clean.
+import { expect, test } from "vitest";
+import { RULES, type Rule } from "../../src/store/etcd/member/index.js";
+import { seedsFrom } from "../kit/seeds.js";
+import { expectClean } from "./clean.js";
+
+const SEEDS_MAX = 300;
+/** A seed in which each rule decides. */
+const PINNED: Readonly<Record<Rule, number>> = {
+  absentLogRefused: 19,
+  absentLogReplaced: 1,
+  failedRepairRemoved: 58,
+  floorAtStart: 1,
+  floorLowered: 1,
+  floorReached: 1,
+  forceNotRepeated: 3,
+  forced: 2,
+  formerLeaderTrusted: 9,
+  incarnationAdopted: 3,
+  logRewritten: 1,
+  lossRevealed: 27,
+  objectionAfterLoss: 1,
+  objectionInDoubt: 9,
+  objectionSpendsVote: 7,
+  objectionWithoutState: 18,
+  oldCopyRefused: 42,
+  otherIncarnationRefused: 3,
+  repairDelayed: 58,
+  repairVerified: 1,
+  roomAlarmEnded: 8,
+  roomAlarmRaised: 8,
+  secondProcessRefused: 23,
+  snapshotDelayed: 2,
+  snapshotWithoutRoom: 5,
+  stateGivenUp: 14,
+  stateReplayed: 2,
+  tooManyLosses: 1,
+  unanimousOverride: 49,
+};
+
+const played = new Map<number, ReadonlyMap<string, number>>();
+
+/** A change of the member can change what a seed does. */
+async function findSeed(rule: Rule): Promise<number | undefined> {
+  for (const seed of [PINNED[rule], ...seedsFrom(1, SEEDS_MAX)]) {
+    if (!played.has(seed)) played.set(seed, await expectClean("safety", [seed]));
+    if (played.get(seed)?.has(`rule ${rule}`)) return seed;
+  }
+  return undefined;
+}
+
+for (const rule of Object.keys(RULES) as Rule[]) {
+  test(RULES[rule], async () => {
+    const seed = await findSeed(rule);
+    expect(seed, `it decides in none of ${SEEDS_MAX} seeds`).toBeDefined();
+    if (seed !== PINNED[rule]) console.log(`${rule} no longer decides in seed ${PINNED[rule]}: pin seed ${seed}`);
+  });
+}
