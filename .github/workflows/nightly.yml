@@ -67,8 +67,6 @@ jobs:
           - npm run bench -- put failover
     runs-on: ubuntu-24.04
     timeout-minutes: 300
-    # Clients still wait over 3 s in that run (docs/performance.md). A night that is always red would hide what the others find.
-    continue-on-error: ${{ matrix.command == 'npm run chaos -- year' }}
     env:
       TRIMAST_SEED: ${{ needs.seed.outputs.seed }}
       COMMAND: ${{ matrix.command }}
