@@ -6,7 +6,9 @@ export type Campaign =
   | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks" | "real writes");
 
 /** Seeds that once found a bug, which every run plays again. A property keeps its counterexample as a test of its own instead. */
-const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; readonly found: string }[] = [];
+const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; readonly found: string }[] = [
+  { campaign: "safety", seed: 202, found: "a member without its log waited for a leader that needed its vote" },
+];
 
 /** Seeds are 32-bit numbers, and a sweep counts up from the run's. */
 const SEED_MAX = 2 ** 31 - 1;

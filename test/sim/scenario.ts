@@ -1,5 +1,6 @@
+import { canElect, lossOf } from "../../src/app/master/succession-rules.js";
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
-import type { StoreMember } from "../../src/store/etcd/member/index.js";
+import type { AbsentLog, StoreMember } from "../../src/store/etcd/member/index.js";
 import { ACCIDENTS } from "./accidents.js";
 import type { Bug } from "./bugs.js";
 import { Clients } from "./clients.js";
@@ -92,7 +93,7 @@ class Scenario {
       },
       died: (node) => operator.restartLater(node),
       refused: (node, error) => operator.refused(node, error),
-      mayReplaceLog: (node) => !this.#withLogDisk.has(node) && stage.leader !== undefined,
+      mayReplaceLog: (node, absent) => !this.#withLogDisk.has(node) && this.#canHaveLeader(absent),
       reached: (node, step) => this.nemesis.reached(node, step),
     };
   }
@@ -121,6 +122,16 @@ class Scenario {
     await this.#demandService();
     await this.#settle("at the end");
     this.#check();
+  }
+
+  /** What a master finds out from its peers before it replaces an absent log. */
+  #canHaveLeader({ peers }: AbsentLog): boolean {
+    const { nodes, leader } = this.stage;
+    const voters = peers.filter(({ isLearner }) => !isLearner).map(({ id }) => nodes.find((node) => node.id === id));
+    const losses = voters.map((node) =>
+      node?.member === undefined ? "absent" : lossOf(node.member.hasState ?? true, node.member.raft.floor?.()),
+    );
+    return leader !== undefined || canElect(["proven", ...losses]);
   }
 
   async #watchInvariants(): Promise<void> {

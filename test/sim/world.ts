@@ -5,7 +5,7 @@ import type { Disk, Log } from "../../src/lib/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/lib/host/sim/index.js";
 import { type Backend, createMemoryBackend, createMemoryStore, type MemoryStore } from "../../src/store/backend/index.js";
 import type { Member } from "../../src/store/etcd/api/index.js";
-import type { AuthParts, MemberApi, MemberConfig, MemberParts, Rule, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { AbsentLog, AuthParts, MemberApi, MemberConfig, MemberParts, Rule, StoreMember } from "../../src/store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/store/etcd/peer/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
 import type { Wal } from "../../src/store/wal/index.js";
@@ -59,7 +59,7 @@ export interface Observer {
   /** Returns false if the error is a violation. */
   refused(node: Node, error: Error): boolean;
   reached(node: Node, step: BackendStep): void;
-  mayReplaceLog?(node: Node): boolean;
+  mayReplaceLog?(node: Node, absent: AbsentLog): boolean;
 }
 
 /** Passwords stand for themselves, tokens for their user. */
@@ -274,7 +274,7 @@ export class World {
       },
       sha1: (data) => createHash("sha1").update(data).digest(),
       fatal: (error) => (node.life === life ? this.#fatal(node, error) : undefined),
-      mayReplaceLog: async () => this.observer?.mayReplaceLog?.(node) ?? true,
+      mayReplaceLog: async (absent) => this.observer?.mayReplaceLog?.(node, absent) ?? true,
       onRule: (rule) => void this.decisions.set(rule, (this.decisions.get(rule) ?? 0) + 1),
       roundTrip: (_, ms) => void this.roundTripsMs.push(ms),
     };

@@ -85,6 +85,8 @@ export class QuorumWatch {
     const others = await Promise.all(this.#otherVoters().map(async (id) => ({ name: this.#nameOf(id), answer: await this.#ask(id) })));
     this.#nextAskMs = member.nowMs() + member.parts.config.electionMs;
     if (member.stopped || this.#isLed || ledMs !== this.#ledMs) return;
+    // The others refuse a removed member, and are not waited for.
+    if (member.state.members.wasRemoved(member.id)) return;
     const silent = others.flatMap(({ name, answer }) => (answer === undefined ? [name] : []));
     const incomplete = others.flatMap(({ name, answer }) => (answer?.isRepairing ? [name] : []));
     if (member.repairing !== undefined) incomplete.push(member.parts.config.name);
