@@ -147,12 +147,14 @@ test("a single store grows, and its members start with the new peers, but not wi
   const single = await start("a");
   await single.put("k", "1");
   await single.close();
-  await expect(start("a", { name: "a", peers })).rejects.toThrow("a store with one member");
+  for (const join of [false, true]) await expect(start("a", { name: "a", peers, join })).rejects.toThrow("a store with one member");
   const first = await start("a", { name: "a", peers: { a } });
   await expect(start("b", { name: "b", peers })).rejects.toThrow("join: true");
-  await first.api.memberAdd({}, { peerUrls: [`http://${b}`], isLearner: false });
+  const { member } = await first.api.memberAdd({}, { peerUrls: [`http://${b}`], isLearner: true });
   const second = await start("b", { name: "b", peers, join: true });
+  await until("it is promoted", () => first.api.memberPromote({}, member.id));
   await Promise.all([first.close(), second.close()]);
+  await expect(start("a")).rejects.toThrow("open it with name and peers");
   await expect(start("a", { name: "b", peers })).rejects.toThrow(WrongDirectory);
   const both = await Promise.all(["a", "b"].map((name) => start(name, { name, peers })));
   for (const kv of both) expect((await kv.get("k"))?.text, LOST).toBe("1");

@@ -13,6 +13,12 @@ export const configuredUrls = ({ cluster }: Pick<OpenPlan, "cluster">): readonly
   cluster.masters.flatMap((m) => m.peerUrls).sort();
 export const listedUrls = (members: readonly Listed[]): readonly string[] => members.flatMap((m) => m.peerUrls).sort();
 
+/** `open({ dataDir })` listens for no peer, so the other members could never reach this one. */
+export function judgeWithoutPeers(members: readonly (Listed & Pick<Member, "isLearner">)[]): PeersVerdict {
+  if (members.filter(({ isLearner }) => !isLearner).length <= 1) return { kind: "fits" };
+  return { kind: "refused", why: `a store with the members ${members.map(({ name }) => name).join(", ")}: open it with name and peers` };
+}
+
 /** The data says which members there are. `name` and `peers` only show whether this is the directory that the caller means. */
 export function judgePeers(plan: Pick<OpenPlan, "cluster" | "name">, own: Listed, members: readonly Listed[]): PeersVerdict {
   const peerUrls = plan.cluster.masters.find((m) => m.name === plan.name)?.peerUrls ?? [];
@@ -20,7 +26,9 @@ export function judgePeers(plan: Pick<OpenPlan, "cluster" | "name">, own: Listed
   const isAlone = members.length === 1;
   // The other peers would found a second store beside this one.
   if (isAlone && plan.cluster.masters.length > 1)
-    return refuse("a store with one member: open it with only that one in peers, then add each other with api.memberAdd and join: true");
+    return refuse(
+      "a store with one member: open it with only that one in peers, then add each other with api.memberAdd. Only their new, empty directories take join: true",
+    );
   if (own.peerUrls.some((url) => peerUrls.includes(url))) return { kind: "fits" };
   if (isAlone && [plan.name, SINGLE, ""].includes(own.name)) return { kind: "moved", peerUrls };
   // The others may have recorded its new address while it was down.

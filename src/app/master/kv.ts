@@ -16,7 +16,7 @@ import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { StartRefused } from "../cluster/index.js";
 import { createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.js";
-import { configuredUrls, judgePeers, listedUrls, type PeersVerdict } from "./kv-members.js";
+import { configuredUrls, judgePeers, judgeWithoutPeers, listedUrls, type PeersVerdict } from "./kv-members.js";
 import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
 import { openInMemory } from "./memory/index.js";
@@ -127,7 +127,13 @@ function handleOf(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> },
 async function start({ signal, ...plan }: OpenPlan, log: Log, fatal: (cause: unknown) => void): Promise<RunningMaster> {
   signal?.throwIfAborted();
   const peers = plan.cluster.masters.flatMap((master) => master.peerUrls).join();
-  if (peers === "") return startMaster({ ...plan, log, fatal });
+  if (peers === "")
+    return startMaster({
+      ...plan,
+      log,
+      fatal,
+      inspect: (member) => stopIfRefused(plan, member, judgeWithoutPeers(member.state.members.list())),
+    });
   let opened: { readonly member: StoreMember; readonly verdict: PeersVerdict } | undefined;
   const inspect = async (member: StoreMember): Promise<void> => {
     opened = { member, verdict: await refuseOtherMember(plan, member) };
@@ -178,7 +184,15 @@ async function refuseOtherMember(plan: Plan, member: StoreMember): Promise<Peers
   // Earlier releases opened these too: with `join`, or with the peers that founded the store, however it has changed since.
   const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
   const verdict = await judgeAfterReplay(plan, member);
-  if (verdict.kind !== "refused" || isTrusted) return verdict;
+  // A store that never had another member has joined nothing, and the other peers may have founded their own.
+  const { members } = member.state;
+  const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
+  if (!isTrusted || wasAlwaysAlone) await stopIfRefused(plan, member, verdict);
+  return verdict;
+}
+
+async function stopIfRefused(plan: Plan, member: StoreMember, verdict: PeersVerdict): Promise<void> {
+  if (verdict.kind !== "refused") return;
   await member.stop({ transfer: false });
   throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
 }

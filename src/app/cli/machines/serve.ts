@@ -50,7 +50,8 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
   const machine = readyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
   const log = createNodeLog({});
-  if (machine.node !== undefined && isDiskFull(dataDir)) await outlastFullDisk(dataDir, machine, log, 0);
+  if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
+    await outlastFullDisk(dataDir, machine, log, 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
       const { code, message, fix, exit } = await startError(machine.name, error);
@@ -66,6 +67,17 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
     await keepNode(dataDir, () => nodeArguments(dataDir, moved), log);
   }
   return new Promise(() => {});
+}
+
+/** Without a quorum the node can free nothing, so the master tries to start on the room that is left. */
+async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
+  if (machine.role !== "master") return false;
+  const { spec } = await ownMaster(dataDir, machine);
+  const { askMemberOf } = await import("../ask-member.js");
+  const ask = askMemberOf(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
+  const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
+  const answers = await Promise.all(urls.map((url) => ask(url)));
+  return !answers.some((status) => status !== undefined && status.leader !== "");
 }
 
 /**

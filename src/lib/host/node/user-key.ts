@@ -51,7 +51,8 @@ function readKey(path: string, boot: Buffer): Buffer | undefined {
 
 function writeKey(path: string, boot: Buffer): void {
   const draft = `${path}.${randomBytes(8).toString("hex")}`;
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  // Not recursively: a missing home is not ours to make, and below /proc that call never returns.
+  for (const folder of [dirname(dirname(path)), dirname(path)]) if (!existsSync(folder)) mkdirSync(folder, { mode: 0o700 });
   try {
     writeFileSync(draft, Buffer.concat([boot, randomBytes(KEY_BYTES)]), { flag: "wx", mode: 0o600 });
     renameSync(draft, path);
