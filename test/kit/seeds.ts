@@ -8,6 +8,8 @@ export type Campaign =
 /** Seeds that once found a bug, which every run plays again. A property keeps its counterexample as a test of its own instead. */
 const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; readonly found: string }[] = [
   { campaign: "safety", seed: 202, found: "a member without its log waited for a leader that needed its vote" },
+  { campaign: "safety", seed: 2141, found: "a snapshot that was never begun counted as sent" },
+  { campaign: "safety", seed: 2142, found: "a replay raised an alarm again that was disarmed" },
 ];
 
 /** Seeds are 32-bit numbers, and a sweep counts up from the run's. */

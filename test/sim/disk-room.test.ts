@@ -72,3 +72,18 @@ test("an alarm that people raised stays, though there is room", async () => {
   await world.run(world.nowMs + SEEN_MS);
   expect(await put(world)).toBe("etcdserver: mvcc: database space exceeded");
 });
+
+test("a member that catches up does not raise the quota's alarm again after it was disarmed", async () => {
+  const { world, leader, follower, other, outcome, put: write } = await cluster({ quotaBytes: 10_000 });
+  world.crash(follower, "kill");
+  const puts = ["a", "b", "c"].map((key) => leader.api.put({}, putRequest({ key: utf8(key), value: new Uint8Array(4_000) })));
+  await outcome(Promise.allSettled(puts));
+  await world.run(world.nowMs + START_MS);
+  expect(leader.member.mvcc.alarms()).toHaveLength(2);
+  await outcome(leader.api.deleteRange({}, { kind: "deleteRange", key: utf8("a"), rangeEnd: utf8("d"), prevKv: false }));
+  await outcome(leader.api.compact({}, { kind: "compact", revision: leader.member.mvcc.revision(), physical: true }));
+  for (const { id } of [leader, other]) await outcome(leader.api.alarm({}, { action: "deactivate", memberId: id, alarm: "nospace" }));
+  void world.start(follower);
+  await world.run(world.nowMs + START_MS);
+  expect(await write(leader, "k")).not.toHaveProperty("error");
+});

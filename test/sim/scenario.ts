@@ -110,6 +110,8 @@ class Scenario {
     this.#heal();
     await stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled());
     if (this.#isBeyondBudget()) return void this.nemesis.counts.set("beyondBudget", 1);
+    // Release 0.3.0 takes an objection for a refusal, so it cannot win an election that needs the votes of all.
+    if (stage.leader === undefined && stage.nodes.some(({ member }) => member?.repairing)) this.#upgrade();
     await this.#settle("after everything healed");
     await this.#demandService();
     await (this.#random.chance(1, 4) ? this.#demandRenewal() : this.#demandFailover());
@@ -251,11 +253,15 @@ class Scenario {
     }
   }
 
-  async #upgradeAll(): Promise<void> {
+  #upgrade(): void {
     for (const node of this.stage.nodes.filter(({ release }) => release !== TODAY)) {
       this.#world.crash(node, "kill");
       node.release = TODAY;
     }
+  }
+
+  async #upgradeAll(): Promise<void> {
+    this.#upgrade();
     await this.#demand("no service after the upgrade", () => this.#writeAndRead(this.stage.leader));
     await this.#settle("after the upgrade");
   }

@@ -34,6 +34,7 @@ export interface ApplierHandlers {
   /** Entries of a newer term begin. */
   termBegan(term: Term): void;
   compacted(): void;
+  noSpaceDisarmed?(): void;
   /** Each member keeps the valid tokens in its own memory: called for whatever creates or revokes them. */
   tokens: TokenHandlers;
 }
@@ -132,6 +133,7 @@ export class Applier {
     if (alarm === "nospace" && !isForDiskRoom) members.shortOfRoom.delete(memberId);
     else if (isForDiskRoom && !mvcc.alarms().some((each) => each.alarm === alarm && each.memberId === memberId))
       members.shortOfRoom.add(memberId);
+    if (alarm === "nospace" && command.action === "deactivate") this.#handlers.noSpaceDisarmed?.();
     return mvcc.apply(command);
   }
 

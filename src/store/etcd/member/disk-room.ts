@@ -7,20 +7,12 @@ import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "./ports.js";
 import type { PromiseFile } from "./promise.js";
+import { hasNoSpaceAlarm } from "./quota-alarm.js";
 
 export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
   readonly parts: Pick<MemberParts, "host" | "walDirectory" | "onRule">;
   readonly peers: Pick<Peers, "call">;
   readonly stopped: boolean;
-}
-
-const isRaised = ({ mvcc, id }: Pick<DiskRoomPort, "mvcc" | "id">): boolean =>
-  mvcc.alarms().some((each) => each.memberId === id && each.alarm === "nospace");
-
-/** Replicated, so that every member refuses the same writes from the same entry on. */
-export function raiseNoSpace(member: Pick<DiskRoomPort, "id" | "mvcc" | "propose">): void {
-  // If the proposal is lost, the quota raises the alarm again.
-  if (!isRaised(member)) member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
 }
 
 /**
@@ -59,7 +51,7 @@ export class DiskRoom {
     const { host, onRule } = member.parts;
     const free = await host.disk.freeBytes();
     if (free >= FREE_DISK_BYTES_ENOUGH) this.#told = "";
-    if (free >= FREE_DISK_BYTES_MIN || isRaised(member) || member.state.members.get(member.id) === undefined) return;
+    if (free >= FREE_DISK_BYTES_MIN || hasNoSpaceAlarm(member) || member.state.members.get(member.id) === undefined) return;
     const canGoOn = await this.#isMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
     if (member.stopped) return;
     const outlook = canGoOn ? "without room this member ends" : "writes are refused until there is room";
@@ -89,10 +81,10 @@ export class DiskRoom {
   async #hasOwnAlarm(): Promise<boolean> {
     const member = this.#member;
     const { raisedNoSpace } = this.#promise.record;
-    if (isRaised(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#oldMark)) !== undefined;
+    if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#oldMark)) !== undefined;
     if (!raisedNoSpace) return false;
     await member.readable({});
-    if (!isRaised(member)) await this.#forgetOwnAlarm();
+    if (!hasNoSpaceAlarm(member)) await this.#forgetOwnAlarm();
     return false;
   }
 

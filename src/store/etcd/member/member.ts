@@ -17,7 +17,6 @@ import type { LogCommand } from "./commands.js";
 import { Compaction } from "./compaction.js";
 import { otherHistory, refuseOtherData } from "./corruption.js";
 import { type MemberCounters, newCounters } from "./counters.js";
-import { raiseNoSpace } from "./disk-room.js";
 import { Gate } from "./gate.js";
 import { Handover } from "./handover.js";
 import { Health } from "./health.js";
@@ -33,6 +32,7 @@ import { answerCall } from "./peer-calls.js";
 import type { PromiseFile } from "./promise.js";
 import { Proposals } from "./proposals.js";
 import { QuorumWatch } from "./quorum.js";
+import { QuotaAlarm } from "./quota-alarm.js";
 import { Reads } from "./reads.js";
 import { CannotRecover } from "./refusals.js";
 import { Removal } from "./removal.js";
@@ -97,6 +97,7 @@ export class StoreMember {
   readonly #receiver: SnapshotReceiver;
   readonly #chores: Chores;
   readonly #removal: Removal;
+  readonly #quota = new QuotaAlarm(this);
   readonly #linkObservers = new Set<(isUp: boolean) => void>();
   #stopping: Promise<void> | undefined;
   #lastHeader: ResponseHeader | undefined;
@@ -110,7 +111,7 @@ export class StoreMember {
     const fatal = (error: unknown): void => this.#fatal(error);
     const failed = (error: unknown): void => this.#repair.failed(error);
     const origin = originOf(host.random);
-    hooks.onQuotaExceeded = () => raiseNoSpace(this);
+    hooks.onQuotaExceeded = () => this.#quota.exceeded();
     store.onFailure = failed;
     this.parts = parts;
     this.state = state;
@@ -248,6 +249,7 @@ export class StoreMember {
         this.#loop.wake();
       },
       compacted: () => this.#compaction.start(),
+      noSpaceDisarmed: () => this.#quota.disarmed(),
       tokens: {
         assign: (token, user) => this.gate.tokens.assign(token, user, this.nowMs()),
         forgetUser: (user) => this.gate.tokens.forgetUser(user),

@@ -44,9 +44,9 @@ export class SnapshotSender {
     return this.#sending.size;
   }
 
-  /** True for a while after the member has refused a snapshot. */
+  /** True while a snapshot is on its way to the member, and for a while after it has refused one. */
   isPaused(to: MemberId): boolean {
-    return (this.#refusals.get(to)?.remainingMs ?? 0) > 0;
+    return this.#sending.has(to) || (this.#refusals.get(to)?.remainingMs ?? 0) > 0;
   }
 
   /** Resolves when the other side has taken all of it in, or gave up. Never rejects. */
