@@ -227,7 +227,7 @@ export class Nemesis {
     this.#isAnyHarmed();
     const isRecorded = node.disk.peek("promise.1") !== undefined && node.member !== undefined && node.release === TODAY;
     if (this.#stage.isQuiet || operator.forgetful.size > 0 || !isRecorded) return false;
-    const budget = Math.min((operator.voters.length - 1) / 2, operator.isChanging ? 1 : Number.POSITIVE_INFINITY);
+    const budget = Math.min((operator.votersAfterRestart - 1) / 2, operator.isChanging ? 1 : Number.POSITIVE_INFINITY);
     if (!this.#harmed.has(node) && this.#harmed.size + 1 > budget) return false;
     this.#harmed.set(node, Number.POSITIVE_INFINITY);
     return true;

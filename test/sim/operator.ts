@@ -24,6 +24,8 @@ export class Operator {
   readonly #stage: Stage;
   readonly #random: Random;
   #joiners = 0;
+  /** The number of voters before the last promotion, and an index at or after its entry. */
+  #promotion: { readonly votersBefore: number; upTo: number } | undefined;
 
   constructor(stage: Stage, random: Random) {
     this.#stage = stage;
@@ -78,6 +80,13 @@ export class Operator {
   get voters(): readonly Node[] {
     const members = this.#stage.leader?.member?.state.members;
     return this.#stage.nodes.filter((node) => members?.get(node.id)?.isLearner === false);
+  }
+
+  /** Until a promotion is in all checkpoints, members that restart may count their votes without it. */
+  get votersAfterRestart(): number {
+    const { votersBefore = 0, upTo = 0 } = this.#promotion ?? {};
+    const isDurable = this.#stage.nodes.every(({ store }) => (store.meta?.appliedIndex ?? 0) >= upTo);
+    return isDurable ? this.voters.length : Math.min(this.voters.length, votersBefore);
   }
 
   /** Adds a learner, promotes it, or removes or demotes a member: whichever is next. */
@@ -136,10 +145,13 @@ export class Operator {
   }
 
   async #promote(node: Node): Promise<void> {
+    const promotion = { votersBefore: this.votersAfterRestart, upTo: Number.POSITIVE_INFINITY };
+    this.#promotion = promotion;
     await this.#insist(
       (members) => members.get(node.id)?.isLearner === false,
       (api) => api.memberPromote(AS_ROOT, node.id),
     );
+    promotion.upTo = this.#stage.world.record.highest;
     this.#stage.world.note(`${node.name} is promoted`);
   }
 
