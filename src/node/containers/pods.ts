@@ -38,6 +38,8 @@ export class Pods {
   /** The pods' IPv6 range; undefined: they have IPv4 addresses only. */
   #second: SecondRange | undefined;
   #lastAddress: string | undefined;
+  /** A second call joins the first: both would write the same record, perhaps after it was removed. */
+  readonly #stopping = new Map<string, Promise<void>>();
   /** Addresses of pods that are being made. */
   readonly #reserved = new Set<string>();
 
@@ -125,7 +127,12 @@ export class Pods {
   async stop(id: string): Promise<void> {
     const pod = this.#records.get(id);
     if (pod === undefined || pod.isStopped) return;
-    await this.#release(id, pod.config.ports);
+    const stopping = this.#stopping.get(id) ?? this.#stop(pod).finally(() => this.#stopping.delete(id));
+    this.#stopping.set(id, stopping);
+    await stopping;
+  }
+  async #stop(pod: PodRecord): Promise<void> {
+    await this.#release(pod.id, pod.config.ports);
     await this.#records.saveIfRoom({ ...pod, isStopped: true });
   }
   async remove(id: string): Promise<void> {
