@@ -201,7 +201,7 @@ some-day: soon
     await until(READY, () => said().includes(READY));
     const logs = readdirSync(directory).filter((name) => name.endsWith(".log"));
     expect(logs.toSorted()).toEqual(["etcd-2020-01-02T00-00-00.000.log", expect.stringMatching(/^etcd-2\d{3}-.*\.log$/), "etcd.log"]);
-    expect(readFileSync(join(directory, "etcd.log"), "utf8")).toContain(READY);
+    await until("the line is in the file too", () => readFileSync(join(directory, "etcd.log"), "utf8").includes(READY));
   });
 });
 

@@ -35,7 +35,7 @@ const PINNED: Readonly<Record<Rule, number>> = {
   stateGivenUp: 14,
   stateReplayed: 2,
   tooManyLosses: 1,
-  unanimousOverride: 49,
+  unanimousOverride: 54,
 };
 
 const played = new Map<number, ReadonlyMap<string, number>>();
