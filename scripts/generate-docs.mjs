@@ -95,7 +95,7 @@ const VARIABLES = [
 function errorRows() {
   return [...help("explain").matchAll(/^ {2}(TE\d{4}) +(.*)$/gm)].map(([, code, title]) => {
     const page = help("explain", code);
-    return [code, cell(title), /exit code: (\d+)/.exec(page)[1], cell(/fix: +(.*)/.exec(page)?.[1] ?? "")];
+    return [code, cell(title), /exit code: (\d+)/.exec(page)[1], cell(/fix: +(.*)/.exec(page)?.[1].replace(/^\(up\) +/, "* ") ?? "")];
   });
 }
 
@@ -115,7 +115,7 @@ ${table(["variable", "meaning"], VARIABLES)}
 ## Errors
 
 \`trimast explain CODE\` says more. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not ready in time, 4 no quorum, 5 the data directory is locked,
-130 interrupted.
+130 interrupted. A fix marked * is for a cluster of \`up\`; the error itself and \`explain\` give the one for other kinds.
 ${table(["code", "error", "exit code", "fix"], errorRows())}`;
 
 /** A module of the source, bundled: Node 20 reads no TypeScript. */

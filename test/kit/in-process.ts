@@ -1,5 +1,4 @@
 import { toCliError } from "../../src/app/cli/errors.js";
-import { typedDataDir } from "../../src/app/cli/hints.js";
 import { errorText, processOut } from "../../src/app/cli/out.js";
 import { runProgram } from "../../src/app/cli/program.js";
 import type { Ended } from "./command-line.js";
@@ -19,7 +18,7 @@ export async function runInProcess(args: readonly string[]): Promise<Ended> {
   const out = processOut({ env: { NO_COLOR: "1" }, stdout: streamOf("stdout"), stderr: streamOf("stderr") });
   const code = await runProgram(args, out).catch((error: unknown) => {
     const known = toCliError(error);
-    out.complain(errorText(out.errorStyle, known, typedDataDir(args)));
+    out.complain(errorText(out.errorStyle, known, args));
     return known.exit;
   });
   return { code, ...printed };

@@ -1,7 +1,9 @@
 import { errnoName, writeFailureOf } from "../../lib/host/folders/index.js";
 import {
+  advise,
   ClusterFileBroken,
   ClusterFileTooNew,
+  type ClusterKind,
   ConfigError,
   FrontRefused,
   KeyDamaged,
@@ -10,6 +12,7 @@ import {
   type MasterFailure,
   MastersEnded,
   NotReadyInTime,
+  type Problem,
   type StartRefusal,
   StartRefused,
 } from "../cluster/index.js";
@@ -17,13 +20,23 @@ import {
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
+/** A function if the advice depends on the kind of cluster, which is looked up when the error is printed. */
+export type Fix = string | ((kind: ClusterKind, name?: string) => string);
+export const fixFor =
+  (problem: Problem, subject?: string): Fix =>
+  (kind, name = subject) =>
+    advise(problem, kind, { name });
+export const fixText = (fix: Fix, kind: ClusterKind, name?: string): string => (typeof fix === "string" ? fix : fix(kind, name));
+const replaceOrRestore: Fix = (kind, name) =>
+  `with other masters: ${advise("memberLost", kind, { name })}; without: ${advise("allDataLost", kind)}`;
+
 interface Row {
   readonly title: string;
   readonly exit: ExitCode;
   readonly why: string;
-  readonly fix: string;
+  readonly fix: Fix;
 }
-const row = (exit: ExitCode, title: string, why: string, fix: string): Row => ({ exit, title, why, fix });
+const row = (exit: ExitCode, title: string, why: string, fix: Fix): Row => ({ exit, title, why, fix });
 
 /** Every error of the command line: the one table that `trimast explain` reads. Numbers are never given twice. */
 export const ERRORS = {
@@ -46,7 +59,7 @@ export const ERRORS = {
     EXIT.usage,
     "the data directory belongs to another set of masters",
     "A directory remembers the masters it was made with: names and peer addresses are part of the cluster's identity.",
-    "trimast up --data-dir OTHER, or trimast reset to start afresh",
+    fixFor("otherMasters"),
   ),
   TE0104: row(EXIT.failed, "a master could not start", "The master's error is above; its log has more.", "trimast doctor"),
   TE0105: row(
@@ -61,17 +74,12 @@ export const ERRORS = {
     "A file has a format or a setting that this program does not know. It does not guess, and ignores nothing.",
     "run the newer version of trimast on this directory",
   ),
-  TE0107: row(
-    EXIT.failed,
-    "a port is in use",
-    "Another process listens on an address that a master needs.",
-    "trimast up --ports auto, or end the other process",
-  ),
+  TE0107: row(EXIT.failed, "a port is in use", "Another process listens on an address that a master needs.", fixFor("portInUse")),
   TE0108: row(
     EXIT.failed,
     "the master cannot repair its data",
     "It no longer knows how it has voted, its directory is an old copy, or no other member has what it lost. Starting could lose acknowledged writes, so it refuses. Nothing was deleted; `trimast verify` shows what is damaged.",
-    "with other masters: trimast rejoin NAME, or remove and add the member. Without: restore a snapshot",
+    replaceOrRestore,
   ),
   TE0109: row(EXIT.failed, "an address cannot be listened on", "The system refuses the address.", "trimast config print --show-origin"),
   TE0110: row(
@@ -108,7 +116,7 @@ export const ERRORS = {
     EXIT.failed,
     "the disk is full",
     "The file system has no room left, or your quota of it is used up. Nothing that was acknowledged is lost.",
-    "free some space there, then trimast up",
+    fixFor("diskFull"),
   ),
   TE0116: row(
     EXIT.failed,
@@ -120,7 +128,7 @@ export const ERRORS = {
     EXIT.failed,
     "the file system lacks what a cluster needs",
     "Masters need locks and Unix sockets in their data directory. Network file systems and shared folders may have none.",
-    "name a folder on a disk of this machine: trimast up --data-dir /var/tmp/$(id -un)/trimast",
+    fixFor("unfitDisk"),
   ),
   TE0118: row(
     EXIT.failed,
@@ -132,13 +140,13 @@ export const ERRORS = {
     EXIT.failed,
     "a master has lost its data",
     "It has run before, and its directory is empty. Under its old id it could vote twice and elect a leader that lacks acknowledged writes; alone it would be an empty cluster.",
-    "trimast rejoin NAME; without other masters, trimast snapshot restore FILE",
+    replaceOrRestore,
   ),
   TE0120: row(
     EXIT.failed,
     "the other masters are another cluster",
     "This master is new, has data from before a restore, or was left behind. If it ran, there would be two clusters with the same certificates.",
-    "trimast rejoin NAME",
+    fixFor("memberLost"),
   ),
   TE0121: row(
     EXIT.failed,
@@ -156,7 +164,7 @@ export const ERRORS = {
     EXIT.failed,
     "nothing runs here",
     "No cluster was started in this data directory, or all its masters are stopped.",
-    "trimast up",
+    fixFor("stopped"),
   ),
   TE0202: row(EXIT.usage, "no such master", "The name is not one of this cluster's masters.", "trimast status"),
   TE0203: row(
@@ -176,13 +184,13 @@ export const ERRORS = {
     EXIT.failed,
     "a cluster runs in this directory",
     "The command would remove files that running masters use.",
-    "trimast down, then again",
+    (kind) => `${advise("running", kind)}, then again`,
   ),
   TE0207: row(
     EXIT.failed,
     "the masters belong to another release",
     "An attached `trimast up` starts masters from the package that it was started from. Until it ends, they stay at that release.",
-    "end `trimast up` with ctrl-c, and start it from the new release: trimast up",
+    (kind) => `end the attached command with ctrl-c, and start it from the new release: ${advise("stopped", kind)}`,
   ),
   TE0208: row(
     EXIT.failed,
@@ -206,19 +214,19 @@ export const ERRORS = {
     EXIT.locked,
     "the data directory is locked",
     "Another running process has the directory open. Two masters on one directory would destroy it. The lock ends with its process.",
-    "trimast down, or end that process",
+    (kind) => `${advise("running", kind)}, or end that process`,
   ),
   TE0302: row(
     EXIT.failed,
     "cluster.json cannot be read",
     "The file that says what runs here is damaged or from another version, and no other file in the directory says the same. The data of the masters lies beside it and is intact.",
-    "trimast up --config FILE, with the configuration that the cluster was made with: it writes the file again",
+    fixFor("clusterFileLost"),
   ),
   TE0401: row(
     EXIT.quorumLost,
     "no quorum",
-    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the silent masters first. If they are lost for good, or all answer and none can be elected, restore a backup or go on with the master that has the newest log, which loses the writes that it lacks. On machines of init and join that is trimast recover. Otherwise start it once with --force-new-cluster: trimast master --name NAME (after trimast down, in a cluster of up), or trimast etcd.",
-    "trimast start --all; across machines, start each master's service",
+    "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the silent masters first. If they are lost for good, or all answer and none can be elected, restore a backup or go on with the master that has the newest log, which loses the writes that it lacks.",
+    (kind) => `${advise("mastersDown", kind)}; only if they are lost for good: ${advise("majorityLost", kind)}`,
   ),
   TE0402: row(
     EXIT.notReady,
@@ -251,7 +259,7 @@ export const ERRORS = {
     EXIT.failed,
     "there is no dashboard",
     "The masters have no API, or the cluster's file turns the dashboard off.",
-    "trimast up",
+    fixFor("noDashboard"),
   ),
   TE0601: row(
     EXIT.failed,
@@ -300,7 +308,7 @@ export const ERRORS = {
     EXIT.failed,
     "no Trimast node on this machine",
     "Images belong to a node that runs containers without an engine. None has been started with these directories.",
-    "trimast up --runtime containers",
+    fixFor("noNode"),
   ),
   TE0802: row(EXIT.failed, "the image cannot be used", "The node's error is above.", "trimast image ls"),
   TE0803: row(
@@ -358,9 +366,9 @@ export type ErrorCode = keyof typeof ERRORS;
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly code: ErrorCode;
-  readonly fix: string;
+  readonly fix: Fix;
   readonly exit: ExitCode;
-  constructor(code: ErrorCode, what: string, options: { readonly fix?: string; readonly exit?: ExitCode; readonly cause?: unknown } = {}) {
+  constructor(code: ErrorCode, what: string, options: { readonly fix?: Fix; readonly exit?: ExitCode; readonly cause?: unknown } = {}) {
     super(what, { cause: options.cause });
     this.code = code;
     this.fix = options.fix ?? ERRORS[code].fix;
@@ -398,10 +406,16 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   const refusal = refusalOf(error);
   if (refusal !== undefined) return new CliError(OF_REFUSAL[refusal.reason], refusal.what, { fix: refusal.fix, cause: error });
   if (error instanceof ConfigError) return new CliError("TE0101", error.message, { cause: error });
-  if (error instanceof MasterFailed) return new CliError(OF_FAILURE[error.failure.code], error.message, { cause: error });
+  if (error instanceof MasterFailed) {
+    const code = OF_FAILURE[error.failure.code];
+    return new CliError(code, error.message, { fix: (kind) => fixText(ERRORS[code].fix, kind, error.master), cause: error });
+  }
   if (error instanceof MastersEnded) return new CliError("TE0104", error.message, { cause: error });
   if (error instanceof NotReadyInTime && error.waiting.length > 0)
-    return new CliError("TE0402", error.message, { fix: "trimast verify; for a large store: trimast start --all", cause: error });
+    return new CliError("TE0402", error.message, {
+      fix: (kind) => `trimast verify; for a large store: ${advise("mastersDown", kind)}`,
+      cause: error,
+    });
   if (error instanceof NotReadyInTime) return new CliError("TE0402", error.message, { cause: error });
   if (error instanceof ClusterFileTooNew) return new CliError("TE0106", error.message, { cause: error });
   if (error instanceof MachineFileBroken)

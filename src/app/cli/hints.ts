@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { clustersFolder, givenName, quoted } from "../cluster/index.js";
-import { dataDirOf } from "./resolve.js";
+import { type ClusterKind, clusterKindOf, clustersFolder, givenName, quoted } from "../cluster/index.js";
+import { dataDirOf, pick } from "./resolve.js";
 import { hasOtherName } from "./which-cluster.js";
 
 export { quoted };
@@ -24,7 +24,7 @@ export function asTyped(hint: string, env = process.env): string {
 export const inDirectory = (hint: string, dataDir: string | undefined, env = process.env): string =>
   asTyped(withDirectory(hint, dataDir, env), env);
 function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.ProcessEnv): string {
-  if (dataDir === undefined || isUsual(dataDir, env)) return hint;
+  if (dataDir === undefined || dataDir === usualDirectory(env)) return hint;
   const name = givenName(dataDir);
   return hint.replace(COMMAND, (command, at: number) => {
     const rest = hint.slice(at + command.length).split(END)[0] ?? "";
@@ -35,12 +35,12 @@ function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.Pr
   });
 }
 
-function isUsual(dataDir: string, env: NodeJS.ProcessEnv): boolean {
+function usualDirectory(env: NodeJS.ProcessEnv): string | undefined {
   try {
-    return dataDir === dataDirOf(undefined, env);
+    return dataDirOf(undefined, env);
   } catch {
     // TRIMAST_NAME is no name.
-    return false;
+    return undefined;
   }
 }
 
@@ -51,6 +51,25 @@ export function typedDataDir(args: readonly string[]): string | undefined {
   const name = cluster ?? (hasOtherName(args.join(" ")) ? undefined : typedValue(args, "--name"));
   return typedValue(args, "--data-dir") ?? (name === undefined ? undefined : join(clustersFolder(), name));
 }
+
+/** Commands that start a kind of cluster. Their directory may hold none yet. */
+const KIND_OF_COMMAND = new Map<string, ClusterKind>([
+  ...(["up", "run", "master", "init", "etcd", "apiserver"] as const).map((kind) => [kind, kind] as const),
+  ...["join", "serve", "recover", "uninstall"].map((command) => [command, "init"] as const),
+  ["kube-apiserver", "apiserver"],
+  ["try", "run"],
+]);
+
+/** The kind of cluster that a command line acts on. */
+export function typedKind(args: readonly string[], env = process.env): ClusterKind {
+  const started = KIND_OF_COMMAND.get(args[0] ?? "");
+  if (started !== undefined) return started;
+  const dataDir = typedDataDir(args);
+  // Endpoints may be those of any cluster.
+  if (dataDir === undefined && pick(typedValue(args, "--endpoints"), "endpoints", env) !== undefined) return "unknown";
+  return clusterKindOf(dataDir ?? usualDirectory(env));
+}
+
 function typedValue(args: readonly string[], flag: string): string | undefined {
   const at = args.findIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
   return args[at]?.includes("=") ? args[at]?.slice(flag.length + 1) : at < 0 ? undefined : args[at + 1];

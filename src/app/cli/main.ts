@@ -20,7 +20,7 @@ async function main(): Promise<void> {
   } catch (error) {
     const typed = typedDataDir(process.argv.slice(2));
     const known = toCliError(error, () => fullPlace([typed ?? dataDirOf(undefined, process.env), ...process.argv.slice(2)]));
-    out.complain(errorText(out.errorStyle, known, typed));
+    out.complain(errorText(out.errorStyle, known, process.argv.slice(2)));
     if (known.code === "TE0003" && known.cause instanceof Error && process.env["TRIMAST_DEBUG"]) out.complain(String(known.cause.stack));
     process.exitCode = known.exit;
   }

@@ -1,5 +1,5 @@
-import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
-import { asTyped, inDirectory } from "./hints.js";
+import { type CliError, ERRORS, EXIT, type ExitCode, fixText } from "./errors.js";
+import { asTyped, inDirectory, typedDataDir, typedKind } from "./hints.js";
 import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
 
 /** Where a verb's words go: data and results to standard output, errors to standard error. */
@@ -37,13 +37,13 @@ export function processOut({
   };
 }
 
-/** What happened, why, what to type, and where to read more. */
-export function errorText(style: Style, error: CliError, dataDir?: string): string {
+/** What happened, why, what to type, and where to read more. `args` is the command line that failed. */
+export function errorText(style: Style, error: CliError, args: readonly string[] = []): string {
   const [what = "", ...rest] = error.message.split("\n");
   const lines = [bad(style, `${paint(style, "bold", error.code)} ${what}`), ...rest.map((l) => `    ${l}`)];
   lines.push(
     `    why:  ${ERRORS[error.code].why}`,
-    `    fix:  ${inDirectory(error.fix, dataDir)}`,
+    `    fix:  ${inDirectory(fixText(error.fix, typedKind(args)), typedDataDir(args))}`,
     asTyped(`    more: trimast explain ${error.code}`),
   );
   return lines.join("\n");

@@ -1,5 +1,5 @@
 import { filled } from "../../lib/base/index.js";
-import { isMachineDirectory, livingSupervisor } from "../cluster/index.js";
+import { advise, clusterKindOf, livingSupervisor } from "../cluster/index.js";
 import {
   brokenNow,
   type ClusterView,
@@ -139,8 +139,7 @@ const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
   brokenNow(view).filter(({ what }) => verdictOf(view) !== "stopped" || !what.endsWith(" is down"));
 /** An `up` that still runs holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {
-  if (dataDir !== undefined && isMachineDirectory(dataDir)) return "systemctl start trimast";
-  return livingSupervisor(file) === undefined ? "trimast up" : "trimast start --all";
+  return advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", clusterKindOf(dataDir));
 }
 
 /** How much more may fail, and what is broken now. */

@@ -51,10 +51,10 @@ export const dataDirOf = (flag: string | undefined, env: Env): string =>
 
 /** For commands that start, stop or delete the processes and data of a directory themselves. A service's directory is not theirs. */
 export function ownDataDirOf(flag: string | undefined, env: Env): string {
-  const dataDir = chosenDataDir(flag, env) ?? DEFAULT_DATA_DIR;
+  const dataDir = dataDirOf(flag, env);
   if (!isMachineDirectory(dataDir)) return dataDir;
   throw new CliError("TE1001", `${dataDir} belongs to the service of trimast init or join`, {
-    fix: "systemctl start trimast, systemctl stop trimast, or trimast uninstall",
+    fix: "systemctl start trimast, systemctl stop trimast, or trimast uninstall; for a second cluster, name another --data-dir",
   });
 }
 

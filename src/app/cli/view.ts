@@ -9,7 +9,7 @@ import {
   readMachineFile,
 } from "../cluster/index.js";
 import { askEverywhere, type ClusterView, type MemberView, observeMembers } from "../cluster/members/index.js";
-import { CliError } from "./errors.js";
+import { CliError, fixFor } from "./errors.js";
 import { inDirectory } from "./hints.js";
 
 /** The cluster that the data directory names, or the error that nothing was started there. */
@@ -18,7 +18,7 @@ export function clusterIn(dataDir: string): ClusterFile {
   if (file !== undefined) return file;
   if (isMachineDirectory(dataDir)) throw withoutMaster(dataDir);
   const name = givenName(dataDir);
-  if (name === undefined) throw new CliError("TE0201", `no cluster in ${dataDir}`, { fix: inDirectory("trimast up", dataDir) });
+  if (name === undefined) throw new CliError("TE0201", `no cluster in ${dataDir}`);
   const known = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
   // Every short name is near to every other.
   const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, known);
@@ -30,9 +30,7 @@ const NAME_LETTERS_MIN = 4;
 
 const withoutMaster = (dataDir: string): CliError =>
   readMachineFile(dataDir)?.role === "worker"
-    ? new CliError("TE1001", "this machine is a worker", {
-        fix: "repeat the command on a master; for this machine: systemctl status trimast",
-      })
+    ? new CliError("TE1001", "this machine is a worker", { fix: fixFor("noApi") })
     : new CliError("TE1001", `the master of ${dataDir} has not started yet`, { fix: "repeat trimast init or join, or start the service" });
 
 export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
@@ -51,6 +49,6 @@ export const refOfMember = (m: MemberView): ProcessRef & { readonly socket: stri
   if (m.state === "removed") throw new CliError("TE0203", `${m.name} was removed from the cluster`);
   if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))
     throw new CliError("TE0203", `${m.name} runs on another machine`, { fix: "repeat the command there" });
-  if (!m.process) throw new CliError("TE0203", `${m.name} is down`, { fix: `trimast start ${m.name}` });
+  if (!m.process) throw new CliError("TE0203", `${m.name} is down`, { fix: fixFor("down", m.name) });
   return m.process;
 };

@@ -22,6 +22,8 @@ export interface ClusterFile {
   readonly spec: ClusterSpec;
   /** Where the specification came from, as text for messages. */
   readonly origin: string;
+  /** The command that runs the masters. Files of releases before 0.5.0 lack it. */
+  readonly startedBy?: "up" | "master";
   /** The recording that this cluster replays. */
   readonly recording?: string;
   /** Where the dashboard was put at the last start. */

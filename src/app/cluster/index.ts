@@ -1,5 +1,6 @@
 export { nearest } from "../../lib/base/index.js";
 export { type ProcessRef, refOf, rssBytesOf } from "../../lib/host/process/index.js";
+export { advise, CLUSTER_KINDS, type ClusterKind, type Problem } from "./advice.js";
 export { clientEnvironment } from "./client-environment.js";
 export {
   type ClusterBackup,
@@ -74,6 +75,7 @@ export { parseDuration, parseGoDuration } from "./duration.js";
 export { requestLimitWarning } from "./formats.js";
 export { FRONT_PROXY_NAME, type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
 export { KeyRing, type RingKey, type RingName } from "./key-ring.js";
+export { clusterKindOf } from "./kind.js";
 export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.js";
 export * as CLUSTER_LIMITS from "./limits.js";
 export { type Links, linksOf, mastersDown } from "./links.js";
@@ -190,11 +192,9 @@ export {
   hasLostData,
   holdsMemberData,
   isRemovedMaster,
-  JOIN_AGAIN,
   lostDataRefusal,
   readStartRecord,
   refuseLostData,
-  rejoinCommand,
   type StartRecord,
   startRecordPath,
   writeStartRecord,

@@ -1,8 +1,9 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { advise } from "./advice.js";
 import { replaceFile, syncDirectory } from "./durable-file.js";
+import { clusterKindOf } from "./kind.js";
 import { DIRECTORY_MODE } from "./limits.js";
-import { isMachineDirectory } from "./machine-file.js";
 import { isSpread } from "./machines.js";
 import { holdsOurLog } from "./owned.js";
 import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
@@ -84,21 +85,17 @@ export function refuseLostData(dataDir: string, spec: ClusterSpec, names: readon
   if (lost !== undefined) throw lostDataRefusal(dataDir, spec, lost);
 }
 
-export const JOIN_AGAIN = "run the line here that trimast token create prints on a master";
-export const rejoinCommand = (dataDir: string, name: string): string =>
-  isMachineDirectory(dataDir) ? JOIN_AGAIN : `trimast rejoin ${quoted(name)} --data-dir ${quoted(dataDir)}`;
-
 export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
   const mine = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
     (mine !== undefined && isSpread(spec, mine)) || spec.masters.some((m) => holdsOurLog(masterDirectory(dataDir, m.name)));
-  const restore = `trimast snapshot restore FILE --data-dir ${quoted(dataDir)}`;
-  const startAfresh = `for a new, empty cluster delete ${quoted(dirname(startRecordPath(directory)))}`;
-  const alone = isMachineDirectory(dataDir) ? "trimast recover --from BACKUP" : `${restore}; ${startAfresh}`;
+  const kind = clusterKindOf(dataDir, "master");
+  const startAfresh = kind === "init" ? "" : `; for a new, empty cluster delete ${quoted(dirname(startRecordPath(directory)))}`;
+  const alone = `${advise("allDataLost", kind, { dataDir })}${startAfresh}`;
   return new StartRefused({
     reason: "lostData",
     what: `${name} has run before, but ${directory} holds no data`,
-    fix: `put the directory back, or: ${hasOtherCopies ? rejoinCommand(dataDir, name) : alone}`,
+    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir }) : alone}`,
   });
 }

@@ -98,7 +98,7 @@ export class PeerWatch {
     const isOlder = !identity.isRestored && !knowsUs && answer.members.some(hasStarted);
     const fix = isOlder
       ? `if that cluster is the right one, ${dataDir} holds a second one, or data from before a restore. Stop this master, then: ${rejoinFix(this.#start)}`
-      : "if that peer has data from before a restore, or founded a cluster by mistake, stop it and add it to this cluster again (trimast rejoin)";
+      : "if that peer has data from before a restore, or founded a cluster by mistake, stop it and add it to this cluster again";
     const clusters = { "its-cluster": hexId(answer.clusterId), "our-cluster": hexId(identity.clusterId) };
     log.error("a peer belongs to another cluster", { peer: answer.peer.name, url: answer.url, ...clusters, fix });
   }

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import type { Disk, Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { type ClusterSpec, type MasterSpec, quoted, readStartRecord, rejoinCommand, type StartRecord } from "../cluster/index.js";
+import { advise, type ClusterSpec, clusterKindOf, type MasterSpec, readStartRecord, type StartRecord } from "../cluster/index.js";
 import type { Ids } from "./identity-file.js";
 import type { Peer } from "./peer-answers.js";
 import type { Security } from "./security.js";
@@ -47,7 +47,6 @@ export const configuredPeers = ({ cluster, spec }: StartPlace): readonly Peer[] 
 export function rejoinFix(place: StartPlace): string {
   const { spec, dataDir } = place;
   const clusterDir = enclosingCluster(place);
-  if (clusterDir !== undefined) return rejoinCommand(clusterDir, spec.name);
-  const add = `etcdctl member add ${spec.name} --peer-urls=${spec.advertisePeerUrls.join()}`;
-  return `move ${quoted(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing`;
+  const kind = clusterDir === undefined ? "etcd" : clusterKindOf(clusterDir, "master");
+  return advise("memberLost", kind, { name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
 }

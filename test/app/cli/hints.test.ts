@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ERRORS } from "../../../src/app/cli/errors.js";
+import { ERRORS, fixText } from "../../../src/app/cli/errors.js";
 import { asTyped, inDirectory, quoted, typedDataDir } from "../../../src/app/cli/hints.js";
 import { clustersFolder } from "../../../src/app/cluster/index.js";
 
@@ -68,7 +68,7 @@ describe("commands in hints", () => {
 
   test("every fix of the table can be given a directory once", () => {
     for (const { fix } of Object.values(ERRORS)) {
-      const given = inDirectory(fix, "a b", {});
+      const given = inDirectory(fixText(fix, "up"), "a b", {});
       expect(inDirectory(given, "a b", {})).toBe(given);
     }
   });

@@ -1,7 +1,7 @@
 // The body of a keeper: it owns a temporary directory, perhaps with a cluster in it, and removes both when its parent ends in any way.
 import { join, sep } from "node:path";
 import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../../lib/host/process/index.js";
-import { toCliError } from "../errors.js";
+import { fixText, toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
 import type { UpFlags } from "../up-plan.js";
@@ -29,7 +29,7 @@ async function runCluster(flags: UpFlags): Promise<void> {
   const own = { ...flags, dataDir: join(directory, CLUSTER_FOLDER), ports: "auto", context: false, json: true };
   const failed = (error: unknown): void => {
     const { code, message, fix } = toCliError(error);
-    tell({ kind: "failed", code, message, fix });
+    tell({ kind: "failed", code, message, fix: fixText(fix, "run") });
   };
   const joined = (nodes: Promise<void>): void => void nodes.then(() => tell({ kind: "ready" }), failed);
   await (await import("../verbs/up.js")).up(own, out, { signal: ending.signal, joined }).catch(failed);

@@ -1,10 +1,10 @@
 import type { Log } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeLog } from "../../../lib/host/node/index.js";
 import {
+  advise,
   controlSocketPath,
   holdsMemberData,
   isRemovedMaster,
-  JOIN_AGAIN,
   lostDataRefusal,
   type MachineFile,
   masterDirectory,
@@ -105,7 +105,7 @@ function readyMachine(dataDir: string): MachineFile {
     machine === undefined ? `${dataDir} is not the data directory of trimast init or join` : `${machine.name} is ${machine.phase.kind}`;
   const fix =
     machine === undefined
-      ? `trimast init, or ${JOIN_AGAIN}`
+      ? `trimast init, or ${advise("memberLost", "init")}`
       : `wait for that command; if it was interrupted: ${REPEAT[machine.phase.kind]}`;
   throw new CliError("TE1001", what, { fix, exit: EXIT.stayDown });
 }
@@ -162,9 +162,10 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
 function refuseOutsider(dataDir: string, { master }: OwnMaster): void {
   if (isRemovedMaster(dataDir, master.name))
     throw new CliError("TE1001", `${master.name} was removed from its cluster`, {
-      fix: `trimast uninstall; or, to bring it back: ${JOIN_AGAIN}`,
+      fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,
     });
   // Without them the start would make CAs of its own.
   const missing = missingShared(dataDir, master);
-  if (missing !== undefined) throw new CliError("TE0114", `${master.name} needs ${missing}, which all masters share`, { fix: JOIN_AGAIN });
+  if (missing !== undefined)
+    throw new CliError("TE0114", `${master.name} needs ${missing}, which all masters share`, { fix: advise("memberLost", "init") });
 }

@@ -14,7 +14,7 @@ import {
   viewOfNode,
 } from "../../cluster/index.js";
 import { refuseContainerNodes } from "../container-nodes.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
@@ -53,7 +53,7 @@ export async function killOne(dataDir: string, node: ContainerNode, flags: KillF
 export async function startThese(dataDir: string, nodes: readonly ContainerNode[], out: Out): Promise<readonly string[]> {
   const file = clusterIn(dataDir);
   if (nodes.length > 0 && livingMasters(file).length === 0)
-    throw new CliError("TE0203", "a node needs the API, and no master runs", { fix: "trimast start --all" });
+    throw new CliError("TE0203", "a node needs the API, and no master runs", { fix: fixFor("mastersDown") });
   const start = async (node: ContainerNode): Promise<void> => {
     if (viewOfNode(file, node).state === "running") return out.print(ok(out.style, `${node.name} is running already`));
     await during(node, startNode(dataDir, file, node));

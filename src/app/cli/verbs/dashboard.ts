@@ -1,6 +1,6 @@
 import { dashboardLink } from "../../cluster/index.js";
 import { openInBrowser } from "../browser.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { clusterIn, observe } from "../view.js";
@@ -15,12 +15,9 @@ export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCo
   const dataDir = dataDirOf(flags.dataDir, process.env);
   clusterIn(dataDir);
   const link = dashboardLink(dataDir);
-  if (link === undefined)
-    throw new CliError("TE0505", "this cluster has no dashboard", {
-      fix: "trimast up, without spec.dashboard: off and with the role apiserver",
-    });
+  if (link === undefined) throw new CliError("TE0505", "this cluster has no dashboard");
   if ((await observe(dataDir)).quorum.up === 0)
-    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: "trimast start --all" });
+    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   out.print(link);
   if (flags.open) openInBrowser(link);
   return EXIT.done;

@@ -5,7 +5,9 @@ import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { existingFolder, writeFailureOf } from "../../../lib/host/folders/index.js";
 import {
+  advise,
   type ClusterSpec,
+  clusterKindOf,
   describePortOwner,
   isElsewhere,
   livingMasters,
@@ -168,7 +170,7 @@ async function ports(dataDir: string): Promise<readonly Finding[]> {
     const owner = ownerOfPort(t.port);
     const isOurs = owner === undefined ? answering.has(t.member) : living.some((m) => m.pid === owner.pid);
     if (isOurs) return good(`port ${t.port}: ${t.member}, which runs`);
-    return careful(`port ${t.port} (${t.member}) is used by ${describePortOwner(t.port)}: trimast up --ports auto`);
+    return careful(`port ${t.port} (${t.member}) is used by ${describePortOwner(t.port)}: ${advise("portInUse", clusterKindOf(dataDir))}`);
   });
 }
 

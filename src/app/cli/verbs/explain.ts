@@ -1,5 +1,5 @@
 import { nearest } from "../../cluster/index.js";
-import { CliError, ERRORS, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
+import { CliError, ERRORS, type ErrorCode, EXIT, type ExitCode, type Fix } from "../errors.js";
 import type { Out } from "../out.js";
 import { paint, table } from "../style.js";
 
@@ -17,6 +17,16 @@ export function explain(code: string | undefined, out: Out): ExitCode {
     });
   }
   const row = ERRORS[errorCode as ErrorCode];
-  out.print(`${paint(out.style, "bold", errorCode)} ${row.title}\n\n  ${row.why}\n\n  fix:       ${row.fix}\n  exit code: ${row.exit}`);
+  out.print(
+    `${paint(out.style, "bold", errorCode)} ${row.title}\n\n  ${row.why}\n\n  fix:       ${fixLines(row.fix).join("\n             ")}\n  exit code: ${row.exit}`,
+  );
   return EXIT.done;
+}
+
+const STARTED_BY = { up: "up", init: "init, join", master: "master", etcd: "etcd" } as const;
+
+/** The error may come from another machine, so each kind of cluster gets its line. */
+function fixLines(fix: Fix): readonly string[] {
+  if (typeof fix === "string") return [fix];
+  return Object.entries(STARTED_BY).map(([kind, commands]) => `${`(${commands})`.padEnd(13)}${fix(kind as keyof typeof STARTED_BY)}`);
 }

@@ -2,7 +2,7 @@ import { FAULT_MS_MAX } from "../../../faults/table/index.js";
 import { filled } from "../../../lib/base/index.js";
 import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type FaultRequests, parseDuration } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
@@ -119,7 +119,7 @@ async function inject<Path extends keyof FaultRequests>(member: MemberView, path
   await controlPost(refOfMember(member).socket, path, request).catch((error: unknown) => {
     if (!(error instanceof ControlRefused)) throw error;
     if (!error.message.startsWith("no POST")) throw new CliError("TE0203", error.message, { fix: "trimast status" });
-    throw new CliError("TE0203", `${member.name} runs an earlier release without this fault`, { fix: `trimast restart ${member.name}` });
+    throw new CliError("TE0203", `${member.name} runs an earlier release without this fault`, { fix: fixFor("needsRestart", member.name) });
   });
 }
 
@@ -144,7 +144,7 @@ export async function running(flags: FaultFlags): Promise<{ readonly view: Clust
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const view = await observe(dataDir);
   if (!view.members.some((m) => m.state === "running"))
-    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: "trimast start --all" });
+    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   return { view, dataDir };
 }
 

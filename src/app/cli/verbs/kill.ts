@@ -8,7 +8,7 @@ import {
   signal,
 } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumOf, statusOf } from "../../cluster/members/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { type KillFacts, killText } from "../printers.js";
@@ -31,7 +31,7 @@ export async function kill(who: string, flags: KillFlags, out: Out): Promise<Exi
   const process_ = refOfMember(victim);
   const survivors = before.members.filter((m) => m.name !== victim.name && m.state === "running");
   const began = performance.now();
-  if (!signal(process_, "SIGKILL")) throw new CliError("TE0203", `${victim.name} is gone already`, { fix: `trimast start ${victim.name}` });
+  if (!signal(process_, "SIGKILL")) throw new CliError("TE0203", `${victim.name} is gone already`, { fix: fixFor("down", victim.name) });
   // Masters that are cut off run too, but cannot elect a leader: waiting for them would take the whole time limit.
   const left = quorumOf(before.members.map((m) => (m.name === victim.name ? { ...m, state: "down" as const } : m)));
   const next = survivors.length > 0 && hasQuorum(left) ? await follow(victim, survivors, began) : {};
@@ -62,7 +62,7 @@ export function chosen(view: ClusterView, who: string): MemberView {
   if (member?.state === "removed") throw new CliError("TE0203", `${name} was removed from the cluster`, { fix: "trimast status" });
   if (member?.process === undefined && (member?.state === "connected" || member?.state === "unreachable"))
     throw new CliError("TE0203", `${name} runs on another machine`, { fix: "repeat the command there" });
-  if (!member || member.state === "down") throw new CliError("TE0203", `${name} is down already`, { fix: `trimast start ${name}` });
+  if (!member || member.state === "down") throw new CliError("TE0203", `${name} is down already`, { fix: fixFor("down", name) });
   return member;
 }
 

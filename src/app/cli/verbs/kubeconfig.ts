@@ -3,7 +3,7 @@ import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } fr
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../../lib/pki/index.js";
 import { adminAccess, kubeconfigPath, kubeconfigText, parseDuration, pkiDirectory, readPki } from "../../cluster/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -36,7 +36,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
     throw new CliError("TE0002", `--server ${flags.server}: it is a URL such as https://192.0.2.10:6443`);
   const access = adminAccess(dataDir, clusterIn(dataDir).spec);
-  if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: "trimast up" });
+  if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   const authority = readAuthority(dataDir, untilMs);
   // Each kubeconfig has its own group: a binding of the name would also revive every earlier certificate with that name.
   const id = randomBytes(GROUP_BYTES).toString("hex");

@@ -1,8 +1,7 @@
 import { existsSync } from "node:fs";
 import { startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
 import { kubeconfigPath } from "../../cluster/index.js";
-import { CliError, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { CliError, type ExitCode, fixFor } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
 
 /** The kubectl on the path with this cluster's kubeconfig; everything else goes through as it is. */
@@ -10,9 +9,7 @@ export async function kubectl(args: readonly string[], flags: { readonly dataDir
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const kubeconfig = kubeconfigPath(dataDir);
   if (!existsSync(kubeconfig)) {
-    throw new CliError("TE0201", `${dataDir} has no kubeconfig: no cluster with an API was started there`, {
-      fix: inDirectory("trimast up", dataDir),
-    });
+    throw new CliError("TE0201", `${dataDir} has no kubeconfig: no cluster with an API was started there`, { fix: fixFor("noApi") });
   }
   const env = { ...process.env, KUBECONFIG: kubeconfig };
   const child = await startProgram("kubectl", args, { stdio: "inherit", env }).catch((error: Error) => {

@@ -19,7 +19,7 @@ import {
   withMaster,
 } from "../../cluster/index.js";
 import { refuseForeignFiles, refuseForeignMember, rememberedCluster } from "../data-directory.js";
-import { CliError, EXIT, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixText, OF_FAILURE, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
@@ -97,7 +97,7 @@ export async function startError(name: string, error: unknown): Promise<CliError
 /** A new machine has no cluster.json, and that of a machine which is replaced may name other masters. */
 function withConfigFlag(error: CliError, { config }: MasterFlags): CliError {
   if (config === undefined) return error;
-  const fix = error.fix.replace(/trimast rejoin \S+/, (command) => `${command} --config ${quoted(config)}`);
+  const fix = fixText(error.fix, "master").replace(/trimast rejoin \S+/, (command) => `${command} --config ${quoted(config)}`);
   return new CliError(error.code, error.message, { fix, cause: error.cause });
 }
 

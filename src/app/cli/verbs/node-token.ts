@@ -1,5 +1,5 @@
 import { adminAccess, kubeconfigPath, parseDuration } from "../../cluster/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -19,7 +19,7 @@ export async function nodeToken(flags: NodeTokenFlags, out: Out): Promise<ExitCo
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { spec } = clusterIn(dataDir);
   const server = spec.front ?? adminAccess(dataDir, spec)?.server;
-  if (server === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: "trimast up" });
+  if (server === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   const { joinCommand, joinKubeconfig } = await import("../../node-process/index.js");
   const kubeconfig = await joinKubeconfig(kubeconfigPath(dataDir), ttlMs).catch((error: Error) => {
     throw new CliError("TE0113", `the API does not answer at ${server}: ${error.message}`, {

@@ -11,7 +11,7 @@ import {
   type StagesFile,
   startProcess,
 } from "../../cluster/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory, quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -42,7 +42,7 @@ export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const file = clusterIn(dataDir);
   if (file.spec.front === undefined || livingMasters(file).length === 0)
-    throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: "trimast up" });
+    throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: fixFor("noApi") });
   const began = performance.now();
   const group = addNodeGroup(dataDir, { count, stages });
   const nodes = startProcess({ dataDir, plan: nodesPlan(group), attached: false });

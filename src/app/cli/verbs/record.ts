@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { hasQuorum } from "../../cluster/members/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
@@ -18,7 +18,7 @@ export interface RecordFlags {
 export async function record(file: string | undefined, flags: RecordFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { quorum } = await observe(dataDir);
-  if (quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: "trimast start --all" });
+  if (quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   const forMs = durationOf(flags.for, "--for");
   const path = file ?? recordingName(new Date());
   refuseExisting(path);

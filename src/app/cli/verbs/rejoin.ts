@@ -1,6 +1,7 @@
 import { filled, hexId, present } from "../../../lib/base/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 import {
+  advise,
   answersAt,
   type ClusterFile,
   type ClusterSpec,
@@ -14,7 +15,6 @@ import {
   masterDirectory,
   readClusterFile,
   refuseUnfinishedRestore,
-  rejoinCommand,
 } from "../../cluster/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
 import { tlsFor } from "../client-tls.js";
@@ -186,7 +186,7 @@ async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly
     });
   const force = `trimast master --name NAME --data-dir ${quoted(dataDir)} --force-new-cluster`;
   return new CliError("TE0401", `the other masters have no quorum: ${error.message}`, {
-    fix: `start them. If a majority is lost for good, stop all, run ${force} for the one with the newest data, then ${rejoinCommand(dataDir, master.name)}`,
+    fix: `start them. If a majority is lost for good, stop all, run ${force} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
     cause: error,
   });
 }

@@ -120,8 +120,7 @@ function replacedCluster({ spec }: RestorePlan, { dataDir, name }: Beginning): s
 
 function refuseTarget(dataDir: string, plan: RestorePlan, names: readonly string[]): void {
   const before = readClusterFile(dataDir);
-  if (before && livingMasters(before).length > 0)
-    throw new CliError("TE0206", `masters run in ${dataDir}`, { fix: `trimast down --data-dir ${quoted(dataDir)}` });
+  if (before && livingMasters(before).length > 0) throw new CliError("TE0206", `masters run in ${dataDir}`);
   const mark = readMark(dataDir);
   if (typeof mark !== "object") refuseForeignFiles(dataDir, plan.spec);
   else {

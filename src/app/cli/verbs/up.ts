@@ -236,13 +236,10 @@ function explain(error: unknown, plan: Plan): CliError {
   const cliError = toCliError(error);
   if (!(error instanceof MasterFailed) || error.failure.refusal !== undefined) return cliError;
   const log = resolve(plan.dataDir, "logs", `${error.master}.log`);
-  if (cliError.code === "TE0301")
-    return new CliError("TE0301", `${error.master}: ${error.failure.message}`, {
-      fix: inDirectory("trimast down, or end that process", plan.dataDir),
-    });
+  if (cliError.code === "TE0301") return cliError;
   if (cliError.code === "TE0105") return new CliError("TE0105", `${masterDirectory(plan.dataDir, error.master)}: ${error.failure.message}`);
   const alone = cliError.code === "TE0108" && plan.spec.masters.length === 1;
-  const fix = alone ? fixAlone(plan.dataDir) : cliError.fix.replace("rejoin NAME", `rejoin ${error.master}`);
+  const fix = alone ? fixAlone(plan.dataDir) : cliError.fix;
   return new CliError(cliError.code, `${error.message}\nlog: ${log}`, { fix });
 }
 

@@ -1,3 +1,4 @@
+import { advise, type ClusterKind } from "../index.js";
 import type { ClusterView } from "./observe.js";
 import { isUnknown } from "./quorum.js";
 import type { Broken } from "./store-faults.js";
@@ -8,24 +9,17 @@ function deadlockOf({ quorum, members }: ClusterView) {
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];
 }
 
-/** `isService`: the cluster is one of `init`. */
-export function deadlockFaults(view: ClusterView, isService: boolean): readonly Broken[] {
+export function deadlockFaults(view: ClusterView, kind: ClusterKind): readonly Broken[] {
   const deadlock = deadlockOf(view);
   if (deadlock === undefined) return [];
   const { why, waitsFor } = deadlock;
-  const isLocal = !isService && !view.members.some((m) => m.state === "connected" || isUnknown(m));
   // The silent members may be the majority, and have a leader.
   const isUnsure = view.members.some((m) => waitsFor.includes(m.name) && isUnknown(m));
   const what = `no leader can be elected${isUnsure ? " here" : ""}: ${why}`;
   if (waitsFor.length > 0) {
     const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
-    return [{ what, fix: isLocal && areDown ? "trimast start --all" : `start ${waitsFor.join(", ")}, or restore the connection` }];
+    return [{ what, fix: areDown ? advise("mastersDown", kind) : `start ${waitsFor.join(", ")}, or restore the connection` }];
   }
-  const force = `${isLocal ? "trimast down" : "stop all masters"}, then trimast master --name NAME --force-new-cluster`;
-  return [
-    {
-      what,
-      fix: `go on with the master that has the newest data, and lose the writes that it lacks: ${isService ? "trimast recover" : force}`,
-    },
-  ];
+  const fix = `go on with the master that has the newest data, and lose the writes that it lacks: ${advise("majorityLost", kind)}`;
+  return [{ what, fix }];
 }

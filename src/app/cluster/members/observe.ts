@@ -1,14 +1,15 @@
 import { freeBytesAt } from "../../../lib/host/folders/index.js";
 import {
+  advise,
   type ClusterFile,
+  type ClusterKind,
   type ClusterSpec,
+  clusterKindOf,
   containerNodes,
   controlGet,
   hasLostData,
   isElsewhere,
-  isMachineDirectory,
   isRemovedMaster,
-  JOIN_AGAIN,
   livingMasters,
   livingProcesses,
   livingSupervisor,
@@ -29,7 +30,7 @@ import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { linkFaults, linkTroubles } from "./links.js";
 import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
 import { rivalFaults } from "./rival-faults.js";
-import { storeFaults } from "./store-faults.js";
+import { type Broken, storeFaults } from "./store-faults.js";
 
 /** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
  *  another machine, and it answered or another member has a connection to it; `unreachable` when not. */
@@ -139,16 +140,10 @@ function processesDown(file: ClusterFile): readonly ProcessPlan[] {
   return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
 }
 
-function downMaster({ dataDir, certificatesBegin }: ClusterView, name: string): { readonly what: string; readonly fix: string } {
-  const isLost = dataDir !== undefined && hasLostData(dataDir, name);
-  if (!isLost && certificatesBegin !== undefined) return { what: `${name} is down`, fix: "set the clock first" };
-  if (dataDir !== undefined && isMachineDirectory(dataDir))
-    return isLost
-      ? { what: `${name} is down, and its data is gone`, fix: JOIN_AGAIN }
-      : { what: `${name} is down`, fix: "systemctl start trimast; journalctl -u trimast says why" };
-  return isLost
-    ? { what: `${name} is down, and its data is gone`, fix: `trimast rejoin ${name}` }
-    : { what: `${name} is down`, fix: `trimast start ${name}` };
+function downMaster({ dataDir, certificatesBegin }: ClusterView, kind: ClusterKind, name: string): Broken {
+  if (dataDir !== undefined && hasLostData(dataDir, name))
+    return { what: `${name} is down, and its data is gone`, fix: advise("memberLost", kind, { name }) };
+  return { what: `${name} is down`, fix: certificatesBegin === undefined ? advise("down", kind, { name }) : "set the clock first" };
 }
 
 const MEGABYTE = 1024 * 1024;
@@ -156,25 +151,23 @@ const MEGABYTE = 1024 * 1024;
 export function brokenNow(view: ClusterView): readonly { readonly what: string; readonly fix: string }[] {
   const broken: { what: string; fix: string }[] = [];
   const { freeBytes = Number.POSITIVE_INFINITY, dataDir = "" } = view;
-  const isService = dataDir !== "" && isMachineDirectory(dataDir);
+  const kind = clusterKindOf(view.dataDir);
+  const isService = kind === "init";
   const isFull = freeBytes < FREE_DISK_BYTES_MIN;
   if (isFull) {
     const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
-    broken.push({
-      what,
-      fix: `free some space there; then ${isService ? "the master starts by itself" : "trimast start --all, if masters are down"}`,
-    });
+    broken.push({ what, fix: `free some space there; then ${advise("mastersDown", kind)}` });
   }
-  broken.push(...clockFaults(view), ...deadlockFaults(view, isService));
+  broken.push(...clockFaults(view), ...deadlockFaults(view, kind));
   // Without a leader in sight, the fault may be this machine's, and no member can be removed.
   const mayRemove = (m: MemberView): boolean => isService && view.quorum.leader !== null && !view.untimelyUrls?.includes(m.clientUrl);
   for (const m of view.members) {
-    if (m.state === "down") broken.push(downMaster(view, m.name));
+    if (m.state === "down") broken.push(downMaster(view, kind, m.name));
     // After --force-new-cluster its directory may have the only copy of some writes.
     if (m.state === "removed")
       broken.push({
         what: `${m.name} was removed from the cluster`,
-        fix: `none needed; to bring it back: ${isService ? JOIN_AGAIN : `trimast rejoin ${m.name}`}`,
+        fix: `none needed; to bring it back: ${advise("memberLost", kind, m)}`,
       });
     if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
     if (isUnknown(m))
@@ -182,7 +175,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
         what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
         fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${mayRemove(m) ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
       });
-    else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: `trimast restart ${m.name}` });
+    else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
     broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));
     if (m.status?.front?.failure !== undefined)
       broken.push({
@@ -193,11 +186,11 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   for (const { component } of processesDown(view.file))
     broken.push({
       what: `the process of ${component} is down`,
-      fix: livingSupervisor(view.file) ? "trimast up --restart" : "trimast start --all",
+      fix: livingSupervisor(view.file) ? "trimast up --restart" : advise("mastersDown", kind),
     });
   if (livingMasters(view.file).length > 0)
     for (const { name, state } of view.nodes ?? [])
-      if (state === "down") broken.push({ what: `${name} is down`, fix: `trimast start ${name}` });
+      if (state === "down") broken.push({ what: `${name} is down`, fix: advise("down", kind, { name }) });
   for (const what of [
     ...faultsIn(view).map(describeFault),
     ...view.members.flatMap(describeOwnFaults),

@@ -1,3 +1,4 @@
+import { advise, clusterKindOf } from "../index.js";
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
 import type { ClusterView, MemberView } from "./observe.js";
 
@@ -53,8 +54,10 @@ function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[]
   return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
 }
 
-function repairFix({ quorum, members }: ClusterView): string {
+function repairFix({ quorum, members, dataDir }: ClusterView): string {
   if (quorum.leader !== null) return "none needed";
   if (members.some((m) => m.status?.deadlock !== undefined)) return "ends when there is a leader";
-  return members.some((m) => m.state === "down") ? "trimast start --all" : "if no leader is elected: trimast down, then trimast verify";
+  const kind = clusterKindOf(dataDir);
+  if (members.some((m) => m.state === "down")) return advise("mastersDown", kind);
+  return `if no leader is elected: ${advise("running", kind)}, then trimast verify`;
 }

@@ -33,7 +33,8 @@ function remedyOf(view: ClusterView, { what, fix }: { readonly what: string; rea
   if (fault !== undefined) return { kind: "client", id: fault.id, user: fault.user };
   // Whichever master is named, all are healed.
   if (fix === "trimast heal") return { kind: "masters", act: "heal", name: view.members[0]?.name ?? "" };
-  const [, act, name = ""] = fix.split(" ");
+  const [program, act, name = ""] = fix.split(" ");
+  if (program !== "trimast") return undefined;
   if (act !== "start" && act !== "resume" && act !== "restart") return undefined;
   if (view.members.some((member) => member.name === name)) return { kind: "masters", act, name };
   return view.nodes?.some((node) => node.name === name) ? { kind: "nodes", act, name } : undefined;

@@ -1,7 +1,15 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, ClusterFileTooNew, clusterFilePath, pkiDirectory, readClusterFile } from "../../cluster/index.js";
+import {
+  advise,
+  type ClusterFile,
+  ClusterFileTooNew,
+  clusterFilePath,
+  clusterKindOf,
+  pkiDirectory,
+  readClusterFile,
+} from "../../cluster/index.js";
 import { type Finding, messageOf, sound, unknown, unreadable, unsound } from "./checks.js";
 
 /** `finding` is undefined if the directory is no cluster's. */
@@ -19,11 +27,18 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     if (file === undefined) return {};
     // A file that is damaged or gone is made again in memory, from the arguments of the last start.
     if (isTextOf(file, text)) return { file, finding: sound("configuration", `${path} is intact`) };
-    return { file, finding: unsound("configuration", `${path} is missing or damaged`, "trimast up writes it again") };
+    return {
+      file,
+      finding: unsound(
+        "configuration",
+        `${path} is missing or damaged`,
+        `${advise("stopped", clusterKindOf(dataDir))}; a start writes it again`,
+      ),
+    };
   } catch (error) {
     if (error instanceof ClusterFileTooNew) return { finding: unknown("configuration", error.message, "use the release that wrote it") };
     if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadable("configuration", error) };
-    return { finding: unsound("configuration", messageOf(error), "trimast up --config FILE, with the cluster's configuration") };
+    return { finding: unsound("configuration", messageOf(error), advise("clusterFileLost", clusterKindOf(dataDir))) };
   }
 }
 

@@ -10,7 +10,9 @@ import { MEMBER_LIMITS, readMemberIdentity, type Survey, surveyMember, WrongDire
 import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.js";
 import { openWal, WalCorrupt, WalTooNew } from "../../../store/wal/index.js";
 import {
+  advise,
   type ClusterSpec,
+  clusterKindOf,
   DEFAULT_STORE,
   hasLogDisk,
   IDENTITY_FILE,
@@ -18,7 +20,6 @@ import {
   type MasterSpec,
   refuseLostData,
   refuseUnfinishedRestore,
-  rejoinCommand,
   StartRefused,
 } from "../../cluster/index.js";
 import { clusterIdOf, memberIdOf } from "../index.js";
@@ -98,7 +99,8 @@ const NO_OWNER_FIX = "with other members: remove this one, move its directory aw
 function advised({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): Advised {
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
   if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
-  return { id, name, advertisePeerUrls, rejoinFix: rejoinCommand(dirname(directory), name) };
+  const dataDir = dirname(directory);
+  return { id, name, advertisePeerUrls, rejoinFix: advise("memberLost", clusterKindOf(dataDir), { name, dataDir }) };
 }
 
 const foundersOf = ({ masters, store }: ClusterSpec): readonly Member[] =>

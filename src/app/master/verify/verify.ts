@@ -3,7 +3,7 @@ import { basename, resolve } from "node:path";
 import { hexId } from "../../../lib/base/index.js";
 import { isDirectoryLocked } from "../../../lib/host/node/index.js";
 import type { Member } from "../../../store/etcd/api/index.js";
-import { type ClusterSpec, isElsewhere, isRemovedMaster, masterDirectory, readMark } from "../../cluster/index.js";
+import { advise, type ClusterSpec, clusterKindOf, isElsewhere, isRemovedMaster, masterDirectory, readMark } from "../../cluster/index.js";
 import { about, type Check, CLUSTER, sound, unknown, unreadable, unsound, type Verdict, verdictOf } from "./checks.js";
 import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
 import { comparePairs, judge, type Replica, readAlone } from "./compare.js";
@@ -76,7 +76,7 @@ function layoutOf(dataDir: string): Layout {
     const missing = unsound(
       "configuration",
       `${dataDir} has no cluster.json`,
-      "trimast up --config FILE, with the cluster's configuration",
+      advise("clusterFileLost", clusterKindOf(dataDir, "unknown")),
     );
     return { ...NOTHING, checks: about(CLUSTER, missing), directories };
   } catch (error) {

@@ -1,0 +1,125 @@
+import { quoted } from "./quoted.js";
+
+/**
+ * How the processes of a cluster are started, which decides the commands that fit it. `init` is a master of `init` or `join`, `apiserver`
+ * an API server without a store, and `run` the temporary cluster of `run` and `try`.
+ */
+export const CLUSTER_KINDS = ["up", "run", "master", "init", "worker", "etcd", "apiserver", "kv", "unknown"] as const;
+export type ClusterKind = (typeof CLUSTER_KINDS)[number];
+
+export interface AdviceFacts {
+  /** The master or node that has the problem. */
+  readonly name?: string | undefined;
+  /** For text that goes to a log. The command line adds the directory to commands when it prints them. */
+  readonly dataDir?: string | undefined;
+  /** The `--config` of `trimast master`: a new machine has no cluster.json yet. */
+  readonly config?: string | undefined;
+  readonly peerUrls?: readonly string[];
+}
+/** `other` is for the kinds that are not listed, so it names no command that starts a cluster. */
+type ByKind = Partial<Record<ClusterKind, string>> & { readonly other: string };
+
+const flag = (name: string, value: string | undefined): string => (value === undefined ? "" : ` --${name} ${quoted(value)}`);
+const onMachines = (advice: string) => ({ init: advice, worker: advice });
+const START_AGAIN = "start its service, or repeat the command that starts it";
+const ON_A_MASTER = "repeat the command on a master; for this machine: systemctl status trimast";
+
+const ADVICE = {
+  stopped: () => ({ up: "trimast up", ...onMachines("systemctl start trimast"), other: START_AGAIN }),
+  running: () => ({ up: "trimast down", ...onMachines("systemctl stop trimast"), other: "stop its service or process" }),
+  down: ({ name = "NAME" }) => ({
+    up: `trimast start ${name}`,
+    ...onMachines("systemctl start trimast; journalctl -u trimast says why"),
+    other: START_AGAIN,
+  }),
+  mastersDown: () => ({
+    up: "trimast start --all",
+    ...onMachines("systemctl start trimast, on each master that is down"),
+    other: "start the service or process of each member that is down",
+  }),
+  needsRestart: ({ name = "NAME" }) => ({
+    up: `trimast restart ${name}`,
+    ...onMachines("systemctl restart trimast"),
+    other: "restart its service or process",
+  }),
+  noApi: () => ({
+    up: "trimast up",
+    init: "systemctl start trimast",
+    worker: ON_A_MASTER,
+    master: "give the masters `apiserver` addresses in their configuration, and restart them",
+    other: "name the directory of a cluster that serves the API: --data-dir DIR",
+  }),
+  noDashboard: () => ({
+    up: "trimast up, without spec.dashboard: off and with the role apiserver",
+    worker: ON_A_MASTER,
+    other: "set spec.dashboard in the settings of masters that serve the API, and restart them",
+  }),
+  loopbackOnly: () => ({
+    up: "trimast down, then trimast up --listen ADDRESS",
+    other: "give the masters addresses of their network in their configuration, and restart them",
+  }),
+  diskFull: () => ({
+    up: "free some space there, then trimast up",
+    ...onMachines("free some space there; then the service starts by itself"),
+    other: "free some space there, then start it again",
+  }),
+  portInUse: () => ({
+    up: "trimast up --ports auto, or end the other process",
+    ...onMachines("end the other process"),
+    other: "end the other process, or configure another port",
+  }),
+  unfitDisk: () => ({
+    up: "name a folder on a disk of this machine: trimast up --data-dir /var/tmp/$(id -un)/trimast",
+    run: "set TMPDIR to a folder on a disk of this machine",
+    other: "move the data directory to a disk of this machine",
+  }),
+  otherMasters: () => ({
+    up: "trimast up --data-dir OTHER, or trimast reset to start afresh",
+    other: "use the configuration that it was made with, or another --data-dir",
+  }),
+  clusterFileLost: () => ({
+    up: "trimast up --config FILE, with the configuration that the cluster was made with: it writes the file again",
+    ...onMachines("systemctl restart trimast; the service writes the file again"),
+    other: "repeat the command that starts the cluster, with its --config FILE: it writes the file again",
+  }),
+  noNode: () => ({
+    up: "trimast up --runtime containers",
+    other: "repeat the command on a machine that runs pods, or name its node's --root-dir",
+  }),
+  /** The member must be replaced by a new one, which gets its data from the others. For `etcd`, `dataDir` is the member's own. */
+  memberLost: ({ name = "NAME", dataDir, config, peerUrls = ["URL"] }) => {
+    const rejoin = `trimast rejoin ${quoted(name)}${flag("config", config)}${flag("data-dir", dataDir)}`;
+    const add = `etcdctl member add ${name} --peer-urls=${peerUrls.join()}`;
+    return {
+      up: rejoin,
+      master: rejoin,
+      ...onMachines("run the line here that trimast token create prints on a master"),
+      etcd: `move ${dataDir === undefined ? "its directory" : quoted(dataDir)} away; etcdctl member remove ID, if the cluster lists this member; ${add}; then start it with --initial-cluster-state existing`,
+      kv: "at a running member call api.memberRemove for it if it is listed, and api.memberAdd, then open an empty directory with join: true",
+      other: "remove the member from its cluster, and add it again",
+    };
+  },
+  majorityLost: ({ dataDir, config }) => {
+    const force = `trimast master --name NAME${flag("config", config)}${flag("data-dir", dataDir)} --force-new-cluster`;
+    return {
+      up: `trimast down${flag("data-dir", dataDir)}, then ${force}`,
+      master: `stop all masters, then ${force}`,
+      init: "trimast recover",
+      worker: "trimast recover, on a master",
+      etcd: "stop all members, then start one once with --force-new-cluster",
+      other: "restore a snapshot of the store",
+    };
+  },
+  allDataLost: ({ dataDir }) => {
+    const restore = `trimast snapshot restore FILE${flag("data-dir", dataDir)}`;
+    return { up: restore, master: restore, init: "trimast recover --from BACKUP", other: "restore a snapshot of the store" };
+  },
+} satisfies Record<string, (facts: AdviceFacts) => ByKind>;
+export type Problem = keyof typeof ADVICE;
+export const PROBLEMS = Object.keys(ADVICE) as readonly Problem[];
+
+/** What to do about a problem in this kind of cluster. Every message whose advice depends on the kind gets it here. */
+export function advise(problem: Problem, kind: ClusterKind, facts: AdviceFacts = {}): string {
+  const byKind: ByKind = ADVICE[problem](facts);
+  return byKind[kind] ?? byKind.other;
+}
