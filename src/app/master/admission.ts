@@ -2,17 +2,11 @@ import { dirname, resolve } from "node:path";
 import { type Admission, type AdmissionFile, admissionSettings, parseAdmission } from "../../control-plane/apiserver/index.js";
 import { readKubeconfig, readUsers } from "../../kube/client/index.js";
 import { readText } from "../../lib/host/text/index.js";
-
-/** What a cluster's file says of admission plugins. */
-export interface AdmissionKeys {
-  /** File of an AdmissionConfiguration. */
-  readonly config?: string;
-  readonly enabled?: readonly string[];
-  readonly disabled?: readonly string[];
-}
+import type { ClusterSpec } from "../cluster/index.js";
 
 /** Files are named relative to the configuration. Throws if something in them is wrong. */
-export function admissionOf({ config, enabled = [], disabled = [] }: AdmissionKeys): Admission {
+export function admissionOf(settings: Partial<ClusterSpec>): Admission {
+  const { admissionConfig: config, enableAdmissionPlugins: enabled = [], disableAdmissionPlugins: disabled = [] } = settings;
   const near = (path: string): string => resolve(dirname(config ?? ""), path);
   const file: AdmissionFile | undefined =
     config === undefined ? undefined : parseAdmission(readText(config), config, (path) => readText(near(path)));

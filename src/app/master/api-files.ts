@@ -32,7 +32,7 @@ const authorizersIn = (text: string, file: string): readonly FileAuthorizer[] =>
   );
 
 type Kind = keyof RunningApiServer["use"];
-type Files = { readonly [K in Kind]: SettingsIn<Parameters<RunningApiServer["use"][K]>[0]> | undefined };
+export type Files = { readonly [K in Kind]: SettingsIn<Parameters<RunningApiServer["use"][K]>[0]> | undefined };
 /** The files with settings of the API that a cluster names. Throws if one is wrong. */
 export const readFiles = (paths: { readonly [K in Kind]: string | undefined }): Files => ({
   authentication: settingsIn(paths.authentication, parseAuthentication),

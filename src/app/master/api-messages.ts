@@ -2,42 +2,33 @@ import type { InjectorAnswer, InjectorRequest } from "../../faults/injector/inde
 import type { FaultView } from "../../faults/table/index.js";
 import type { LogFields, LogLevel } from "../../lib/host/index.js";
 import type { Sickness } from "../../store/etcd/member/index.js";
-import type { Loop } from "../cluster/index.js";
-import type { ServeApi } from "./api.js";
+import type { MasterArguments } from "../cluster/index.js";
+import type { ApiSettings } from "./api-settings.js";
+
+export interface ApiAddresses {
+  readonly url: string;
+  readonly front?: string;
+  /** `url` as others reach it, which differs if it names all addresses of the machine. */
+  readonly reachedAt?: string;
+  /** The URLs at which the other masters are reached. */
+  readonly others?: readonly string[];
+  /** Masters may join while this one runs. */
+  readonly mayGrow?: boolean;
+}
 
 /** What the thread of the API is started with. */
-export interface ApiArguments {
-  /** The master's name. */
-  readonly name: string;
-  readonly loops: readonly Loop[];
-  readonly spec: ServeApi["spec"];
-  readonly pages: ServeApi["pages"];
+export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" | "joinsFront" | "apiFd"> {
+  readonly settings: ApiSettings;
+  readonly spec: ApiAddresses;
   readonly clusterDir: string;
-  readonly frontFd?: number;
-  readonly joinsFront?: boolean;
-  readonly apiFd?: number;
-  readonly electionMs?: number;
-  readonly historyMs?: number;
-  readonly eventTtlMs?: number;
-  readonly authentication?: string;
-  readonly authorization?: string;
-  readonly admission?: NonNullable<ServeApi["admission"]>;
-  readonly tokenWebhook?: string;
-  readonly dashboard?: string;
-  readonly dashboardFd?: number;
-  readonly dualStack?: boolean;
-  readonly mirrorOf?: readonly string[];
-  readonly audit?: NonNullable<ServeApi["audit"]>;
-  readonly encryptionConfig?: string;
-  readonly encryptionReload?: boolean;
-  readonly tracingConfig?: string;
-  readonly schedulerConfig?: string;
-  readonly bootstrapSigner?: boolean;
+  readonly auditLog: string;
+  /** `fd`: its socket, if that was inherited. */
+  readonly dashboard: { readonly url: string; readonly fd: number | undefined } | undefined;
   /** Shared memory: how far `trimast clock` has moved the wall clock. */
   readonly clockOffsetMs?: Float64Array;
 }
 
-export interface ToldState {
+export interface LinkState {
   /** Masters to which no link is up. */
   readonly down: readonly string[];
   readonly isLearner: boolean;
@@ -46,11 +37,11 @@ export interface ToldState {
 /** To the thread. */
 export type ApiOrder =
   /** The store answers: the paths of its methods, in their order. */
-  | ({ readonly kind: "begin"; readonly paths: readonly string[] } & ToldState)
+  | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
   /** The store's health has changed. It is healthy until it says otherwise. */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined }
   /** `lost`: a link was just closed, or the member's role has changed. */
-  | ({ readonly kind: "links"; readonly lost: boolean } & ToldState)
+  | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
   /** For its injector. The answer has the same `serial`. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
   /** It reads its keys and certificates again. The answer has the same `serial`. */

@@ -8,7 +8,7 @@ import type { StoreMember } from "../../store/etcd/member/index.js";
 import { type RpcMethod, statusOf } from "../../store/etcd/rpc/index.js";
 import { serveThread } from "../../store/etcd/thread/index.js";
 import { bundled, mastersDown } from "../cluster/index.js";
-import type { ApiArguments, ApiNews, ApiOrder, ToldState } from "./api-messages.js";
+import type { ApiArguments, ApiNews, ApiOrder, LinkState } from "./api-messages.js";
 import type { ApiInjector } from "./faults/index.js";
 
 export interface ApiThreadOptions {
@@ -79,7 +79,7 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
     begin: async ({ member, methods, nowMs }) => {
       serveThread({ port: own, methods, nowMs, statusOf });
       let { isLearner } = member;
-      const state = (): ToldState => ({ down: mastersDown(member), isLearner });
+      const state = (): LinkState => ({ down: mastersDown(member), isLearner });
       const tellRole = (): void => {
         if (isLearner === member.isLearner) return;
         isLearner = member.isLearner;

@@ -1,14 +1,14 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../faults/injector/index.js";
-import type { Log, LogFields, LogLevel } from "../../lib/host/index.js";
+import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
 import { sharedMemory, ThreadTotals } from "../../lib/wire/socket/index.js";
 import type { MemberHealth, Sickness } from "../../store/etcd/member/index.js";
 import { EtcdStub } from "../../store/etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../../store/etcd/thread/index.js";
 import type { Links } from "../cluster/index.js";
-import { type ServedApi, serveApi } from "./api.js";
-import type { ApiArguments, ApiNews, ApiOrder, ToldState } from "./api-messages.js";
+import { type ServeApi, type ServedApi, serveApi } from "./api.js";
+import type { ApiArguments, ApiNews, ApiOrder, LinkState } from "./api-messages.js";
 import { offsetClock } from "./faults/index.js";
 
 /**
@@ -41,13 +41,13 @@ function forwardedLog(context: LogFields = {}): Log {
   };
 }
 
-/** The links of the store's member, as its thread last told of them. */
-class ToldLinks implements Links {
+/** The links of the store's member, as its thread last reported them. */
+class MirroredLinks implements Links {
   #down: readonly string[];
   #isLearner: boolean;
   readonly #lost = new Set<() => void>();
 
-  constructor({ down, isLearner }: ToldState) {
+  constructor({ down, isLearner }: LinkState) {
     this.#down = down;
     this.#isLearner = isLearner;
   }
@@ -68,8 +68,8 @@ class ToldLinks implements Links {
   }
 }
 
-/** The health of the store's member, as its thread last told of it. */
-class ToldHealth implements MemberHealth {
+/** The health of the store's member, as its thread last reported it. */
+class MirroredHealth implements MemberHealth {
   readonly #observers = new Set<() => void>();
   sickness: Sickness | undefined;
 
@@ -84,7 +84,7 @@ class ToldHealth implements MemberHealth {
   }
 }
 
-const health = new ToldHealth();
+const health = new MirroredHealth();
 /** The store's thread answers `status`, also while this one is busy: so it has a copy of the faults, which is renewed this often. */
 const FAULTS_REPORT_MS = 20;
 let faultsReport: NodeJS.Timeout | undefined;
@@ -110,26 +110,22 @@ async function answerClients({ serial, request }: Extract<ApiOrder, { readonly k
   tell({ kind: "clients", serial, answer });
 }
 
-let links: ToldLinks | undefined;
+let links: MirroredLinks | undefined;
 let running: Promise<ServedApi> | undefined;
 
-function begin({ paths, ...told }: Extract<ApiOrder, { readonly kind: "begin" }>): Promise<ServedApi> {
+function begin({ paths, ...state }: Extract<ApiOrder, { readonly kind: "begin" }>): Promise<ServedApi> {
   const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
-  links = new ToldLinks(told);
-  const { name, loops, schedulerConfig, bootstrapSigner = false, dashboard, dashboardFd, ...serving } = args;
-  return serveApi({
-    ...serving,
+  links = new MirroredLinks(state);
+  const options: ServeApi = {
+    ...args,
     health,
     injector,
     links,
     etcd: new EtcdStub(new ThreadCalls({ port: store, paths, nowMs: () => clock.monotonicMs() })),
     host: { clock, log: forwardedLog(), random: createNodeRandom() },
-    frontFd: serving.frontFd,
     holdsFront: (fd) => tell({ kind: "front", fd }),
-    apiFd: serving.apiFd,
-    ...(dashboard === undefined ? {} : { dashboard: { url: dashboard, fd: dashboardFd, name } }),
-    loops: { loops, name, links, bootstrapSigner, ...(schedulerConfig === undefined ? {} : { schedulerConfig }) },
-  });
+  };
+  return startOrUnwind((disposers) => serveApi(options, disposers));
 }
 
 const failed = (error: unknown): void => tell({ kind: "failed", message: error instanceof Error ? error.message : String(error) });

@@ -1,10 +1,10 @@
 import { MemberApi } from "../../store/etcd/member/index.js";
 
-const askByThePromise = (): undefined => undefined;
+const noFastPath = (): undefined => undefined;
 
-/** The store of a master, with the methods that 0.1.0 had beside `range`, `put` and `leaseKeepAlive`. As then, undefined says: ask those. */
+/** The store of a master, with the methods that 0.1.0 had beside `range`, `put` and `leaseKeepAlive`. As then, undefined means: call those. */
 export class MasterApi extends MemberApi {
-  readonly rangeSoon = askByThePromise;
-  readonly putSoon = askByThePromise;
-  readonly leaseKeepAliveSoon = askByThePromise;
+  readonly rangeSoon = noFastPath;
+  readonly putSoon = noFastPath;
+  readonly leaseKeepAliveSoon = noFastPath;
 }

@@ -318,38 +318,17 @@ function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments
 }
 
 /** What the thread of the API needs to know, as plain data. */
-function apiArguments(
-  { cluster, name, clusterDir, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster), dashboardFd, service }: MasterOptions,
-  { apiUrl, serving }: MasterSpec,
-): ApiArguments | undefined {
+function apiArguments(options: MasterOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
   if (apiUrl === undefined) return undefined;
-  const { front, loops = [], auditPolicy, auditWebhook: webhook, authenticationConfig, authorizationConfig, ...rest } = cluster;
-  const { dualStack, mirrorOf, schedulerConfig, encryptionConfig, encryptionReload, historyMs, eventTtlMs, tokenWebhook, tracingConfig } =
-    rest;
-  const { bootstrapSigner, admissionConfig: config, enableAdmissionPlugins: enabled, disableAdmissionPlugins: disabled } = cluster;
+  const { cluster, name, clusterDir, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster), service } = options;
   return {
     name,
-    loops,
-    admission: filled({ config, enabled, disabled }),
-    ...filled({ bootstrapSigner, electionMs: cluster.store?.electionMs }),
-    spec: { url: apiUrl, ...filled({ front }), ...apiAddresses(cluster, name), ...(service === "serve" && { mayGrow: true }) },
-    pages: { hosts: serving?.allowedHosts ?? [], origins: serving?.allowedOrigins ?? [] },
+    settings: { ...cluster, ...filled({ serving }) },
+    spec: { url: apiUrl, ...filled({ front: cluster.front }), ...apiAddresses(cluster, name), mayGrow: service === "serve" },
     clusterDir: clusterDir ?? dataDir,
-    ...(auditPolicy === undefined ? {} : { audit: { policy: auditPolicy, log: join(dataDir, "audit.log"), ...filled({ webhook }) } }),
-    ...filled({
-      frontFd,
-      joinsFront,
-      apiFd,
-      dashboard,
-      dashboardFd,
-      dualStack,
-      mirrorOf,
-      schedulerConfig,
-      encryptionConfig,
-      historyMs,
-      tokenWebhook,
-    }),
-    ...filled({ eventTtlMs, encryptionReload, tracingConfig, authentication: authenticationConfig, authorization: authorizationConfig }),
+    auditLog: join(dataDir, "audit.log"),
+    dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
+    ...filled({ frontFd, joinsFront, apiFd }),
   };
 }
 

@@ -1,10 +1,14 @@
-import { type RunningApiServer, startApiServer } from "../../control-plane/apiserver/index.js";
-import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
-import { RemoteEtcd, type RemoteTls } from "../../store/etcd/rpc/client/index.js";
+import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
+import { filled } from "../../lib/base/index.js";
+import { startOrUnwind } from "../../lib/host/index.js";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+import type { RemoteTls } from "../../store/etcd/rpc/client/index.js";
 import type { Pki } from "../cluster/index.js";
-import { addressOf, advertisedBy, identityOf } from "./api.js";
+import { addressOf, configureClusterApi } from "./api.js";
+import { assembleApi } from "./api-assembly/index.js";
+import type { ApiSettings } from "./api-settings.js";
 import { followCertificates, UsedKeys } from "./renewed.js";
-import { STORE_WAIT_MS_MAX, untilStoreAnswers } from "./store-wait.js";
+import { connectStore } from "./store-wait.js";
 
 export interface ServeRemote {
   readonly endpoints: readonly string[];
@@ -15,39 +19,18 @@ export interface ServeRemote {
   readonly renewed?: () => Pki;
   /** Called when the store is not there yet, with the reason. */
   readonly waits?: (why: string) => void;
+  /** The cluster whose encryption, audit and other settings apply. Absent: the defaults. */
+  readonly cluster?: { readonly settings: ApiSettings; readonly clusterDir: string; readonly auditLog: string };
 }
 /** An apiserver without a member: its store is elsewhere, and may be started after it. */
-export async function serveRemote({ endpoints, tls, url, pki, renewed, waits }: ServeRemote): Promise<RunningApiServer> {
-  const etcd = new RemoteEtcd({ endpoints, ...(tls === undefined ? {} : { tls }) });
-  const clock = createNodeClock();
-  await untilStoreAnswers({ etcd, clock, endpoints, msMax: STORE_WAIT_MS_MAX, waits }).catch((error: Error) => {
-    etcd.close();
-    throw error;
+export function serveRemote({ endpoints, tls, url, pki, renewed, waits, cluster }: ServeRemote): Promise<RunningApiServer> {
+  return startOrUnwind(async (disposers) => {
+    const host = { clock: createNodeClock(), log: createNodeLog({ level: "warn" }), random: createNodeRandom() };
+    const used = new UsedKeys(pki);
+    const config = configureClusterApi({ settings: {}, ...cluster, spec: { url }, host }, used);
+    const etcd = await connectStore({ endpoints, ...filled({ tls }) }, { clock: host.clock, waits }, disposers);
+    const api = await assembleApi({ ...config, etcd, listen: [addressOf(url)] }, disposers);
+    disposers.use(renewed && followCertificates({ read: renewed, used, api, host }));
+    return api;
   });
-  const at = addressOf(url);
-  const advertise = advertisedBy(at, undefined);
-  const log = createNodeLog({ level: "warn" });
-  const used = new UsedKeys(pki);
-  const api = await startApiServer({
-    etcd,
-    clock,
-    log,
-    tokenKey: pki.serviceAccountKey,
-    kubeletClient: used.nodeClient,
-    frontProxy: used.frontProxy,
-    caPem: pki.ca,
-    advertise,
-    identity: identityOf(advertise, url),
-    tls: used.tls,
-    listen: [at],
-  });
-  const renewal = renewed && followCertificates({ read: renewed, used, api, host: { clock, log } });
-  return {
-    ...api,
-    stop: async () => {
-      renewal?.stop();
-      await api.stop();
-      etcd.close();
-    },
-  };
 }

@@ -1,10 +1,11 @@
 import { pause } from "../../kube/client/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import type { Clock, Disposers } from "../../lib/host/index.js";
 import { type EtcdApi, isUnavailable, rangeRequest } from "../../store/etcd/api/index.js";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 
 const AGAIN_MS = 250;
 /** As long as a store may take that is started together with its API. */
-export const STORE_WAIT_MS_MAX = 60_000;
+const STORE_WAIT_MS_MAX = 60_000;
 const PROBE = { key: Buffer.from("health"), keysOnly: true } as const;
 
 /** No store took a call in time. */
@@ -40,6 +41,14 @@ export async function untilStoreAnswers({ etcd, clock, endpoints, msMax, waits }
   }
   timer.cancel();
   if (over.signal.aborted) throw new StoreAway(`no store at ${endpoints.join(", ")} within ${msMax / 1_000} s: ${why ?? "no answer"}`);
+}
+
+/** Connects to a store elsewhere, which may be started later than its API. */
+export async function connectStore(store: RemoteOptions, wait: Pick<StoreWait, "clock" | "waits">, disposers: Disposers): Promise<EtcdApi> {
+  const etcd = new RemoteEtcd(store);
+  disposers.defer(() => etcd.close());
+  await untilStoreAnswers({ ...wait, etcd, endpoints: store.endpoints, msMax: STORE_WAIT_MS_MAX });
+  return etcd;
 }
 
 /** What the system said, without the words that grpc-js puts around it. */

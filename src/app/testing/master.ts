@@ -1,7 +1,9 @@
-import { type ApiServerOptions, type RunningApiServer, startApiServer } from "../../control-plane/apiserver/index.js";
+import type { ApiServerOptions, RunningApiServer } from "../../control-plane/apiserver/index.js";
 import type { Injector } from "../../faults/injector/index.js";
+import { startOrUnwind } from "../../lib/host/index.js";
 import type { Dial } from "../../lib/http/index.js";
 import { type Loop, signerOf } from "../cluster/index.js";
+import { assembleApi } from "../master/api-assembly/index.js";
 import { type RunningLoops, startLoops } from "../master/loops/index.js";
 import { type MemoryMember, SILENT } from "../master/memory/index.js";
 import type { MortalClock } from "./mortal-clock.js";
@@ -90,7 +92,7 @@ export class MasterLife {
   async #start(): Promise<RunningApiServer> {
     const { world, loops, serving } = this.#shared;
     const { keys, random, election } = world;
-    const api = await startApiServer(this.#apiOptions());
+    const api = await startOrUnwind((disposers) => assembleApi(this.#apiOptions(), disposers));
     await api.ready;
     this.api = api;
     if (loops.length === 0) return api;
@@ -110,7 +112,7 @@ export class MasterLife {
     if (serving() !== this.name) this.#loops.setAside(true);
     return api;
   }
-  #apiOptions(): ApiServerOptions {
+  #apiOptions(): Omit<ApiServerOptions, "audit"> {
     const { world, loops, injector, dial } = this.#shared;
     const { keys, ids } = world;
     return {

@@ -416,8 +416,13 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     ...(options.pages === undefined ? {} : { pages: options.pages }),
     handle: (request) => gate.pass(request, whenReady),
   };
-  compactor.start();
-  const filled = (encryption?.start() ?? Promise.resolve()).then(() => fill(cacher, options, life));
+  const listening = listen(serving, options.listen);
+  // Nothing runs before the ports are open, so a taken port leaves nothing to stop.
+  const filled = listening.then(async () => {
+    compactor.start();
+    await encryption?.start();
+    await fill(cacher, options, life);
+  });
   const answering = filled.then(async () => {
     life.isFilled = true;
     definitions.start();
@@ -435,7 +440,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     // Its address brings clients that would wait for pods.
     if (!life.isStopping) addresses.start();
   });
-  const listeners = [...(await listen(serving, options.listen))];
+  listening.catch(() => ready.catch(() => {}));
+  const listeners = [...(await listening)];
   return {
     ...exposed,
     resourceNamed: (name, object) => cacher.current().then(() => resourceNamed(api.table, name, object)),

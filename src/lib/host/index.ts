@@ -4,6 +4,7 @@ export { DelayedTask } from "./delayed-task.js";
 export { descriptorOf } from "./descriptor.js";
 export type { Disk, DiskFile, DiskLock, DiskLockHeld } from "./disk.js";
 export { DiskError } from "./disk.js";
+export { Disposers, startOrUnwind } from "./disposers.js";
 export { addressOf, type Endpoint, endpointOf, isSecure, isUnix } from "./endpoint.js";
 export type { Host } from "./host.js";
 export type { Identifiers } from "./identifiers.js";

@@ -75,8 +75,13 @@ function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; rea
 }
 export function admissionFrom(flags: Flags): Admission {
   const config = flags.text("admission-control-config-file");
+  const { enabled, disabled } = chosenPlugins(flags);
   const admission = blame("admission-control-config-file", () =>
-    admissionOf({ ...chosenPlugins(flags), ...(config === "" ? {} : { config }) }),
+    admissionOf({
+      enableAdmissionPlugins: enabled,
+      disableAdmissionPlugins: disabled,
+      ...(config === "" ? {} : { admissionConfig: config }),
+    }),
   );
   const tolerationSeconds = {
     "not-ready": flags.number("default-not-ready-toleration-seconds"),

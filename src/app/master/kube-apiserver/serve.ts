@@ -1,27 +1,21 @@
 import { posix } from "node:path";
-import {
-  type ApiServerOptions,
-  parseTracing,
-  prefixedStore,
-  type RunningApiServer,
-  startApiServer,
-} from "../../../control-plane/apiserver/index.js";
+import { type ApiServerOptions, parseTracing, prefixedStore, type RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import { RESOURCES, type ServiceCIDR } from "../../../kube/api/index.js";
 import { pause } from "../../../kube/client/index.js";
-import { DelayedTask, endpointOf, type Host, type Log } from "../../../lib/host/index.js";
+import { DelayedTask, type Disposers, endpointOf, type Log, startOrUnwind } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.js";
 import { readText } from "../../../lib/host/text/index.js";
-import { RemoteEtcd } from "../../../store/etcd/rpc/client/index.js";
 import { FlagError, type FlagName, type Flags } from "../../apiserver-flags/index.js";
-import { followFiles, readFiles } from "../api-files.js";
+import { type ApiConfig, assembleApi } from "../api-assembly/index.js";
+import { type Files, readFiles } from "../api-files.js";
+import type { ApiHost } from "../api-settings.js";
 import { privilegedClient, standaloneControllers } from "../loops/index.js";
-import { STORE_WAIT_MS_MAX, untilStoreAnswers } from "../store-wait.js";
+import { connectStore } from "../store-wait.js";
 import { authenticationOf } from "./authentication.js";
 import { admissionFrom, auditorOf, authorizersOf } from "./policy.js";
 import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";
 import { between, blame, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
 
-type Parts = Pick<Host, "clock" | "log" | "random">;
 export interface KubeApiserver {
   readonly ready: Promise<void>;
   /** Waits for --shutdown-delay-duration first. */
@@ -65,7 +59,7 @@ function prefixOf(flags: Flags): string | undefined {
   return prefix;
 }
 
-function filesOf(flags: Flags): ReturnType<typeof readFiles> {
+function filesOf(flags: Flags): Files {
   const none = { authentication: undefined, authorization: undefined, encryption: undefined };
   const read = <K extends keyof typeof none>(kind: K, name: FlagName) =>
     fromFile(flags, name, (path) => readFiles({ ...none, [kind]: path })[kind]);
@@ -77,7 +71,7 @@ function filesOf(flags: Flags): ReturnType<typeof readFiles> {
 }
 
 /** Reads and checks all that the flags name. The first file is written only after that. */
-function configure(flags: Flags, host: Parts) {
+function configure(flags: Flags, host: ApiHost) {
   checkSwitches(flags, host.log);
   const files = filesOf(flags);
   const addresses = addressesOf(flags);
@@ -96,25 +90,26 @@ function configure(flags: Flags, host: Parts) {
     authorization,
     refusesAnonymous: allowsAll || !flags.isOn("anonymous-auth"),
     admission: admissionFrom(flags),
-    encryption: files.encryption?.value,
+    files,
+    followsEncryption: flags.isOn("encryption-provider-config-automatic-reload"),
     tracing: fromFile(flags, "tracing-config-file", (path) => parseTracing(readText(path), path)),
     serviceCidrs: serviceCidrsOf(flags),
     nodePorts: nodePortsOf(flags),
     historyMs: between(flags, "etcd-compaction-interval", 0),
     eventTtlMs: between(flags, "event-ttl", EVENT_TTL_MS_MIN, Number.MAX_SAFE_INTEGER),
     pages: { hosts: [addresses.host], origins: [] },
-  } satisfies Partial<ApiServerOptions>;
+  } satisfies Partial<ApiConfig>;
   const protocol = protocolOf(flags);
   const audit = auditorOf(flags, host);
   const readServing = servingCertificate(flags, [addresses.at.host, addresses.host, checked.advertise.ip], checked.serviceCidrs);
   const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
   const tls = { ...readServing(), ca, protocol };
   // Without a CA of users, the serving certificate stands in as that of nodes: it has signed none.
-  return { files, readServing, at: addresses.at, options: { ...checked, audit, tls, nodeCaPem: authentication.caPem || tls.cert } };
+  return { readServing, at: addresses.at, options: { ...checked, audit, tls, nodeCaPem: authentication.caPem || tls.cert } };
 }
 
 /** New connections get a serving certificate that was replaced on disk. */
-function followCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api: RunningApiServer, { clock, log }: Parts): DelayedTask {
+function followCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api: RunningApiServer, { clock, log }: ApiHost): DelayedTask {
   let { cert } = tls;
   const look = new DelayedTask({
     clock,
@@ -132,7 +127,7 @@ function followCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], ap
 }
 
 /** As in Kubernetes, a cluster keeps the ranges that it began with. */
-async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[], { clock, log }: Parts): Promise<void> {
+async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[], { clock, log }: ApiHost): Promise<void> {
   const ranges = privilegedClient(api, clock, "system:apiserver").resource<ServiceCIDR>(RESOURCES.serviceCidrs);
   const stored = (await ranges.get("kubernetes").catch(() => undefined))?.spec?.cidrs?.join();
   if (stored !== undefined && stored !== cidrs.join())
@@ -146,32 +141,24 @@ async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[]
  * An API server that kube-apiserver's flags configure, on a store elsewhere. `controllers`: names of those that run in it.
  * Throws FlagError, or StoreAway.
  */
-export async function serveKubeApiserver(flags: Flags, controllers: readonly string[]): Promise<KubeApiserver> {
+export const serveKubeApiserver = (flags: Flags, controllers: readonly string[]): Promise<KubeApiserver> =>
+  startOrUnwind((disposers) => start(flags, controllers, disposers));
+
+async function start(flags: Flags, controllers: readonly string[], disposers: Disposers): Promise<KubeApiserver> {
   const host = { clock: createNodeClock(), log: logOf(flags), random: createNodeRandom() };
   const { clock, log } = host;
   const startControllers = standaloneControllers(controllers);
   const store = storeOf(flags);
   const prefix = prefixOf(flags);
   const delayMs = between(flags, "shutdown-delay-duration", 0);
-  const { files, readServing, at, options } = configure(flags, host);
-  const etcd = new RemoteEtcd(store);
-  const waits = (why: string): void => log.warn("waiting for the store", { why });
+  const { readServing, at, options } = configure(flags, host);
+  const remote = await connectStore(store, { clock, waits: (why) => log.warn("waiting for the store", { why }) }, disposers);
+  const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
   let isStopping = false;
-  const api = await untilStoreAnswers({ etcd, clock, endpoints: store.endpoints, msMax: STORE_WAIT_MS_MAX, waits })
-    .then(() =>
-      startApiServer({ ...options, etcd: prefix === undefined ? etcd : prefixedStore(etcd, prefix), clock, log, isSick: () => isStopping }),
-    )
-    .catch((error: Error) => {
-      etcd.close();
-      throw error;
-    });
-  const { audit, identity } = options;
-  if (audit !== undefined) api.measure(() => audit.families());
-  const followed = [
-    ...followFiles(files, { api, identity, host, followsEncryption: flags.isOn("encryption-provider-config-automatic-reload") }),
-    followCertificate(readServing, options.tls, api, host),
-  ];
+  const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
+  disposers.use(followCertificate(readServing, options.tls, api, host));
   const running = startControllers(api, host);
+  disposers.defer(() => Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
   const ready = api.ready.then(async () => {
     await warnOfOtherRanges(api, options.serviceCidrs, host);
     log.info("serving securely", { ...at, controllers: controllers.join() || "none" });
@@ -180,11 +167,7 @@ export async function serveKubeApiserver(flags: Flags, controllers: readonly str
     isStopping = true;
     log.info("shutting down", { delayMs });
     await pause(clock, delayMs, new AbortController().signal);
-    for (const file of followed) file.stop();
-    await Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]);
-    await api.stop();
-    await audit?.close();
-    etcd.close();
+    await disposers.dispose();
   };
   return { ready, stop };
 }

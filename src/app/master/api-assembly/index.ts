@@ -1,0 +1,30 @@
+import { type ApiServerOptions, type Auditor, type RunningApiServer, startApiServer } from "../../../control-plane/apiserver/index.js";
+import type { Disposers } from "../../../lib/host/index.js";
+import { type Files, followFiles } from "../api-files.js";
+
+export interface ApiConfig extends ApiServerOptions {
+  readonly audit?: Auditor | undefined;
+  /** They are reloaded when they change. An option of the same name overrides a file's first value. */
+  readonly files?: Files;
+  readonly followsEncryption?: boolean;
+}
+
+/** Every way to start gets its API here. The result's `stop` unwinds all of `disposers`, including what is registered later. */
+export async function assembleApi(
+  { files, followsEncryption = false, ...options }: ApiConfig,
+  disposers: Disposers,
+): Promise<RunningApiServer> {
+  const { audit, identity, clock, log } = options;
+  disposers.defer(() => audit?.close());
+  const api = await startApiServer({
+    authentication: files?.authentication?.value,
+    authorization: files?.authorization?.value,
+    encryption: files?.encryption?.value,
+    ...options,
+  });
+  disposers.use(api);
+  if (audit !== undefined) api.measure(() => audit.families());
+  if (files !== undefined && identity !== undefined)
+    for (const file of followFiles(files, { api, identity, host: { clock, log }, followsEncryption })) disposers.use(file);
+  return { ...api, stop: disposers.dispose };
+}

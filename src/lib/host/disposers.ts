@@ -1,0 +1,45 @@
+/** Closes what a start has opened, in reverse order. Node.js 20 and 22 have no AsyncDisposableStack. */
+export class Disposers {
+  readonly #stack: (() => unknown)[] = [];
+  #disposing: Promise<void> | undefined;
+
+  defer(dispose: () => unknown): void {
+    this.#stack.push(dispose);
+  }
+
+  /** Registers the part's `stop`, and returns the part. */
+  use<T extends { stop(): unknown } | undefined>(part: T): T {
+    if (part !== undefined) this.defer(() => part.stop());
+    return part;
+  }
+
+  /** Runs every disposer once, also after one has failed, and rejects with the first error. A second call joins the first. */
+  readonly dispose = (): Promise<void> => {
+    this.#disposing ??= this.#unwind();
+    return this.#disposing;
+  };
+
+  async #unwind(): Promise<void> {
+    const errors: unknown[] = [];
+    for (const dispose of this.#stack.splice(0).reverse()) {
+      try {
+        await dispose();
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    if (errors.length > 0) throw errors[0];
+  }
+}
+
+/** If `start` fails, all that it has registered is closed first. If it succeeds, `dispose` is its stop procedure. */
+export async function startOrUnwind<T>(start: (disposers: Disposers) => Promise<T>): Promise<T> {
+  const disposers = new Disposers();
+  try {
+    return await start(disposers);
+  } catch (error) {
+    // An error of the cleanup would hide why the start failed.
+    await disposers.dispose().catch(() => {});
+    throw error;
+  }
+}
