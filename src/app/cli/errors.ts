@@ -13,6 +13,7 @@ import {
   MastersEnded,
   NotReadyInTime,
   type Problem,
+  SettingsRefused,
   type StartRefusal,
   StartRefused,
 } from "../cluster/index.js";
@@ -405,6 +406,11 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof CliError) return error;
   const refusal = refusalOf(error);
   if (refusal !== undefined) return new CliError(OF_REFUSAL[refusal.reason], refusal.what, { fix: refusal.fix, cause: error });
+  if (error instanceof SettingsRefused)
+    return new CliError(error.reason === "identity" ? "TE0103" : "TE0101", error.message, {
+      cause: error,
+      ...(error.fix && { fix: error.fix }),
+    });
   if (error instanceof ConfigError) return new CliError("TE0101", error.message, { cause: error });
   if (error instanceof MasterFailed) {
     const code = OF_FAILURE[error.failure.code];

@@ -21,6 +21,7 @@ const describesMachine = (command: Command, address: string): Command =>
 export function addMachines(program: Command, out: Out, done: Done): void {
   describesMachine(program.command("init"), "that of the default route")
     .option("--front <ip>", "a free address of the masters' subnet, which one healthy master at a time holds for clients")
+    .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--config <file>", "a cluster configuration without masters; machines that join get a copy")
     .action(async (flags) => done(await (await import("./machines/init.js")).init(flags, out)));
   describesMachine(program.command("join <address> [token]"), "the one from which it reaches the master")

@@ -90,6 +90,7 @@ function addRunning(program: Command, out: Out, done: Done): void {
     .option("--ports <auto>", "auto: free ports, remembered in the data directory")
     .option("--listen <address>", "address of this machine on which the API listens (default: 127.0.0.1)")
     .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
+    .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--no-context", "leave your kubeconfig alone: no context trimast-NAME")
     .option("--detach", "return when ready; masters keep running as daemons")
     .option("--restart", "restart masters that die")

@@ -1,23 +1,11 @@
 import { existsSync } from "node:fs";
-import {
-  type ClusterSpec,
-  GRPC_ADAPTERS,
-  isMachineDirectory,
-  isMastersCount,
-  MACHINE_DIRECTORY,
-  type MastersCount,
-  nearest,
-  readClusterConfig,
-  shippedCluster,
-  shippedPath,
-} from "../cluster/index.js";
+import { type ClusterSpec, isMachineDirectory, MACHINE_DIRECTORY, nearest } from "../cluster/index.js";
 import { CliError } from "./errors.js";
 import { directoryOf } from "./which-cluster.js";
 
-export type Origin = "flag" | "environment" | "file" | "default";
 export interface Resolved<T> {
   readonly value: T;
-  readonly origin: Origin;
+  readonly origin: "flag" | "environment";
   /** The flag, variable or file that has the value. */
   readonly from: string;
 }
@@ -29,18 +17,6 @@ export function pick(flag: string | undefined, name: string, env: Env): Resolved
   const variable = `TRIMAST_${name.toUpperCase().replaceAll("-", "_")}`;
   const value = env[variable];
   return value === undefined || value === "" ? undefined : { value, origin: "environment", from: variable };
-}
-
-/** All masters with the gRPC server of the flag or the environment. */
-export function withGrpcServer(spec: ClusterSpec, flag: string | undefined, env: Env): ClusterSpec {
-  const requested = pick(flag, "grpc-server", env);
-  if (requested === undefined) return spec;
-  const grpcServer = GRPC_ADAPTERS.find((adapter) => adapter === requested.value);
-  if (grpcServer === undefined)
-    throw new CliError("TE0002", `${requested.from} ${requested.value}: it is ${GRPC_ADAPTERS.join(" or ")}`, {
-      fix: "leave it out: wire is the usual one",
-    });
-  return { ...spec, masters: spec.masters.map((m) => ({ ...m, serving: { ...m.serving, grpcServer } })) };
 }
 
 export const DEFAULT_DATA_DIR = ".trimast";
@@ -62,43 +38,6 @@ export function chosenDataDir(flag: string | undefined, env: Env): string | unde
   const directory = pick(flag, "data-dir", env);
   const name = pick(undefined, "name", env);
   return directory?.value ?? (name && directoryOf(name.value, name.from));
-}
-
-export interface ClusterFlags {
-  readonly masters?: string;
-  readonly config?: string;
-}
-export interface WantedCluster {
-  readonly spec: ClusterSpec;
-  readonly origin: Origin;
-  readonly from: string;
-  /** No flag or variable selected this cluster: the data directory's own may replace it. */
-  readonly byDefault: boolean;
-}
-
-export async function wantedCluster(flags: ClusterFlags, env: Env): Promise<WantedCluster> {
-  const config = pick(flags.config, "config", env);
-  const masters = pick(flags.masters, "masters", env);
-  const count = masters === undefined ? undefined : countOf(masters);
-  if (config) {
-    if (!existsSync(config.value))
-      throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: `ls cluster-configs` });
-    const spec = await readClusterConfig(config.value);
-    if (count !== undefined && spec.masters.length !== count) {
-      throw new CliError("TE0002", `${masters?.from} says ${count} masters, ${config.value} has ${spec.masters.length}`, {
-        fix: `leave ${masters?.from} out`,
-      });
-    }
-    return { spec, origin: config.origin, from: config.value, byDefault: false };
-  }
-  const origin = masters?.origin ?? "default";
-  return { spec: shippedCluster(count ?? 3), origin, from: shippedPath(count ?? 3), byDefault: masters === undefined };
-}
-
-function countOf(masters: Resolved<string>): MastersCount {
-  const n = Number(masters.value);
-  if (isMastersCount(n)) return n;
-  throw new CliError("TE0002", `${masters.from} ${masters.value}: a quorum has 1, 3 or 5 masters`, { fix: "trimast up --masters 3" });
 }
 
 /** "leader" or a master's name; a wrong one names the nearest. `nodes`: names that would do too. */

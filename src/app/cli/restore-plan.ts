@@ -1,28 +1,29 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { filled } from "../../lib/base/index.js";
 import {
   type ClusterBackup,
   ClusterBackupUnreadable,
   type ClusterSpec,
+  changedKeys,
   clusterBackupFrom,
   clusterBackupPath,
   componentSettings,
-  LOOPS,
-  ROLES,
+  type Layer,
+  type Provenance,
+  provenanceOf,
   readClusterBackup,
   readClusterFile,
+  resolveSpec,
   rolesIn,
-  withApi,
   withFreePorts,
-  withoutApi,
 } from "../cluster/index.js";
 import { CliError } from "./errors.js";
 import { quoted } from "./hints.js";
-import { type ClusterFlags, wantedCluster } from "./resolve.js";
-import { withMasterRoles } from "./roles.js";
+import { pick } from "./resolve.js";
 import { placeSchedulerConfig } from "./scheduler-config.js";
+import { type ClusterFlags, isAutoPorts, namesCluster, settingsOfMaster, wantedCluster } from "./settings.js";
 import { ok, type Style, warn } from "./style.js";
-import { NODES_BY_DEFAULT } from "./up-plan.js";
 
 export interface RestoreFlags extends ClusterFlags {
   readonly dataDir: string;
@@ -41,21 +42,34 @@ export interface Source {
 export interface RestorePlan {
   readonly spec: ClusterSpec;
   readonly origin: string;
+  readonly provenance?: Provenance;
   /** undefined: there is no information besides the snapshot. */
   readonly source: Source | undefined;
 }
 
 /** The cluster that a snapshot becomes: as before, if that is recorded, with the addresses of the flags. */
 export async function planRestore(file: string, flags: RestoreFlags): Promise<RestorePlan> {
-  if (flags.ports !== undefined && flags.ports !== "auto")
-    throw new CliError("TE0002", `--ports ${flags.ports}: it is auto, or left out`, { fix: "leave it out, or --ports auto" });
+  const wantsAuto = isAutoPorts(pick(flags.ports, "ports", {}));
   const source = sourceOf(file, flags);
-  const wanted = await wantedCluster(flags, process.env);
   // One of several is started by `master`, which takes its addresses from the configuration alone.
-  if (flags.name !== undefined) return { spec: await withMasterRoles(wanted.spec, {}, wanted.from), origin: wanted.from, source };
-  const remembered = wanted.byDefault ? source?.backup.spec : undefined;
-  const spec = remembered ?? (await withRolesOf(wanted.spec, source?.backup.spec));
-  return { spec: flags.ports === "auto" ? await onFreePorts(spec) : spec, origin: remembered ? (source?.path ?? "") : wanted.from, source };
+  if (flags.name !== undefined) return { ...(await settingsOfMaster(flags)), source };
+  const stored = source && !namesCluster(flags) ? { ...source.backup, origin: source.path } : undefined;
+  const { origin, ...cluster } = await wantedCluster(flags, stored);
+  const resolved = resolveSpec({
+    way: "up",
+    ...cluster,
+    wantsAuto,
+    stored,
+    inherited: source && !stored ? inheritedFrom(source.backup.spec) : {},
+  });
+  const spec = wantsAuto ? await withFreePorts(resolved.spec) : resolved.spec;
+  return { spec, origin, source, provenance: provenanceOf(spec, { ...resolved, ...(wantsAuto && { ports: "auto" }) }) };
+}
+
+/** What a cluster keeps on other masters. Without its encryption, old Secrets would be unreadable, and new ones stored in plain text. */
+function inheritedFrom(spec: ClusterSpec): Layer {
+  const { encryptionConfig, dualStack } = spec;
+  return { roles: rolesIn(spec), nodes: 0, ...componentSettings(spec), ...filled({ encryptionConfig, dualStack }) };
 }
 
 function sourceOf(file: string, flags: RestoreFlags): Source | undefined {
@@ -72,25 +86,18 @@ function sourceOf(file: string, flags: RestoreFlags): Source | undefined {
   }
 }
 
-/** The roles of a new configuration's masters: its own, else those of the previous cluster, else the defaults of `up`. */
-async function withRolesOf({ roles, ...spec }: ClusterSpec, before: ClusterSpec | undefined): Promise<ClusterSpec> {
-  const usual = before === undefined ? ROLES : rolesIn(before);
-  if (!(roles ?? usual).includes("apiserver")) return withoutApi(spec);
-  const settings = before === undefined ? { nodes: NODES_BY_DEFAULT } : { nodes: 0, ...componentSettings(before) };
-  const loops = LOOPS.filter((loop) => (roles ?? usual).includes(loop));
-  return { ...settings, ...(await withApi(spec, "known")), loops };
-}
-
-async function onFreePorts(spec: ClusterSpec): Promise<ClusterSpec> {
-  const moved = await withFreePorts(spec);
-  return spec.masters.some((m) => m.apiUrl !== undefined) ? withApi(moved, "free") : moved;
-}
-
 /** Where the scheduler's configuration is gone, its text of then takes its place. */
 export function withSchedulerConfig(dataDir: string, { spec, source }: RestorePlan): ClusterSpec {
   const text = source?.backup.schedulerConfig;
   if (spec.schedulerConfig === undefined || text === undefined || existsSync(spec.schedulerConfig)) return spec;
   return { ...spec, schedulerConfig: placeSchedulerConfig(dataDir, text) };
+}
+
+export function lostSettings({ spec, source }: RestorePlan): string | undefined {
+  const lost = source ? changedKeys(source.backup.spec, spec).filter(({ isDefault }) => isDefault) : [];
+  return lost.length === 0
+    ? undefined
+    : `settings of the backup's cluster that the new one lacks: ${lost.map(({ key }) => key).join(", ")}`;
 }
 
 /** What came back beside the keys and values, or what is needed where it could not. */

@@ -10,20 +10,21 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
   if (file === undefined || file === copy) return spec;
   if (existsSync(file)) {
     // Copies are read leniently, so a file with a mistake must not become one. The master that reads the file reports the mistake.
-    if (await isValid(file)) placeSchedulerConfig(dataDir, readText(file));
+    if (await schedulerNotes(file).catch(() => false)) placeSchedulerConfig(dataDir, readText(file));
     return spec;
   }
   if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
   throw new CliError("TE0101", `the scheduler's configuration ${file} is gone`, { fix: "trimast up --scheduler-config FILE" });
 }
 
-async function isValid(file: string): Promise<boolean> {
+/** What the configuration says without effect, one sentence each. A mistake in it is reported here, not in a master's log. */
+export async function schedulerNotes(path: string | undefined): Promise<readonly string[]> {
+  if (path === undefined) return [];
   const { readSchedulerConfig } = await import("../master/loops/index.js");
   try {
-    readSchedulerConfig(file);
-    return true;
-  } catch {
-    return false;
+    return readSchedulerConfig(path).notes ?? [];
+  } catch (error) {
+    throw new CliError("TE0101", (error as Error).message);
   }
 }
 

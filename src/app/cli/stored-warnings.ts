@@ -1,9 +1,13 @@
 import { type ClusterFile, isSchedulerCopy, rangeText, requestLimitWarning } from "../cluster/index.js";
 import type { Out } from "./out.js";
-import { schedulerNotes } from "./roles.js";
+import { schedulerNotes } from "./scheduler-config.js";
 import { warn } from "./style.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
+
+export function warnAll(warnings: readonly (string | undefined)[], out: Out): void {
+  for (const warning of warnings) if (warning !== undefined) out.complain(warn(out.errorStyle, warning));
+}
 
 /** Names what an earlier release stored and this one would refuse as new input. The processes log it too, where few people look. */
 export async function warnOfStored(cluster: Cluster, out: Out): Promise<void> {
@@ -11,8 +15,7 @@ export async function warnOfStored(cluster: Cluster, out: Out): Promise<void> {
   const isCopy = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig);
   // A master that cannot read it fails with the same error; one that runs is not affected.
   const ofScheduler = isCopy ? await schedulerNotes(schedulerConfig).catch((error: Error) => [error.message]) : [];
-  for (const warning of [requestLimitWarning(store), ...ofScheduler, ...(await stagesWarnings(cluster))])
-    if (warning !== undefined) out.complain(warn(out.errorStyle, warning));
+  warnAll([requestLimitWarning(store), ...ofScheduler, ...(await stagesWarnings(cluster))], out);
 }
 
 async function stagesWarnings({ addedNodes = [] }: Cluster): Promise<readonly string[]> {

@@ -15,6 +15,7 @@ export interface ClusterBackup {
   /** Checksum at the end of the snapshot that it was written with. */
   readonly snapshot?: string;
   readonly spec: ClusterSpec;
+  readonly provenance?: ClusterFile["provenance"];
   readonly addedNodes: readonly NodeGroup[];
   /** Text of the file that `spec.schedulerConfig` names. */
   readonly schedulerConfig?: string;
@@ -37,7 +38,7 @@ export class ClusterBackupUnreadable extends Error {
   override readonly name = "ClusterBackupUnreadable";
 }
 
-export function clusterBackupOf(dataDir: string, file: Pick<ClusterFile, "spec" | "addedNodes">): ClusterBackup {
+export function clusterBackupOf(dataDir: string, file: Pick<ClusterFile, "spec" | "provenance" | "addedNodes">): ClusterBackup {
   const read = (path: string): string | undefined => (existsSync(path) ? readFileSync(path, "utf8") : undefined);
   const config = file.spec.schedulerConfig === undefined ? undefined : read(file.spec.schedulerConfig);
   const keys = KEPT_KEYS.flatMap((name) => {
@@ -48,6 +49,7 @@ export function clusterBackupOf(dataDir: string, file: Pick<ClusterFile, "spec" 
   return {
     formatVersion: BACKUP_VERSION,
     spec: file.spec,
+    ...(file.provenance && { provenance: file.provenance }),
     addedNodes: file.addedNodes ?? [],
     ...(config === undefined ? {} : { schedulerConfig: config }),
     keys: Object.fromEntries(keys) as Record<string, string>,

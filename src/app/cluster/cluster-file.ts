@@ -2,6 +2,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFi
 import { dirname } from "node:path";
 import { errnoName } from "../../lib/host/folders/index.js";
 import { formatRef, type ProcessRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
+import type { Provenance } from "./config/layers.js";
 import { replaceFile } from "./durable-file.js";
 import { type ClusterFormat, formatFor, refuseLaterFormat } from "./formats.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "./limits.js";
@@ -24,6 +25,8 @@ export interface ClusterFile {
   readonly origin: string;
   /** The command that runs the masters. Files of releases before 0.5.0 lack it. */
   readonly startedBy?: "up" | "master";
+  /** Absent in files of releases before 0.5.0. */
+  readonly provenance?: Provenance | undefined;
   /** The recording that this cluster replays. */
   readonly recording?: string;
   /** Where the dashboard was put at the last start. */

@@ -28,6 +28,7 @@ export const COMPONENTS = [
     config: [
       "front",
       "holdFront",
+      "tlsSan",
       "dualStack",
       "auditPolicy",
       "auditWebhook",

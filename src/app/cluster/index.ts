@@ -31,15 +31,30 @@ export {
   withoutSupervisor,
 } from "./cluster-file.js";
 export { COMPONENTS, componentSettings, LOOPS, type Loop, type OwnProcess, ROLES, type Role, refuseRoles, rolesIn } from "./components.js";
+export { peersOf } from "./config/addresses.js";
 export type { AuditWebhookSettings } from "./config/audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./config/backups.js";
 export { AUTO_COMPACTION } from "./config/compaction.js";
-export { effectiveKeys, effectiveText } from "./config/effective.js";
-export { ConfigError } from "./config/error.js";
+export { changedKeys, effectiveKeys, effectiveText } from "./config/effective.js";
+export { ConfigError, SettingsRefused } from "./config/error.js";
 export { type FlagKind, type Keys, Refusal, type Settings } from "./config/key.js";
-export { DEFAULT_STORE, namedSettingFiles, SERVING, STORE, type StoreSettings, TLS, TLS_CLIENT, TLS_PEER } from "./config/keys.js";
+export {
+  CLUSTER_WIDE,
+  DEFAULT_STORE,
+  namedSettingFiles,
+  nameInFile,
+  SERVING,
+  STORE,
+  type StoreSettings,
+  TLS,
+  TLS_CLIENT,
+  TLS_PEER,
+} from "./config/keys.js";
+export { type Layer, type Provenance, provenanceOf, storedLayer } from "./config/layers.js";
 export type { FileSettings } from "./config/parse.js";
+export { type Resolution, resolveSpec, type SpecSources } from "./config/resolve.js";
 export { tlsFiles } from "./config/tls-files.js";
+export { oneOf } from "./config/values.js";
 export { type ContainerNode, containerNodeNames, containerNodes, firstName } from "./container-nodes.js";
 export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.js";
 export {
@@ -99,6 +114,7 @@ export {
 export {
   adminAccess,
   apiAddress,
+  apiNames,
   makeMachineFolders,
   missingShared,
   placeSharedKeys,
@@ -153,7 +169,7 @@ export {
   supervisorSocketPath,
 } from "./paths.js";
 export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
-export { isTimely, KeyDamaged } from "./pki-files.js";
+export { isTimely, KeyDamaged, namesHost } from "./pki-files.js";
 export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
 export {
   answersAt,
@@ -164,7 +180,7 @@ export {
   type PortTaken,
   portsOfCluster,
   portsTaken,
-  withApi,
+  withFreeApiPorts,
   withFreePorts,
   withoutApi,
   withoutTakenPorts,

@@ -3,10 +3,12 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { endpointOf } from "../../lib/host/index.js";
 import { type Issued, issue, type Lifetime } from "../../lib/pki/index.js";
+import { readClusterFile } from "./cluster-file.js";
 import { replaceFile } from "./durable-file.js";
 import { type Access, contextName } from "./kubeconfig.js";
 import { DIRECTORY_MODE } from "./limits.js";
 import { isLoopback } from "./loopback.js";
+import { isMachineDirectory } from "./machine-file.js";
 import { hostsOf, isEverywhere } from "./machines.js";
 import { pkiDirectory, STORE_AUTHORITY, STORE_MEMBER } from "./paths.js";
 import { alone, ensurePki } from "./pki.js";
@@ -28,6 +30,11 @@ function namesOf({ front }: Pick<ClusterSpec, "front">, masters: readonly Master
   return [...new Set(names)];
 }
 
+/** The same for the API. A machine of `init` is also reached by its name, which is its host name unless it was given another. */
+export function apiNames(dataDir: string, cluster: ClusterSpec, masters = cluster.masters): readonly string[] {
+  return [...namesOf(cluster, masters), ...(cluster.tlsSan ?? []), ...(isMachineDirectory(dataDir) ? masters.map((m) => m.name) : [])];
+}
+
 /** The API's URL for clients: the shared address, or else the master's own. */
 export function apiAddress({ front }: Pick<ClusterSpec, "front">, master: MasterSpec): string | undefined {
   const url = front ?? master.apiUrl;
@@ -39,11 +46,13 @@ export function apiAddress({ front }: Pick<ClusterSpec, "front">, master: Master
 
 /** Creates or renews the certificates in a data directory for the addresses of the masters that run there. */
 export function prepareCertificates(dataDir: string, cluster: ClusterSpec, masters: readonly MasterSpec[]): void {
-  const hosts = namesOf(cluster, masters);
-  if (masters.some(usesClusterTls)) ensureStorePki(dataDir, hosts);
+  if (masters.some(usesClusterTls)) ensureStorePki(dataDir, namesOf(cluster, masters));
   const serving = masters.find((m) => m.apiUrl !== undefined);
   const server = serving && apiAddress(cluster, serving);
-  if (server !== undefined) ensurePki(dataDir, { server, ips: hosts, name: cluster.name });
+  if (server === undefined) return;
+  const ips = apiNames(dataDir, cluster, masters);
+  const withdrawn = (readClusterFile(dataDir)?.spec.tlsSan ?? []).filter((name) => !ips.includes(name));
+  ensurePki(dataDir, { server, ips, withdrawn, name: cluster.name });
 }
 
 /** As the administrator of the cluster in this directory; undefined where it serves no API, or its authority cannot be read. */

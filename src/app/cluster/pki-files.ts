@@ -98,12 +98,13 @@ export interface LeafPlace {
   readonly file: string;
   /** Names and addresses that it must be good for. */
   readonly hosts?: readonly string[];
+  readonly withdrawn?: readonly string[];
 }
 
 /** What the authority vouches for: made again when it is damaged, over, not valid yet, another authority's, or lacks a name. */
 export function keptLeaf(
   directory: string,
-  { file: name, hosts = [] }: LeafPlace,
+  { file: name, hosts = [], withdrawn = [] }: LeafPlace,
   ca: Authority,
   make: (ca: Issued, lifetime: Lifetime) => Issued,
 ): Issued {
@@ -113,8 +114,8 @@ export function keptLeaf(
   const isWhole = cert !== undefined && key !== undefined && cert.checkPrivateKey(key);
   if (certPem !== undefined && keyPem !== undefined && isWhole) {
     const by = new X509Certificate(ca.certPem);
-    const isGood =
-      isTimely(cert, RENEW_BEFORE_MS) && cert.checkIssued(by) && cert.verify(by.publicKey) && hosts.every((h) => names(cert, h));
+    const hasNames = hosts.every((host) => namesHost(cert, host)) && !withdrawn.some((host) => namesHost(cert, host));
+    const isGood = isTimely(cert, RENEW_BEFORE_MS) && cert.checkIssued(by) && cert.verify(by.publicKey) && hasNames;
     if (isGood || (ca.keyPem === undefined && isTimely(cert, 0))) return { certPem, keyPem };
   }
   if (ca.keyPem === undefined)
@@ -126,7 +127,7 @@ export function keptLeaf(
   return save(directory, name, make(signer, lastingLifetime(signer, cert)));
 }
 
-const names = (cert: X509Certificate, host: string): boolean =>
+export const namesHost = (cert: X509Certificate, host: string): boolean =>
   (isIP(host) === 0 ? cert.checkHost(host, { subject: "never" }) : cert.checkIP(host)) !== undefined;
 
 /** A key without a certificate. Only one that is missing is made: what a damaged one has signed would be refused from then on. */

@@ -45,6 +45,8 @@ export interface PkiWants {
   readonly server: string;
   /** Names and addresses of the API, besides those that every cluster's has. */
   readonly ips: readonly string[];
+  /** Names and addresses that its certificate must no longer have. */
+  readonly withdrawn?: readonly string[];
   /** The cluster's name, for the kubeconfig's context. */
   readonly name?: string;
 }
@@ -157,7 +159,9 @@ function lazyPair(make: () => Issued): Pki["kubeletClient"] {
 
 function makePki(dataDir: string, directory: string, more: PkiWants): Pki {
   const ca = keptAuthority(directory, { file: "ca", ...AUTHORITY, kubeconfig: kubeconfigPath(dataDir) });
-  const server = keptLeaf(directory, { file: "apiserver", hosts: more.ips }, ca, (by, lifetime) => newServer(by, more.ips, lifetime));
+  const server = keptLeaf(directory, { file: "apiserver", hosts: more.ips, withdrawn: more.withdrawn ?? [] }, ca, (by, lifetime) =>
+    newServer(by, more.ips, lifetime),
+  );
   const admin = keptLeaf(directory, { file: "admin" }, ca, newAdmin);
   const kubeletClient = keptLeaf(directory, { file: KUBELET_CLIENT }, ca, newKubeletClient);
   const serviceAccountKey = keptKey(directory, "sa.key", newKey);

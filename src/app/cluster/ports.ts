@@ -121,16 +121,12 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-const API_PORT = 6443;
-/** The same cluster with an apiserver in every master: at its own address if it has one, else on the well-known ports, or on free ones. */
-export async function withApi(cluster: ClusterSpec, ports: "known" | "free"): Promise<ClusterSpec> {
-  const free = ports === "free" ? await freePorts(cluster.masters.length + 1) : undefined;
-  const url = (i: number, own: string | undefined): string => {
-    const usual = own ?? `https://127.0.0.1:${i === 0 ? API_PORT : i * 10_000 + API_PORT}`;
-    return free === undefined ? usual : `https://127.0.0.1:${free[i]}`;
-  };
-  const masters = cluster.masters.map((m, i) => ({ ...m, apiUrl: url(i + 1, m.apiUrl) }));
-  return { ...cluster, front: url(0, cluster.front), masters };
+/** The same cluster with its API, if it has one, on free loopback ports. */
+export async function withFreeApiPorts(cluster: ClusterSpec): Promise<ClusterSpec> {
+  if (cluster.masters.every((m) => m.apiUrl === undefined)) return cluster;
+  const [front, ...own] = await freePorts(cluster.masters.length + 1);
+  const masters = cluster.masters.map((m, i) => ({ ...m, apiUrl: `https://127.0.0.1:${own[i]}` }));
+  return { ...cluster, front: `https://127.0.0.1:${front}`, masters };
 }
 /** The same cluster with stores alone. */
 export function withoutApi({ front: _, loops: _loops, ...cluster }: ClusterSpec): ClusterSpec {
@@ -148,7 +144,7 @@ export async function withFreePorts(cluster: ClusterSpec): Promise<ClusterSpec> 
     const peer = at(m.peerUrls, ports[2 * i + 1]);
     return { ...m, clientUrls: client, advertiseClientUrls: client, peerUrls: peer, advertisePeerUrls: peer };
   });
-  return { ...cluster, masters };
+  return withFreeApiPorts({ ...cluster, masters });
 }
 
 /** Addresses that are open to the network: without TLS, and those of peers also without the peers' certificates. */

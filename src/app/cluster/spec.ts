@@ -54,6 +54,8 @@ export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE>> {
   readonly name: string;
   /** None where it is absent. */
   readonly loops?: readonly Loop[];
+  /** Only as a file has it; no start stores it. */
+  readonly unset?: readonly string[];
   readonly masters: readonly MasterSpec[];
   readonly store: StoreSettings;
 }

@@ -29,6 +29,8 @@ export interface SupervisorOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   readonly origin: string;
+  /** Stored with `cluster`, if the caller has resolved that anew. */
+  readonly facts?: Pick<ClusterFile, "provenance" | "startedBy">;
   readonly attached: boolean;
   /** A master that dies is started again. */
   readonly restart: boolean;
@@ -381,10 +383,10 @@ export class Supervisor {
   }
 
   #record(started: readonly MasterProcess[]): void {
-    const { cluster, origin, dataDir } = this.#options;
+    const { cluster, origin, facts, dataDir } = this.#options;
     updateClusterFile(dataDir, (before) => {
       const page = this.#dashboard === undefined ? {} : { dashboard: this.#dashboard.url };
-      const file: ClusterFile = { formatVersion: 1, masters: [], ...before, spec: cluster, origin, ...page };
+      const file: ClusterFile = { formatVersion: 1, masters: [], ...before, spec: cluster, origin, ...facts, ...page };
       return started.reduce(withMaster, file);
     });
   }

@@ -20,7 +20,17 @@ export {
   readRecovery,
   withoutMembers,
 } from "./recovery-record.js";
-export { hostOf, type ListedMaster, listedIn, masterAt, settingsOf, settingsPath, specOf, withSettingsFile } from "./settings.js";
+export {
+  hostOf,
+  type ListedMaster,
+  listedIn,
+  masterAt,
+  resolveMachine,
+  settingsOf,
+  settingsPath,
+  specOf,
+  withSettingsFile,
+} from "./settings.js";
 export { hasSystemd, installUnit, removeUnit, UNIT, UNIT_PATH, unitOf } from "./systemd.js";
 export { type JoinToken, masterProof, parseJoinToken, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";
 export { mayChange } from "./votes.js";

@@ -1,7 +1,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { filled, placeOfUrl } from "../../lib/base/index.js";
-import { type ClusterSpec, type MasterSettings, type MasterSpec, readSettingsFile } from "../cluster/index.js";
+import {
+  type ClusterSpec,
+  type MasterSettings,
+  type MasterSpec,
+  type Resolution,
+  readSettingsFile,
+  resolveSpec,
+  storedLayer,
+} from "../cluster/index.js";
 import { urlAt } from "./address.js";
 
 /** Settings that people edit. Each start reads the file; what it leaves out is as the cluster was founded. */
@@ -9,10 +17,28 @@ export const settingsPath = (dataDir: string): string => join(dataDir, "settings
 export const settingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
 
-export async function withSettingsFile(base: MasterSettings, file: string): Promise<MasterSettings> {
-  if (!existsSync(file)) return base;
-  const { cluster, serving = base.serving } = await readSettingsFile(file);
-  return { ...base, cluster: { ...base.cluster, ...cluster }, ...filled({ serving }) };
+interface MachineSources {
+  readonly masters?: readonly MasterSpec[];
+  /** The settings of the last start. With them, a file that takes away encryption is refused. */
+  readonly last?: ClusterSpec | undefined;
+}
+
+export async function resolveMachine(founded: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
+  const { masters = [masterAt(founded, "", "127.0.0.1")], last } = sources;
+  const { cluster, serving = founded.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
+  const { name, store } = founded.cluster;
+  return resolveSpec({
+    way: "master",
+    isFile: true,
+    wanted: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
+    inherited: storedLayer({ ...founded.cluster, masters: [masterAt(founded, "", "127.0.0.1")] }),
+    stored: last && { spec: last, provenance: { file: {}, chosen: {} } },
+  });
+}
+
+export async function withSettingsFile(founded: MasterSettings, file: string): Promise<MasterSettings> {
+  const { masters, ...cluster } = (await resolveMachine(founded, file)).spec;
+  return { ...founded, cluster, ...filled({ serving: masters[0]?.serving }) };
 }
 
 export const hostOf = (url: string): string => placeOfUrl(url).host;

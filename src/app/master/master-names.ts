@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { hostsOf, readClusterFile, readMachineFile } from "../cluster/index.js";
+import { apiNames, readClusterFile, readMachineFile } from "../cluster/index.js";
 
 /** Node quotes a name that has a comma, so the separator occurs in none. */
 function hostsInCertificate(pem: string): readonly string[] {
@@ -9,9 +9,10 @@ function hostsInCertificate(pem: string): readonly string[] {
 
 /** The names for which no node gets a certificate automatically. `hosts`: of the other masters, as this one was started with them. */
 export function masterNames(dataDir: string, serverCert: string, hosts: readonly string[]) {
-  const masters = readClusterFile(dataDir)?.spec.masters ?? [];
+  const spec = readClusterFile(dataDir)?.spec;
+  const masters = spec?.masters ?? [];
   return {
-    hosts: [...hostsInCertificate(serverCert), ...masters.flatMap(hostsOf), ...hosts],
+    hosts: [...hostsInCertificate(serverCert), ...(spec ? apiNames(dataDir, spec) : []), ...hosts],
     // Beside a master that was set up by hand, a node of the same name may join with a token.
     nodes: readMachineFile(dataDir) === undefined ? [] : masters.map(({ name }) => name),
   };

@@ -19,6 +19,7 @@ import { MACHINE_LIMITS, masterAt, settingsPath, urlAt, withSettingsFile } from 
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
+import { flagLayer } from "../settings.js";
 import { ok } from "../style.js";
 import { finishFounding, launch, printInvitations } from "./launch.js";
 import {
@@ -36,6 +37,7 @@ import {
 export interface InitFlags extends PlaceFlags {
   readonly config?: string;
   readonly front?: string;
+  readonly tlsSan?: readonly string[];
 }
 
 const NEW_CLUSTER: MasterSettings = {
@@ -66,11 +68,13 @@ export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
 
 async function begin(dataDir: string, flags: InitFlags): Promise<MachineFile> {
   const place = placeOf(flags);
-  const settings = { ...NEW_CLUSTER, cluster: { ...NEW_CLUSTER.cluster, ...frontOf(flags) } };
+  const settings = { ...NEW_CLUSTER, cluster: { ...NEW_CLUSTER.cluster, ...frontOf(flags), ...flagLayer(flags, ["tlsSan"]) } };
   const text = flags.config === undefined ? undefined : await settingsFileText(flags.config, dataDir);
   const effective = await withSettingsFile(settings, flags.config ?? settingsPath(dataDir));
   if (flags.front !== undefined && (effective.cluster.front !== settings.cluster.front || !effective.cluster.holdFront))
     throw new CliError("TE0002", `--front and ${flags.config} both set the shared address`, { fix: "leave one of them out" });
+  if (flags.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
+    throw new CliError("TE0002", `--tls-san and ${flags.config} both set tlsSan`, { fix: "leave one of them out" });
   const master = masterAt(effective, place.name, place.address);
   refuseSettings({ ...effective.cluster, masters: [master] });
   await refuseUnfitMachine(dataDir, place, flags);
@@ -109,8 +113,9 @@ async function resume(dataDir: string, machine: MachineFile, flags: InitFlags): 
   refuseOtherPlace(flags, machine);
   if (flags.front !== undefined && frontOf(flags).front !== machine.settings?.cluster.front) throw alreadySetUp(machine, "--front");
   const kept = existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
-  if (flags.config !== undefined && (await settingsFileText(flags.config, dataDir)) !== kept)
-    throw new CliError("TE1001", alreadySetUp(machine, "--config").message, {
+  const hasOtherNames = flags.tlsSan && !isDeepStrictEqual(flagLayer(flags, ["tlsSan"]).tlsSan, machine.settings?.cluster.tlsSan);
+  if (hasOtherNames || (flags.config !== undefined && (await settingsFileText(flags.config, dataDir)) !== kept))
+    throw new CliError("TE1001", alreadySetUp(machine, hasOtherNames ? "--tls-san" : "--config").message, {
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
   await refuseUnfitMachine(dataDir, machine, flags);

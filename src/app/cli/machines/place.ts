@@ -28,6 +28,7 @@ import {
   movedAddress,
   ownAddresses,
   refuseName,
+  resolveMachine,
   settingsPath,
   specOf,
   UNIT_PATH,
@@ -38,6 +39,7 @@ import {
 import { refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../data-directory.js";
 import { CliError } from "../errors.js";
 import { pick } from "../resolve.js";
+import { flagLayer } from "../settings.js";
 
 export interface PlaceFlags {
   readonly dataDir?: string;
@@ -56,14 +58,12 @@ export const machineDirOf = ({ dataDir }: Pick<PlaceFlags, "dataDir">): string =
 
 /** Name, address and node of a machine that is set up. `detected`: its address, unless a flag names one. */
 export function placeOf(flags: PlaceFlags, detected?: string): Place {
-  const { name = hostname().toLowerCase(), images = [] } = flags;
+  const { name = hostname().toLowerCase() } = flags;
+  const { images = [] } = flagLayer(flags, ["images"]);
   const why = refuseName(name);
   if (why !== undefined) throw new CliError("TE0002", `${name} cannot be the machine's name: ${why}`, { fix: "add --name NAME" });
-  const missing = images.find((file) => !existsSync(file));
-  if (missing !== undefined)
-    throw new CliError("TE0002", `--images ${missing}: there is no such file`, { fix: "docker save IMAGE -o FILE" });
   if (!flags.node && images.length > 0) throw new CliError("TE0002", "--images is for the node, and --no-node leaves that out");
-  return { name, ...addressOf(flags.address ?? detected), ...(flags.node && { node: { images: images.map((file) => resolve(file)) } }) };
+  return { name, ...addressOf(flags.address ?? detected), ...(flags.node && { node: { images } }) };
 }
 
 function addressOf(address: string | undefined): LinkAddress {
@@ -163,6 +163,13 @@ export async function ownMaster(dataDir: string, machine: MachineFile, listed?: 
   const settings = await withSettingsFile(present(machine.settings, "a master's settings"), settingsPath(dataDir));
   const master = masterAt(settings, machine.name, machine.address);
   return { settings, master, spec: specOf(settings, master, listed ?? lastListed(dataDir)) };
+}
+
+/** Compares settings.yaml with the last start. Returns warnings; throws if the master must not start with it. */
+export async function checkSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<readonly string[]> {
+  if (settings === undefined) return [];
+  const sources = { masters: [masterAt(settings, name, address)], last: rememberedCluster(dataDir, true)?.spec };
+  return (await resolveMachine(settings, settingsPath(dataDir), sources)).warnings;
 }
 
 /** cluster.json is only a copy here: a damaged one is written again. */

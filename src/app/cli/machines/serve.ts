@@ -31,7 +31,7 @@ import {
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { startError } from "../verbs/master.js";
 import { clusterIn } from "../view.js";
-import { atPresentAddress, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "./place.js";
+import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "./place.js";
 
 const REPEAT = {
   founding: "trimast init",
@@ -137,6 +137,7 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
   refuseOutsider(dataDir, own);
   if (!holdsMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataRefusal(dataDir, spec, name);
   await waitForClock({ dataDir, clock: createNodeClock(), log });
+  for (const warning of await checkSettings(dataDir, machine)) log.warn(warning);
   prepareCertificates(dataDir, spec, [master]);
   rememberSpec(dataDir, spec);
   const socket = controlSocketPath(dataDir, name);

@@ -5,8 +5,8 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
-import { chosenDataDir, DEFAULT_DATA_DIR, wantedCluster } from "../resolve.js";
-import { withMasterRoles } from "../roles.js";
+import { chosenDataDir, DEFAULT_DATA_DIR } from "../resolve.js";
+import { settingsOfMaster } from "../settings.js";
 import { ok, warn } from "../style.js";
 
 export interface CertsFlags {
@@ -18,8 +18,7 @@ export interface CertsFlags {
 /** What each machine's master needs to be one of the cluster: a folder a machine, to be copied to its data directory. Made again with the same
  *  folder, it adds what is missing and keeps the authorities. */
 export async function certs(flags: CertsFlags, out: Out): Promise<ExitCode> {
-  const { spec: wanted, from } = await wantedCluster(flags, process.env);
-  const spec = await withMasterRoles(wanted, {}, from);
+  const { spec, origin: from } = await settingsOfMaster(flags);
   const open = offLoopback(spec.masters)[0];
   if (open !== undefined) throw new CliError("TE0102", `${bare(open)} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   mkdirSync(flags.out, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });

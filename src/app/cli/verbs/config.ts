@@ -1,8 +1,18 @@
-import { effectiveKeys, effectiveText, ROLES, readClusterFile } from "../../cluster/index.js";
+import {
+  effectiveKeys,
+  effectiveText,
+  givenName,
+  nameInFile,
+  readClusterFile,
+  readMachineFile,
+  SettingsRefused,
+} from "../../cluster/index.js";
+import { resolveMachine, settingsPath } from "../../machine/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { type ClusterFlags, dataDirOf, pick, wantedCluster } from "../resolve.js";
-import { rolesOf } from "../roles.js";
+import { dataDirOf, pick } from "../resolve.js";
+import { type ClusterFlags, flagName, namesCluster, type Settled, settingsOfMaster, settingsOfUp } from "../settings.js";
+import { warnAll } from "../stored-warnings.js";
 import { paint, table } from "../style.js";
 
 export interface ConfigFlags extends ClusterFlags {
@@ -11,38 +21,51 @@ export interface ConfigFlags extends ClusterFlags {
   readonly output?: string;
 }
 
-/** The effective configuration, and where each value came from: flag > environment > file > default. */
+/** The settings that the next start would have, and where each comes from. */
 export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCode> {
-  const dataDir = pick(flags.dataDir, "data-dir", process.env);
-  const remembered = readClusterFile(dataDirOf(flags.dataDir, process.env));
-  const wanted = await wantedCluster(flags, process.env);
-  const fromDirectory = remembered !== undefined && wanted.byDefault;
-  const spec = fromDirectory ? remembered.spec : wanted.spec;
-  const roles = rolesOf({}) ?? spec.roles ?? (fromDirectory ? undefined : ROLES);
-  const keys = effectiveKeys(roles === undefined ? spec : { ...spec, roles });
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const { spec, origins, origin, warnings } = await nextStart(dataDir, flags);
+  warnAll(warnings, out);
+  const keys = effectiveKeys(spec);
   if (flags.output === "json") {
     // The specification's own fields stay for programs that read them.
     const settings = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
-    out.print(JSON.stringify({ ...spec, settings }, undefined, 2));
+    const roles = origins.roles === "file" ? settings["roles"] : undefined;
+    out.print(JSON.stringify({ ...spec, roles, settings }, undefined, 2));
     return EXIT.done;
   }
-  const source = fromDirectory
-    ? `data directory (${remembered.origin})`
-    : wanted.byDefault
-      ? `default (${wanted.from})`
-      : `${wanted.origin} (${wanted.from})`;
-  const rows: string[][] = [
-    ["dataDir", dataDirOf(flags.dataDir, process.env), dataDir ? `${dataDir.origin} (${dataDir.from})` : "default"],
+  const named = pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env);
+  const file = `${named?.origin ?? (readClusterFile(dataDir) ? "data directory" : "default")} (${origin})`;
+  const sourceOf = (key: string): string => {
+    const [, from = "file"] = Object.entries(origins).find(([setting]) => nameInFile(setting) === key.split(".")[0]) ?? [];
+    const flag = `environment (${pick(undefined, flagName(key), process.env)?.from})`;
+    return { flag, file, chosen: "data directory", unknown: "data directory (origin unknown)", default: "default" }[from];
+  };
+  const chosen = pick(flags.dataDir, "data-dir", process.env);
+  const rows = [
+    ["dataDir", dataDir, chosen ? `${chosen.origin} (${chosen.from})` : "default"],
+    ...keys.map((row) => [row.key, effectiveText(row), row.isDefault ? "default" : sourceOf(row.key)]),
   ];
-  const variable = pick(undefined, "roles", process.env);
-  const rolesSource = variable ? `${variable.origin} (${variable.from})` : fromDirectory || spec.roles !== undefined ? source : "default";
-  for (const row of keys) rows.push([row.key, effectiveText(row), row.key === "roles" ? rolesSource : row.isDefault ? "default" : source]);
   out.print(
-    table(
-      flags.showOrigin
-        ? rows.map(([k = "", v = "", o = ""]) => [k, v, paint(out.style, "dim", o)])
-        : rows.map(([k = "", v = ""]) => [k, v]),
-    ),
+    table(rows.map(([key = "", value = "", from = ""]) => (flags.showOrigin ? [key, value, paint(out.style, "dim", from)] : [key, value]))),
   );
   return EXIT.done;
+}
+
+async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> {
+  const stored = readClusterFile(dataDir);
+  const founded = readMachineFile(dataDir)?.settings;
+  if (stored && founded && !namesCluster(flags))
+    return { ...(await resolveMachine(founded, settingsPath(dataDir), { masters: stored.spec.masters })), origin: settingsPath(dataDir) };
+  const typed = givenName(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
+  try {
+    return await (stored?.startedBy === "master" && namesCluster(flags) ? settingsOfMaster : settingsOfUp)(
+      typed,
+      founded ? undefined : stored,
+    );
+  } catch (error) {
+    if (!(error instanceof SettingsRefused)) throw error;
+    const alone = await settingsOfUp(typed, undefined);
+    return { ...alone, warnings: [`shown for a new cluster; ${dataDir} would refuse this: ${error.message}`] };
+  }
 }

@@ -86,10 +86,13 @@ export async function changeNumber(dataDir: string, file: ClusterFile, count: nu
     throw new CliError("TE0203", "this cluster gets another number of nodes when it starts", {
       fix: `trimast down, then trimast up --runtime containers --container-nodes ${count}`,
     });
-  refuseContainerNodes(dataDir, { runtime: file.spec.runtime, containerNodes: count });
+  refuseContainerNodes(dataDir, { ...file.spec, containerNodes: count });
   const left = nodes.slice(count);
   for (const node of left) await drain(dataDir, node, count);
-  const changed = updateClusterFile(dataDir, (now) => now && { ...now, spec: { ...now.spec, containerNodes: count } });
+  const changed = updateClusterFile(dataDir, (now) => {
+    const provenance = { file: {}, ...now?.provenance, chosen: { ...now?.provenance?.chosen, containerNodes: count } };
+    return now && { ...now, provenance, spec: { ...now.spec, containerNodes: count } };
+  });
   if (changed === undefined) return;
   if (left.length === 0) return void (await startThese(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), out));
   await Promise.all(left.map((node) => stopNode(file, node)));

@@ -1,8 +1,18 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../../kube/client/index.js";
+import { placeOfUrl } from "../../../lib/base/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../../lib/pki/index.js";
-import { adminAccess, kubeconfigPath, kubeconfigText, parseDuration, pkiDirectory, readPki } from "../../cluster/index.js";
+import {
+  adminAccess,
+  apiNames,
+  kubeconfigPath,
+  kubeconfigText,
+  namesHost,
+  parseDuration,
+  pkiDirectory,
+  readPki,
+} from "../../cluster/index.js";
 import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
@@ -37,6 +47,7 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
     throw new CliError("TE0002", `--server ${flags.server}: it is a URL such as https://192.0.2.10:6443`);
   const access = adminAccess(dataDir, clusterIn(dataDir).spec);
   if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+  if (flags.server !== undefined) checkServer(dataDir, flags.server);
   const authority = readAuthority(dataDir, untilMs);
   // Each kubeconfig has its own group: a binding of the name would also revive every earlier certificate with that name.
   const id = randomBytes(GROUP_BYTES).toString("hex");
@@ -54,6 +65,15 @@ export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<Exit
   if (privateKeyPems(authority.keyPem).length > 1)
     out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
   return EXIT.done;
+}
+
+function checkServer(dataDir: string, server: string): void {
+  const { host } = placeOfUrl(new URL(server).origin);
+  const names = new Set(apiNames(dataDir, clusterIn(dataDir).spec));
+  if (names.has(host) || namesHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
+  throw new CliError("TE0002", `--server ${server}: the API's certificates are for ${[...names].join(", ")}`, {
+    fix: `name one of these; or add ${host} to spec.tlsSan in the cluster's settings, and restart the masters`,
+  });
 }
 
 function checkUser(user: string | undefined, dataDir: string): string {

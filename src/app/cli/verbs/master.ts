@@ -1,9 +1,10 @@
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { present } from "../../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../../lib/host/node/index.js";
 import {
+  argumentsPath,
   type ClusterFile,
-  type ClusterSpec,
   controlSocketPath,
   isSpread,
   type MasterSpec,
@@ -11,48 +12,44 @@ import {
   missingShared,
   offLoopback,
   prepareCertificates,
+  provenanceOf,
   refOf,
   refuseUnfinishedRestore,
-  rolesIn,
   updateClusterFile,
   waitForClock,
   withMaster,
 } from "../../cluster/index.js";
 import { refuseForeignFiles, refuseForeignMember, rememberedCluster } from "../data-directory.js";
-import { CliError, EXIT, type ExitCode, fixText, OF_FAILURE, toCliError } from "../errors.js";
+import { CliError, type ExitCode, fixText, OF_FAILURE, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
-import { masterName, ownDataDirOf, type WantedCluster, wantedCluster, withGrpcServer } from "../resolve.js";
-import { type RoleFlags, withMasterRoles } from "../roles.js";
-import { keepSchedulerConfig } from "../scheduler-config.js";
+import { masterName, ownDataDirOf } from "../resolve.js";
+import { keepSchedulerConfig, schedulerNotes } from "../scheduler-config.js";
+import { type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
+import { warnAll } from "../stored-warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
 
-export interface MasterFlags extends RoleFlags {
+export interface MasterFlags extends SettingFlags {
   readonly name: string;
-  readonly config?: string;
   readonly dataDir?: string;
-  readonly grpcServer?: string;
   readonly initialClusterState: "new" | "existing";
   readonly forceNewCluster?: boolean;
 }
 
-interface Planned {
-  readonly spec: ClusterSpec;
+interface Planned extends Settled {
   readonly mine: MasterSpec;
-  readonly from: string;
   /** Other masters run on other machines. */
   readonly spread: boolean;
 }
 
 /** One master in the foreground: how it runs under systemd, in a container, or across machines. */
-export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
+export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   const dataDir = ownDataDirOf(flags.dataDir, process.env);
   refuseUnfinishedRestore(dataDir);
   const planned = await plan(dataDir, flags);
   const { name } = planned.mine;
-  // The configuration is at hand: it stands in for a cluster.json that is lost.
-  rememberedCluster(dataDir, true);
+  warnAll(planned.warnings, out);
   refuseForeignFiles(dataDir, planned.spec);
   refuseForeignMember(masterDirectory(dataDir, name), planned.spec);
   if (planned.spread) refuseMissingCertificates(dataDir, planned);
@@ -63,7 +60,7 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   const controlSocket = controlSocketPath(dataDir, name);
   const record = (): void =>
     void updateClusterFile(dataDir, (file) =>
-      withMaster(fileOf(file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
+      withMaster(fileOf(dataDir, file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
     );
   try {
     const args = {
@@ -84,7 +81,6 @@ export async function master(flags: MasterFlags, _out: Out): Promise<ExitCode> {
   }
   return new Promise(() => {});
 }
-export { EXIT };
 
 /** Why a master did not start in this process. */
 export async function startError(name: string, error: unknown): Promise<CliError> {
@@ -101,18 +97,11 @@ function withConfigFlag(error: CliError, { config }: MasterFlags): CliError {
   return new CliError(error.code, error.message, { fix, cause: error.cause });
 }
 
-/** Without a configuration: the shipped one, unless the directory has other masters, such as those of `up --ports auto`. */
-async function configuredCluster(dataDir: string, flags: MasterFlags): Promise<Pick<WantedCluster, "spec" | "from">> {
-  const wanted = await wantedCluster(flags, process.env);
-  const file = wanted.byDefault ? rememberedCluster(dataDir, true) : undefined;
-  const peersOf = ({ masters }: ClusterSpec): string => masters.flatMap((m) => m.advertisePeerUrls).join();
-  if (file === undefined || peersOf(file.spec) === peersOf(wanted.spec)) return wanted;
-  return { spec: { ...file.spec, roles: rolesIn(file.spec) }, from: file.origin };
-}
-
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
-  const { spec: wanted, from } = await configuredCluster(dataDir, flags);
-  const spec = withGrpcServer(await withMasterRoles(wanted, flags, from), flags.grpcServer, process.env);
+  // The configuration is at hand: it stands in for a cluster.json that is lost.
+  const settled = await settingsOfMaster(flags, rememberedCluster(dataDir, true));
+  const { spec, origin: from } = settled;
+  if (spec.loops !== undefined) await schedulerNotes(spec.schedulerConfig);
   const name = masterName(spec, flags.name);
   const mine = present(
     spec.masters.find((m) => m.name === name),
@@ -121,16 +110,19 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   const outside = offLoopback([mine])[0];
   if (outside !== undefined)
     throw new CliError("TE0102", `${bare(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
-  return { spec, mine, from, spread: isSpread(spec, mine) };
+  return { ...settled, mine, spread: isSpread(spec, mine) };
 }
 
-/** A directory of one machine has one master and follows its configuration; one that several masters share remembers what `up` made. */
-function fileOf(file: ClusterFile | undefined, { spec, from, spread }: Planned): ClusterFile {
-  if (file === undefined) return { formatVersion: 1, spec, origin: from, masters: [] };
-  return spread ? { ...file, spec, origin: from } : file;
+/** A directory of `up`, which leaves the arguments of its masters there, goes on remembering what `up` made. */
+function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
+  const { spec, origin, spread, mine } = planned;
+  const isOfUp = file?.startedBy === undefined ? existsSync(argumentsPath(dataDir, mine.name)) : file.startedBy === "up";
+  const othersServeApi = mine.apiUrl === undefined && spec.masters.length > 1 && planned.origins.roles === "flag";
+  if (file !== undefined && !spread && (isOfUp || othersServeApi)) return file;
+  return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
 }
 
-function refuseMissingCertificates(dataDir: string, { mine, from }: Planned): void {
+function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Planned): void {
   const missing = missingShared(dataDir, mine);
   if (missing === undefined) return;
   throw new CliError("TE0114", `${mine.name} needs ${missing}, which all masters of ${from} share`, {

@@ -23,8 +23,9 @@ import { quoted } from "../hints.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { isQuorumLost } from "../quorum-lost.js";
-import { masterName, ownDataDirOf, pick, wantedCluster } from "../resolve.js";
+import { masterName, ownDataDirOf, pick } from "../resolve.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
+import { settingsOfMaster } from "../settings.js";
 import { Started } from "../started.js";
 import { ok, warn } from "../style.js";
 import { clusterIn } from "../view.js";
@@ -78,7 +79,7 @@ async function targetOf(name: string, flags: RejoinFlags): Promise<Target> {
   const dataDir = ownDataDirOf(flags.dataDir, process.env);
   refuseUnfinishedRestore(dataDir);
   const isConfigured = pick(flags.config, "config", process.env) !== undefined;
-  const { spec } = isConfigured ? await wantedCluster(flags, process.env) : clusterIn(dataDir);
+  const { spec } = isConfigured ? await settingsOfMaster(flags) : clusterIn(dataDir);
   masterName(spec, name);
   const master = present(
     spec.masters.find((m) => m.name === name),

@@ -7,7 +7,6 @@ import {
   readMark,
   shippedCluster,
   updateClusterFile,
-  withApi,
   withFreePorts,
   writeStartRecord,
 } from "../../cluster/index.js";
@@ -70,6 +69,6 @@ function notReplayed(error: unknown): never {
 
 /** One master with the API on free ports. Without loops and nodes, nothing acts on what was recorded. */
 async function stillCluster(): Promise<ClusterSpec> {
-  const spec = await withApi(await withFreePorts(shippedCluster(1)), "free");
+  const spec = await withFreePorts(shippedCluster(1));
   return { ...spec, loops: [], nodes: 0, historyMs: HISTORY_MS };
 }

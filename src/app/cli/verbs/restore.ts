@@ -20,9 +20,10 @@ import { quoted } from "../hints.js";
 import { wholeNumber } from "../kv-values.js";
 import type { Out } from "../out.js";
 import { masterName } from "../resolve.js";
-import { planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "../restore-plan.js";
+import { lostSettings, planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "../restore-plan.js";
 import { restoreInto } from "../restore-target.js";
 import { NO_VOLUMES, type StagedVolumes, stageVolumes } from "../staged-volumes.js";
+import { warnAll } from "../stored-warnings.js";
 import { ok } from "../style.js";
 
 export function unreadable(error: unknown): never {
@@ -103,6 +104,7 @@ async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out
     return [...reports, ...(flags.notes?.() ?? []), ...restoredLines(out.style, dataDir, plan), ...volumes.lines(out.style)];
   });
   for (const line of lines) out.print(line);
+  warnAll([lostSettings(plan)], out);
   const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
   out.print(
     flags.name === undefined
@@ -143,5 +145,5 @@ async function volumesOf({ source }: RestorePlan, { name, snapshot, dataDir }: B
 function rememberCluster(dataDir: string, plan: RestorePlan): void {
   const spec = withSchedulerConfig(dataDir, plan);
   const addedNodes = plan.source?.backup.addedNodes ?? [];
-  updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: plan.origin, masters: [], addedNodes }));
+  updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: plan.origin, provenance: plan.provenance, masters: [], addedNodes }));
 }

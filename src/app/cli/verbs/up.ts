@@ -13,6 +13,7 @@ import {
   livingSupervisor,
   MasterFailed,
   masterDirectory,
+  provenanceOf,
   rangeText,
   readClusterFile,
   refuseLostData,
@@ -23,7 +24,6 @@ import {
   whenDirectoryIsGone,
 } from "../../cluster/index.js";
 import { Beside } from "../beside.js";
-import { containerNodesOf } from "../container-nodes.js";
 import { addContext, type Context } from "../context/context.js";
 import { prepareUndo, refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../data-directory.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
@@ -32,13 +32,12 @@ import { bindKeys } from "../hot-keys.js";
 import type { Out } from "../out.js";
 import { readyBlock } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { schedulerNotes } from "../roles.js";
-import { waitingFlags } from "../running-flags.js";
-import { keepSchedulerConfig } from "../scheduler-config.js";
+import { keepSchedulerConfig, schedulerNotes } from "../scheduler-config.js";
+import { flagLayer, namesCluster } from "../settings.js";
 import { Started } from "../started.js";
-import { warnOfStored } from "../stored-warnings.js";
+import { warnAll, warnOfStored } from "../stored-warnings.js";
 import { bad, ok, warn } from "../style.js";
-import { checkFlags, keepsPorts, namesCluster, nodesOf, type Plan, planUp, refuseTakenPorts, type UpFlags } from "../up-plan.js";
+import { checkFlags, type Plan, planUp, refuseTakenPorts, type UpFlags, waitingSettings } from "../up-plan.js";
 import { createReport, type Report } from "../up-report.js";
 import { observe } from "../view.js";
 import { changeNumber, startMissing } from "./container-nodes.js";
@@ -69,9 +68,7 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   );
   await refuseTakenPorts(planned, before);
   const plan = { ...planned, spec: await keepSchedulerConfig(dataDir, { ...planned.spec, name: claimName(dataDir, planned.spec.name) }) };
-  if (nodesOf(flags) !== undefined) onlyThese(plan, out);
-  if (before !== undefined && keepsPorts(before, plan, flags))
-    out.complain(warn(out.errorStyle, "--ports auto: the directory remembers its ports, and they are free; they stay"));
+  if (plan.origins.nodes === "flag") onlyThese(plan, out);
   await warnOfSettings(plan, out);
   const undo = before === undefined ? prepareUndo(dataDir, plan.spec) : undefined;
   return run(plan, flags, out, owner).catch((error: unknown) => {
@@ -81,9 +78,9 @@ export async function up(typed: UpFlags, out: Out, owner?: UpOwner): Promise<Exi
   });
 }
 
-async function warnOfSettings({ dataDir, spec }: Plan, out: Out): Promise<void> {
+async function warnOfSettings({ dataDir, spec, warnings }: Plan, out: Out): Promise<void> {
   const { schedulerConfig, ...others } = spec;
-  for (const note of await schedulerNotes(schedulerConfig)) out.complain(warn(out.errorStyle, note));
+  warnAll([...warnings, ...(await schedulerNotes(schedulerConfig))], out);
   await warnOfStored({ spec: others, addedNodes: readClusterFile(dataDir)?.addedNodes ?? [] }, out);
 }
 
@@ -95,7 +92,7 @@ function onlyThese({ dataDir, spec }: Plan, out: Out): void {
 
 async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, out: Out): Promise<ExitCode> {
   await contextFor({ dataDir, spec: { ...file.spec, name: claimName(dataDir, file.spec.name) } }, flags, out);
-  const waiting = waitingFlags(file.spec, flags);
+  const waiting = await waitingSettings(file, flags);
   if (waiting.length > 0)
     out.complain(
       warn(
@@ -104,7 +101,7 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
       ),
     );
   const quiet = flags.json ? { ...out, print: () => {} } : out;
-  await changeNumber(dataDir, file, containerNodesOf(flags), quiet);
+  await changeNumber(dataDir, file, flagLayer(flags).containerNodes, quiet);
   const hasNodes = await startMissing(dataDir, quiet);
   const view = await observe(dataDir);
   const { up: running, members, leader } = view.quorum;
@@ -132,6 +129,7 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
     dataDir: plan.dataDir,
     cluster: plan.spec,
     origin: plan.origin,
+    facts: { startedBy: "up", provenance: provenanceOf(plan.spec, plan) },
     attached,
     restart: flags.restart === true,
     onEvent: report.event,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { TlsSettings, TlsSide } from "../../../lib/host/index.js";
 import { rolesIn } from "../components.js";
 import type { ClusterSpec, MasterSpec } from "../spec.js";
@@ -70,6 +71,16 @@ export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };
   const values = { ...spec, ...first?.serving, roles: spec.roles ?? rolesIn(spec), store, tls: first?.tls && tlsValues(first.tls) };
   return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(masterKeys), ...listKeys(SPEC, values, "")];
+}
+
+/** The keys of `after` that have another value in `before`. */
+export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly EffectiveKey[] {
+  const old = effectiveKeys(before);
+  const values = new Map(old.map(({ key, value }) => [key, value]));
+  const wasSection = (key: string): boolean => old.some((row) => row.key.startsWith(`${key}.`));
+  return effectiveKeys(after).filter(({ key, value, isDefault }) =>
+    values.has(key) ? !isDeepStrictEqual(values.get(key), value) : !isDefault || wasSection(key),
+  );
 }
 
 export const effectiveText = ({ value, note }: EffectiveKey): string =>

@@ -9,3 +9,15 @@ export class ConfigError extends Error {
     this.column = at.col;
   }
 }
+
+/** Each source of settings is valid, but they do not fit together. `identity`: the data directory has other masters. */
+export class SettingsRefused extends Error {
+  override readonly name = "SettingsRefused";
+  readonly reason: "identity" | "file";
+  readonly fix: string | undefined;
+  constructor(reason: "identity" | "file", what: string, fix?: string) {
+    super(what);
+    this.reason = reason;
+    this.fix = fix;
+  }
+}

@@ -15,7 +15,7 @@ import * as value from "./values.js";
  */
 export const API_VERSION = "trimast.dev/v1alpha1";
 export const KIND = "Cluster";
-export const MASTERS_ALLOWED = [1, 3, 5] as const;
+export const MASTERS_MAX = 5;
 
 const etcd = <T>(name: string, form: FlagForm<T>, more: Omit<EtcdFlag<T>, "names" | "form"> = {}): EtcdFlag<T> => ({
   names: [name],
@@ -298,6 +298,10 @@ export const CLUSTER_WIDE = {
       "one healthy master at a time adds the IP of front to its link and announces it; needs Linux, perl, CAP_NET_ADMIN, CAP_NET_RAW and one subnet for all masters",
     assumed: false,
   }),
+  tlsSan: key({
+    type: value.hosts,
+    about: "more host names and IP addresses for the API's certificate; a master also listens on those addresses that its machine has",
+  }),
   /** As a URL; "off": none. */
   dashboard: key({
     type: value.loopbackAddress,
@@ -441,20 +445,31 @@ export const CLUSTER_WIDE = {
   }),
 };
 
+const NAMED: Readonly<Record<string, { readonly key?: string }>> = { ...CLUSTER_WIDE, apiUrls: MASTER.apiUrl, tls: {} };
+export const nameInFile = (setting: string): string => NAMED[setting]?.key ?? setting;
+
 export const SPEC = {
   masters: needed({
     type: sections(MASTER, {
       list: "a list of masters",
       item: "a master",
-      schema: { oneOf: MASTERS_ALLOWED.map((count) => ({ minItems: count, maxItems: count })) },
+      schema: { minItems: 1, maxItems: MASTERS_MAX },
     }),
-    about: "1, 3 or 5 masters",
+    about: "1, 3 or 5 masters; 2 or 4 while a cluster grows",
     missing: "`masters` is missing: it lists the masters",
   }),
   store: key({ type: section(STORE), about: "settings of the etcd-compatible store" }),
   tls: key({ type: section(TLS), about: "certificates; files that change are used by new connections" }),
   ...CLUSTER_WIDE,
   ...SERVING,
+  unset: key({
+    type: value.someOf(
+      Object.keys(NAMED)
+        .filter((setting) => setting !== "dualStack")
+        .map(nameInFile),
+    ),
+    about: "keys that return to their defaults, whatever the data directory has; needed to take away encryptionConfig or tls",
+  }),
 };
 
 /** The file. */

@@ -4,7 +4,18 @@ import { isSecure, type TlsSettings } from "../../../lib/host/index.js";
 import type { ClusterSpec, MasterSpec, ServingSettings } from "../spec.js";
 import { ConfigError } from "./error.js";
 import { type Keys, key, type Part, section, type Values } from "./key.js";
-import { CLUSTER_WIDE, DEFAULT_STORE, FILE, type MASTER, MASTERS_ALLOWED, SERVING, SPEC, type STORE, type StoreSettings } from "./keys.js";
+import {
+  CLUSTER_WIDE,
+  DEFAULT_STORE,
+  FILE,
+  type MASTER,
+  MASTERS_MAX,
+  nameInFile,
+  SERVING,
+  SPEC,
+  type STORE,
+  type StoreSettings,
+} from "./keys.js";
 import { readSection } from "./read.js";
 import { forMaster, tlsSettings } from "./tls.js";
 import { withScheme } from "./values.js";
@@ -16,6 +27,7 @@ export function parseClusterConfig(text: string, file: string): ClusterSpec {
   return {
     name: metadata?.values.name ?? "trimast",
     ...pickKeys(spec.values, CLUSTER_WIDE),
+    ...filled({ unset: spec.values.unset }),
     masters: mastersOf(spec),
     store: storeOf(spec.values.store),
   };
@@ -35,6 +47,11 @@ function readFile<K extends Keys>(text: string, { file, place }: Source, keys: K
 }
 
 function refuseLoneKeys({ values, refuse }: Part<typeof SPEC> | Part<typeof SETTINGS>): void {
+  // `tls` may stay for one of the two ports.
+  const both = Object.keys(values)
+    .map(nameInFile)
+    .find((name) => name !== "tls" && values.unset?.includes(name));
+  if (both !== undefined) throw refuse(`unset: \`${both}\` is also set`, "unset");
   if (values.auditWebhook !== undefined && values.auditPolicy === undefined)
     throw refuse("auditWebhook: `auditPolicy` is missing, which says what is recorded", "auditWebhook");
   if (values.holdFront === true && values.front === undefined)
@@ -67,8 +84,13 @@ export function parseSettings(text: string, source: Source): FileSettings {
   refuseLoneKeys(spec);
   for (const [setting, why] of Object.entries(NOT_FOR_MACHINES))
     if (setting in spec.values) throw spec.refuse(`${setting}: leave it out, ${why}`, setting as keyof typeof NOT_FOR_MACHINES);
+  // An empty list counts here: it revokes what the cluster was founded with.
+  const serving = pickKeys(spec.values, SERVING);
   const store = spec.values.store && storeOf(spec.values.store);
-  return { cluster: { ...filled({ name, store }), ...pickKeys(spec.values, CLUSTER_WIDE) }, ...servingOf(spec.values) };
+  return {
+    cluster: { ...filled({ name, store, unset: spec.values.unset }), ...pickKeys(spec.values, CLUSTER_WIDE) },
+    ...(Object.keys(serving).length > 0 && { serving }),
+  };
 }
 
 /** The values of these keys that the file has. */
@@ -78,8 +100,8 @@ function pickKeys<V extends object, K extends object>(values: V, keys: K): Pick<
 
 function mastersOf({ values, refuse }: Part<typeof SPEC>): readonly MasterSpec[] {
   const { masters } = values;
-  if (!(MASTERS_ALLOWED as readonly number[]).includes(masters.length))
-    throw refuse(`${masters.length} masters: a quorum has 1, 3 or 5`, "masters");
+  if (masters.length === 0 || masters.length > MASTERS_MAX)
+    throw refuse(`${masters.length} masters: a cluster has 1, 3 or 5, and 2 or 4 while it grows`, "masters");
   const tls = values.tls && tlsSettings(values.tls);
   const serving = servingOf(values);
   const names = masters.map((master) => master.values.name);

@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { CIPHER_SUITES, type TlsVersion } from "../../../lib/host/index.js";
@@ -76,9 +77,10 @@ export const requestBytes: ValueType<number> = {
 /** Which of the two depends on another key, which checks it. */
 export const durationOrNumber = single({ type: ["string", "integer"] }, (value) => value);
 
+const DNS_LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 export const MASTER_NAME = "a master needs a `name` of lower-case letters, digits and dashes";
-export const masterName = single({ type: "string", pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$" }, (value) =>
-  /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(value) ? value : new Refusal(`${value}: ${MASTER_NAME}`),
+export const masterName = single({ type: "string", pattern: DNS_LABEL.source }, (value) =>
+  DNS_LABEL.test(value) ? value : new Refusal(`${value}: ${MASTER_NAME}`),
 );
 
 /** Beside the configuration file, unless it is absolute: the file means the same from every working directory. */
@@ -113,6 +115,20 @@ export const loopbackAddress = single({ type: "string", pattern: `^off$|${ADDRES
 
 const TEXTS = { type: ["array", "string"], items: { type: "string" } };
 export const texts = list(TEXTS, whole);
+export const someOf = (choices: readonly string[]): ValueType<readonly string[]> =>
+  list({ ...TEXTS, items: { enum: choices } }, (names) => {
+    const unknown = names.find((name) => !choices.includes(name));
+    return unknown === undefined ? names : new Refusal(`${unknown}: write some of ${choices.join(", ")}`);
+  });
+const isHost = (host: string): boolean =>
+  isIP(host) === 0
+    ? host.length <= 253 && host.split(".").every((label) => DNS_LABEL.test(label)) && URL.canParse(`https://${host}`)
+    : /[1-9a-f]/.test(host) && !host.includes("%");
+export const hosts = list<readonly string[]>(TEXTS, (written) => {
+  const names = written.flatMap((name) => name.toLowerCase().split(","));
+  const wrong = names.find((name) => !isHost(name));
+  return wrong === undefined ? names : new Refusal(`${wrong}: write a host name or one IP address, without a port`);
+});
 /** Each as `file`. */
 export const files = list<readonly string[]>(TEXTS, (paths, from) => paths.map((path) => resolve(dirname(from), path)));
 /** Names or origins that are allowed besides the usual ones: an empty key adds none. */
