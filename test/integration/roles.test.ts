@@ -1,6 +1,6 @@
 // What a cluster's file says of roles, and what a flag, the environment and the directory say beside it.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { rolesIn } from "../../src/app/cluster/index.js";
+import { ROLES, rolesIn } from "../../src/app/cluster/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { freePorts } from "../kit/ports.js";
 
@@ -29,7 +29,7 @@ const up = async (...more: readonly string[]) => {
   return { roles: rolesIn(spec).join(), nodes: spec.nodes ?? 0, schedulerConfig: spec.schedulerConfig, rest: "roles" in spec };
 };
 
-test("the file's roles, nodes and scheduler start; a flag wins; a file that says nothing leaves what was there", async () => {
+test("the file's roles, nodes and scheduler start; a flag wins; what leaves the file returns to its default", async () => {
   at.write("conf/s.yaml", "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n");
   await write("  roles: [store, apiserver, scheduler]\n  nodes: 2\n  schedulerConfig: conf/s.yaml\n");
   const said = { roles: "store,apiserver,scheduler", nodes: 2, schedulerConfig: at.path("conf/s.yaml"), rest: false };
@@ -39,7 +39,7 @@ test("the file's roles, nodes and scheduler start; a flag wins; a file that says
   expect(await up("--roles", "store,apiserver", "--nodes", "1")).toEqual({ ...said, roles: "store,apiserver", nodes: 1 });
   expect(await up()).toEqual(said);
   at.write("c.yaml", at.read("c.yaml").replace(/ {2}(roles|nodes|schedulerConfig):.*\n/g, ""));
-  expect(await up()).toEqual(said);
+  expect(await up()).toEqual({ roles: ROLES.join(), nodes: 3, rest: false });
   at.write("c.yaml", `${at.read("c.yaml")}  roles: store\n`);
   expect(await up()).toMatchObject({ roles: "store" });
 });

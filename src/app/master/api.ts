@@ -9,7 +9,16 @@ import { hostPort } from "../../lib/http/index.js";
 import { detachedSignature } from "../../lib/pki/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import type { MemberHealth } from "../../store/etcd/member/index.js";
-import { type Links, readClusterFile, readPki, signerOf, VERSION } from "../cluster/index.js";
+import {
+  CLUSTER_LIMITS,
+  isLoopback,
+  isMachineDirectory,
+  type Links,
+  readClusterFile,
+  readPki,
+  signerOf,
+  VERSION,
+} from "../cluster/index.js";
 import { type ApiConfig, assembleApi } from "./api-assembly/index.js";
 import type { ApiAddresses, ApiArguments } from "./api-messages.js";
 import { type ApiHost, type ApiSettings, readApiSettings } from "./api-settings.js";
@@ -68,7 +77,10 @@ export function configureClusterApi({ settings, spec, host, clusterDir, auditLog
     tls: pki.tls,
     advertise,
     identity: identityOf(advertise, spec.url),
-    pages: { origins: allowedOrigins, hosts: [...allowedHosts, ...[spec.url, spec.front ?? spec.url].map(hostIn)] },
+    pages: {
+      origins: allowedOrigins,
+      hosts: [...allowedHosts, ...(settings.tlsSan ?? []), ...[spec.url, spec.front ?? spec.url].map(hostIn)],
+    },
   } satisfies Partial<ApiConfig>;
 }
 
@@ -88,10 +100,19 @@ export async function serveApi(options: ServeApi, disposers: Disposers): Promise
   const loops = disposers.use(startMasterLoops(options, api, pki));
   const at = spec.front === undefined ? undefined : addressOf(spec.front);
   const front = disposers.use(new Front({ api, host, at, fd: frontFd, joins: joinsFront, held: options.holdsFront }));
+  const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
+  const further = furtherAddresses(options).map((to) => disposers.use(new Front({ api, host, at: to, retryMs })));
   const listedAs = listedUrl(config.advertise);
   const others = new OtherMasters({ api, clock: host.clock, configured: spec.others ?? [], listedAs, tls: pki.nodeClient });
-  disposers.use(stepAsideWhenSick(options, { api, front, others, loops }));
+  disposers.use(stepAsideWhenSick(options, { api, fronts: [front, ...further], others, loops }));
   return { ...api, reloadKeys: () => pki.use(readPki(clusterDir), api) };
+}
+
+/** They are bound like the front: an address may appear later, as a VPN's does, or be another master's. Loopback is for tunnels. */
+function furtherAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApi): readonly Address[] {
+  const { port } = addressOf(isLoopback(hostIn(url)) ? front : url);
+  const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
+  return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(hostIn).includes(host)).map((host) => ({ host, port }));
 }
 
 function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host }: ServeApi, api: RunningApiServer, pki: UsedKeys) {
@@ -117,11 +138,11 @@ function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host 
 
 interface AsideParts {
   readonly api: RunningApiServer;
-  readonly front: Front;
+  readonly fronts: readonly Front[];
   readonly others: OtherMasters;
   readonly loops: RunningLoops;
 }
-function stepAsideWhenSick({ name, health, host }: ServeApi, { api, front, others, loops }: AsideParts): StepAside {
+function stepAsideWhenSick({ name, health, host }: ServeApi, { api, fronts, others, loops }: AsideParts): StepAside {
   const notReleased = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
   return new StepAside({
     health,
@@ -130,14 +151,14 @@ function stepAsideWhenSick({ name, health, host }: ServeApi, { api, front, other
     sendAway: api.sendAway,
     stepAside: (why) => {
       // First, so that clients which are sent away do not come here again.
-      front.setAside(true);
+      for (const front of fronts) front.setAside(true);
       api.stepAside(why);
       loops.setAside(true);
       others.through((client) => releaseLeases(client, name)).catch(notReleased);
     },
     comeBack: () => {
       api.comeBack();
-      front.setAside(false);
+      for (const front of fronts) front.setAside(false);
       loops.setAside(false);
     },
   });

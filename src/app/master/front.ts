@@ -13,11 +13,13 @@ export interface FrontOptions {
   /** Absent: masters share no address. */
   readonly at: { readonly host: string; readonly port: number } | undefined;
   /** Its socket, if that was inherited. */
-  readonly fd: number | undefined;
+  readonly fd?: number | undefined;
   /** The inherited socket is not among the API's listeners yet, and is to be when the API is ready. */
-  readonly joins: boolean;
+  readonly joins?: boolean;
   /** Told of a socket that was not inherited when this master gets it, and when it gives it up. */
-  readonly held: (fd: number | undefined) => void;
+  readonly held?: (fd: number | undefined) => void;
+  /** Between attempts to bind, for an address that is not urgent. */
+  readonly retryMs?: number;
 }
 
 /** This master at the address that all share. */
@@ -75,11 +77,11 @@ export class Front {
         this.#isBinding = false;
         this.#listener = listener;
         host.log.debug("holds the front address", { ...at });
-        held(listener.fd);
+        held?.(listener.fd);
         this.#release();
       },
       () =>
-        host.clock.after(retryMs, () => {
+        host.clock.after(this.#options.retryMs ?? retryMs, () => {
           this.#isBinding = false;
           this.#bind();
         }),
@@ -88,7 +90,7 @@ export class Front {
   /** No other master accepts at a socket that this one bound: it must be closed, so that one of them can bind the address. */
   #release(): void {
     if (!this.#isAside || this.#listener === undefined) return;
-    this.#options.held(undefined);
+    this.#options.held?.(undefined);
     void this.#listener.close();
     this.#listener = undefined;
   }

@@ -96,9 +96,9 @@ describe("cluster configuration", () => {
       says: "c.yaml:1:13: apiVersion: trimast.dev/v2: this version reads trimast.dev/v1alpha1",
     },
     {
-      name: "two masters",
-      text: `${HEAD}spec:\n${ONE}    - name: m2\n      client: 127.0.0.1:1\n      peer: 127.0.0.1:2\n`,
-      says: "2 masters: a quorum has 1, 3 or 5",
+      name: "six masters",
+      text: `${HEAD}spec:\n${ONE}${"    - { name: m2, client: a:1, peer: a:2 }\n".repeat(5)}`,
+      says: "6 masters: a cluster has 1, 3 or 5, and 2 or 4 while it grows",
     },
     {
       name: "an address without a port",
