@@ -26,23 +26,22 @@ export class Copy {
     this.user = user;
   }
 
-  /** It runs, and has made no request yet. */
-  get isStarting(): boolean {
-    if (this.isRestarting) return true;
-    if (!this.#hasAsked && (this.#events.some(({ kind }) => kind !== "watch ended" && kind !== "sent") || this.#waitsForKind)) {
-      this.#hasAsked = true;
-      this.#stage.beginPauses();
-    }
-    return !this.#hasAsked && this.process?.hasEnded === false;
-  }
-  /** It has reached the API some time ago, but no resource: it may wait for a CRD that a step brings. */
-  get #waitsForKind(): boolean {
+  /** Notices the program's first request. */
+  poll(): void {
+    if (this.isRestarting || this.#hasAsked) return;
     const { requests, nowMs, base } = this.#stage;
     if (requests > this.#requestsBefore) this.#heardMs ??= nowMs;
-    return this.#heardMs !== undefined && nowMs - this.#heardMs > RETURN_FACTOR * base.scenario.quietMs;
+    // It has reached the API some time ago, but no resource: it may wait for a CRD that a step brings.
+    const waitsForKind = this.#heardMs !== undefined && nowMs - this.#heardMs > RETURN_FACTOR * base.scenario.quietMs;
+    this.#hasAsked = waitsForKind || this.#events.some(({ kind }) => kind !== "watch ended" && kind !== "sent");
+    if (this.#hasAsked) this.#stage.beginPauses();
+  }
+  /** It runs, and had made no request at the last poll. */
+  get isStarting(): boolean {
+    return this.isRestarting || (!this.#hasAsked && this.process?.hasEnded === false);
   }
   get hasAsked(): boolean {
-    return !this.isStarting && this.#hasAsked;
+    return !this.isRestarting && this.#hasAsked;
   }
   get isLate(): boolean {
     return !this.isRestarting && this.isStarting && performance.now() - this.#startedMs > START_MS_MAX;
@@ -52,8 +51,11 @@ export class Copy {
   }
 
   async start(): Promise<void> {
-    [this.#firstEvent, this.#startedMs, this.#hasAsked] = [this.#stage.events.length, performance.now(), false];
-    [this.#requestsBefore, this.#heardMs] = [this.#stage.requests, undefined];
+    this.#firstEvent = this.#stage.events.length;
+    this.#startedMs = performance.now();
+    this.#hasAsked = false;
+    this.#requestsBefore = this.#stage.requests;
+    this.#heardMs = undefined;
     this.process = await this.#stage.startCopy(this.user);
   }
   /** `between` runs while it is dead. */

@@ -40,7 +40,7 @@ export class Director {
   }
   /** A fault is under way that will end by itself. */
   get isBusy(): boolean {
-    return this.#work.size > 0 || this.#waitsForTakeover || this.#hasRunningTimer;
+    return this.#work.size > 0 || this.#takeoverMs !== undefined || this.#hasRunningTimer;
   }
   get hasTimedFault(): boolean {
     return this.#delay !== undefined || this.#hasRunningTimer;
@@ -162,19 +162,20 @@ export class Director {
     this.second = new Copy(this.#stage, SECOND_COPY);
     await this.second.start();
   }
-  get #waitsForTakeover(): boolean {
-    if (this.#takeoverMs === undefined) return false;
+  /** Notices that the second copy has taken over, or never will. */
+  poll(): void {
+    this.second?.poll();
+    if (this.#takeoverMs === undefined) return;
     const leads = this.#stage.events.some(
       (event) => event.user === SECOND_COPY && event.kind === "write" && event.resource === LEASES && event.holder,
     );
     const ended = this.second?.process?.hasEnded ? this.second.process.endText : undefined;
-    if (!leads && ended === undefined && performance.now() < this.#takeoverMs) return true;
+    if (!leads && ended === undefined && performance.now() < this.#takeoverMs) return;
     if (leads) this.#stage.disturb("the second copy leads");
     else
       this.spoiled ??=
         ended === undefined ? "the second copy did not take the Lease" : `the second copy ${ended}: can two run side by side?`;
     this.#takeoverMs = undefined;
-    return false;
   }
 
   async #endLease(nth: number): Promise<void> {

@@ -8,15 +8,15 @@ export const START_MS_MAX = 60_000;
 export const STEP_LIMIT_MS = 60_000;
 /** Held events are released after so many times the usual rest, if a step that has reached the cluster does not end. */
 export const STEP_WAITS_FACTOR = 2;
-export const LOOK_MS = 20;
-/** Of the time between two looks, no more counts: if this process was busy for longer, requests may wait in its sockets. */
-export const LOOK_COUNTS_MS_MAX = 30;
-/** Of a time in which this process does not run, no more passes for the cluster. Far below the election timeout. */
-export const STALL_COUNTS_MS_MAX = 50;
+export const POLL_MS = 20;
+/** Cap on the time credited per poll, so that a stall of this process is not taken for idleness. */
+export const POLL_ELAPSED_MS_MAX = 30;
+/** Cap on the cluster's time that passes during a stall of this process. Far below the election timeout. */
+export const STALL_ELAPSED_MS_MAX = 50;
 /** While the program or the cluster runs or waits for a CPU, time counts so much. Not 0: a program that spins must come to its verdict too. */
 export const BUSY_TIME_FACTOR = 0.2;
 /** That check reads two files for each thread. */
-export const LOOKS_PER_BUSY_CHECK = 3;
+export const POLLS_PER_BUSY_CHECK = 3;
 /** Where the runs without faults show no pause at all, the program still gets this long to do more. */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, rest takes this much longer than usual: many clients retry after exactly one second. */

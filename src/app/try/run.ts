@@ -193,7 +193,9 @@ export class Run {
       const hasRested = restedMs > sinceMs + patienceMs / 2;
       if (isOver && this.#restMs > quietMs) {
         // It writes now and then for ever, such as a heartbeat. Those pauses are none in its work.
-        [this.#restMs, sinceMs, this.isPeriodic] = [quietMs, nowMs, true];
+        this.#restMs = quietMs;
+        sinceMs = nowMs;
+        this.isPeriodic = true;
         return false;
       }
       // A heartbeat may come at this very moment: that is no alarm if the program has rested lately and the state is right.
@@ -253,6 +255,8 @@ export class Run {
 
   async #waitUntil(isDone: () => boolean | Promise<boolean>): Promise<void> {
     for (; ; await this.#stage.look()) {
+      this.#copy.poll();
+      this.#director.poll();
       const { finding } = this.#stage;
       if (finding !== undefined) this.#end(finding);
       await this.#lookAfterProgram();

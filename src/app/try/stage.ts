@@ -15,7 +15,7 @@ import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown
 import { filled } from "../../lib/base/index.js";
 import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
 import { History } from "./history.js";
-import { BUSY_TIME_FACTOR, EVENTS_MAX, LOOK_COUNTS_MS_MAX, LOOK_MS, LOOKS_PER_BUSY_CHECK } from "./limits.js";
+import { BUSY_TIME_FACTOR, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
 import { GroupProcess, RunLog } from "./process.js";
 import { SteadyClock } from "./steady-clock.js";
 import type { Scenario, Surroundings } from "./types.js";
@@ -28,7 +28,7 @@ export const subjectOf = (user: string): Subject => ({ side: "api", user, verb: 
 
 /** How much of a look is the run's time. `busyMs`: the program needed a CPU, or this process did, which may have been serving it. */
 function countedMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
-  return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, LOOK_COUNTS_MS_MAX / (idleMs + busyMs));
+  return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
 }
 
 /** What all runs have in common. */
@@ -68,7 +68,7 @@ export class Stage {
   readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
   readonly #stops: { stop(): void }[];
   #checked = 0;
-  #looks = 0;
+  #polls = 0;
   #isBusy = false;
   #finding: Finding | undefined;
 
@@ -114,11 +114,11 @@ export class Stage {
   /** Waits a moment. Rejects if the command was interrupted. */
   async look(): Promise<void> {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
     this.base.signal.throwIfAborted();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // An answer or an event wakes the program, so an older check no longer holds.
-    const isDue = this.#looks++ % LOOKS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
+    const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
     if (isDue) this.#isBusy = this.#processes.some((one) => one.isRunnable);
     this.nowMs += countedMs(this.#isBusy ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
@@ -131,7 +131,8 @@ export class Stage {
   }
   /** The time until now was no pause of the program: it was starting, or a step's command was running. */
   beginPauses(): void {
-    [this.activeMs, this.longestPauseMs] = [this.nowMs, 0];
+    this.activeMs = this.nowMs;
+    this.longestPauseMs = 0;
   }
   disturb(what: string): void {
     this.log.add("fault", what);

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
-import { LOOK_MS, STALL_COUNTS_MS_MAX } from "./limits.js";
+import { POLL_MS, STALL_ELAPSED_MS_MAX } from "./limits.js";
 
 /**
  * A clock that leaves out the time in which this process does not run. All masters of a stage share the process, so they would take a stall
@@ -18,7 +18,7 @@ export class SteadyClock implements Clock {
   }
   monotonicMs(): number {
     const nowMs = this.#clock.monotonicMs();
-    this.#lostMs += Math.max(0, nowMs - this.#readMs - STALL_COUNTS_MS_MAX);
+    this.#lostMs += Math.max(0, nowMs - this.#readMs - STALL_ELAPSED_MS_MAX);
     this.#readMs = nowMs;
     return nowMs - this.#lostMs;
   }
@@ -45,6 +45,6 @@ export class SteadyClock implements Clock {
   /** Regular readings tell an idle process from a stalled one. */
   #beat(): void {
     this.monotonicMs();
-    this.#pulse = this.#clock.after(LOOK_MS, () => this.#beat());
+    this.#pulse = this.#clock.after(POLL_MS, () => this.#beat());
   }
 }

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { temporaryPki } from "../../../src/app/cluster/index.js";
-import { LOOK_MS, STEP_LIMIT_MS } from "../../../src/app/try/limits.js";
+import { POLL_MS, STEP_LIMIT_MS } from "../../../src/app/try/limits.js";
 import { prepare } from "../../../src/app/try/prepare.js";
 import type { GroupProcess } from "../../../src/app/try/process.js";
 import { Run } from "../../../src/app/try/run.js";
@@ -57,7 +57,7 @@ function follow({ start = read, step = ({ endStep }) => endStep() }: Script): vo
   const due = new Set<{ readonly stage: Stage; readonly atMs: number; readonly act: () => void }>();
   vi.spyOn(Stage.prototype, "look").mockImplementation(async function (this: Stage) {
     await turn();
-    this.nowMs += LOOK_MS;
+    this.nowMs += POLL_MS;
     for (const one of due) if (one.stage === this && one.atMs <= this.nowMs && due.delete(one)) one.act();
   });
   vi.spyOn(Stage.prototype, "startCopy").mockImplementation(async function (this: Stage, user) {
@@ -246,12 +246,12 @@ test("time in which the cluster is too busy to serve the program hardly counts",
     vi.restoreAllMocks();
     for (let looks = 0; looks < LOOKS; looks++) {
       const look = stage.look();
-      stall(2 * LOOK_MS);
+      stall(2 * POLL_MS);
       await look;
     }
     return stage.nowMs;
   });
-  expect(countedMs).toBeLessThan(LOOKS * LOOK_MS);
+  expect(countedMs).toBeLessThan(LOOKS * POLL_MS);
 });
 
 test("a stall of this process is no time for the cluster, whose masters would elect another leader", async () => {

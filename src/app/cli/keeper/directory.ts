@@ -7,7 +7,7 @@ import type { Out } from "../out.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
 const PREFIX = "trimast-run-";
-/** Names the keeper's process: the proof that a directory is a keeper's, and whether it is still in use. */
+/** Names the cleanup process's process: the proof that a directory is a cleanup process's, and whether it is still in use. */
 const OWNER_FILE = "keeper";
 /** Processes that are being killed may still write there. */
 const REMOVE_RETRIES = 5;
@@ -25,7 +25,7 @@ export async function removeDirectory(directory: string, out: Out): Promise<void
   rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES });
 }
 
-/** Directories of this user's keepers that were killed together with their command. */
+/** Directories of this user's cleanup processes that were killed together with their command. */
 export function abandonedDirectories(): readonly string[] {
   const isAbandoned = (directory: string): boolean => {
     try {
@@ -33,7 +33,7 @@ export function abandonedDirectories(): readonly string[] {
       // Nothing is opened in another user's directory: a FIFO there would block for ever.
       if (!stats.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
       const file = lstatSync(join(directory, OWNER_FILE));
-      // A container that shares this folder has other pids: a live keeper of its own keeps renewing the time.
+      // A container that shares this folder has other pids: a live cleanup process of its own keeps renewing the time.
       if (!file.isFile() || Date.now() - file.mtimeMs <= IDLE_MS) return false;
       const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
       return owner !== undefined && stateOf(owner) === "gone";

@@ -5,10 +5,10 @@ import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";
 import type { UpFlags } from "../up-plan.js";
-import { CLUSTER_FOLDER, type Guarded, type KeeperNews, type KeeperOrder } from "./messages.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
 /** A process beside this one that outlives it just long enough to clean up, also after SIGKILL. */
-export class Keeper {
+export class CleanupProcess {
   readonly #child: Child;
   readonly #out: Out;
   readonly #guarded = new Set<Guarded>();
@@ -16,15 +16,15 @@ export class Keeper {
 
   private constructor(out: Out) {
     this.#out = out;
-    // In a group of its own: what ends this process with its group must not end the keeper.
+    // In a group of its own: what ends this process with its group must not end the cleanup process.
     const options = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
     this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...options, stdio: [...options.stdio] });
-    this.#child.on("message", (news: KeeperNews) => news.kind === "warning" && out.complain(news.text));
+    this.#child.on("message", (event: CleanupEvent) => event.kind === "warning" && out.complain(event.text));
   }
-  static async start(out: Out): Promise<Keeper> {
-    const keeper = new Keeper(out);
-    keeper.#directory = (await keeper.#next("directory")).path;
-    return keeper;
+  static async start(out: Out): Promise<CleanupProcess> {
+    const cleanup = new CleanupProcess(out);
+    cleanup.#directory = (await cleanup.#next("directory")).path;
+    return cleanup;
   }
 
   /** Temporary, and only this user's. */
@@ -55,14 +55,15 @@ export class Keeper {
     this.#out.complain(warn(this.#out.errorStyle, `${this.#directory} could not be removed; a later run tries again`));
   }
 
-  #order(order: KeeperOrder): void {
+  #order(order: CleanupRequest): void {
     if (this.#child.connected) this.#child.send(order, () => {});
   }
-  #next<Kind extends KeeperNews["kind"]>(kind: Kind): Promise<Extract<KeeperNews, { readonly kind: Kind }>> {
+  #next<Kind extends CleanupEvent["kind"]>(kind: Kind): Promise<Extract<CleanupEvent, { readonly kind: Kind }>> {
     return new Promise((resolve, reject) => {
-      this.#child.on("message", (news: KeeperNews) => {
-        if (news.kind === kind) resolve(news as Extract<KeeperNews, { readonly kind: Kind }>);
-        if (news.kind === "failed") reject(new CliError(news.code, news.message, { fix: news.fix.replace("trimast up", "trimast run") }));
+      this.#child.on("message", (event: CleanupEvent) => {
+        if (event.kind === kind) resolve(event as Extract<CleanupEvent, { readonly kind: Kind }>);
+        if (event.kind === "failed")
+          reject(new CliError(event.code, event.message, { fix: event.fix.replace("trimast up", "trimast run") }));
       });
       const fix = "check that the temporary directory (TMPDIR) exists, can be written to, and has room";
       void waitForEnd(this.#child).then(() =>

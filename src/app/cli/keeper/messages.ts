@@ -7,14 +7,14 @@ export interface Guarded extends ProcessRef {
   readonly isGroup: boolean;
 }
 
-export type KeeperOrder =
+export type CleanupRequest =
   | { readonly kind: "up"; readonly flags: UpFlags }
   /** Replaces the list before it. */
   | { readonly kind: "guard"; readonly processes: readonly Guarded[] }
   /** The parent ends by itself: what its command left running on purpose stays. */
   | { readonly kind: "done" };
 
-export type KeeperNews =
+export type CleanupEvent =
   | { readonly kind: "directory"; readonly path: string }
   | { readonly kind: "ready" }
   | { readonly kind: "warning"; readonly text: string }

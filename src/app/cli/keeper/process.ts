@@ -1,4 +1,4 @@
-// The body of a keeper: it owns a temporary directory, perhaps with a cluster in it, and removes both when its parent ends in any way.
+// The cleanup process owns a temporary directory, perhaps with a cluster in it, and removes both when its parent ends in any way.
 import { join, sep } from "node:path";
 import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../../lib/host/process/index.js";
 import { fixText, toCliError } from "../errors.js";
@@ -6,9 +6,9 @@ import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
 import type { UpFlags } from "../up-plan.js";
 import { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "./directory.js";
-import { CLUSTER_FOLDER, type Guarded, type KeeperNews, type KeeperOrder } from "./messages.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
-const tell = (news: KeeperNews): void => void (process.connected && process.send?.(news, undefined, undefined, () => {}));
+const tell = (event: CleanupEvent): void => void (process.connected && process.send?.(event, undefined, undefined, () => {}));
 const silent = (): void => {};
 const out: Out = {
   style: PLAIN,
@@ -60,7 +60,7 @@ const exitAfterEnd = (): void => {
   );
 };
 
-process.on("message", (order: KeeperOrder) => {
+process.on("message", (order: CleanupRequest) => {
   if (order.kind === "guard") guarded = order.processes;
   else if (order.kind === "done") isParentDone = true;
   else cluster = runCluster(order.flags);

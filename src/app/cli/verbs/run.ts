@@ -3,7 +3,7 @@ import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from 
 import { type ClusterSpec, clientEnvironment, kubeconfigPath } from "../../cluster/index.js";
 import { CliError, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
-import { Keeper } from "../keeper/keeper.js";
+import { CleanupProcess } from "../keeper/keeper.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up-plan.js";
@@ -24,20 +24,20 @@ const SIGNAL_BASE = 128;
 export async function run([program = "", ...args]: readonly string[], { recording, ...flags }: RunFlags, out: Out): Promise<ExitCode> {
   checkFlags(flags);
   if (typeof recording === "string") refuseExisting(recording);
-  const keeper = await Keeper.start(out);
+  const cleanup = await CleanupProcess.start(out);
   try {
-    const dataDir = await keeper.up(flags);
+    const dataDir = await cleanup.up(flags);
     const { spec } = clusterIn(dataDir);
     out.complain(ok(out.errorStyle, readyText(spec)));
-    const env = environmentOf(spec, dataDir, keeper.directory);
+    const env = environmentOf(spec, dataDir, cleanup.directory);
     const child = await startProgram(program, args, { stdio: "inherit", env }).catch(notStarted);
-    keeper.guard(child, false);
+    cleanup.guard(child, false);
     const { code, wasInterrupted } = await follow(child);
     if (code !== 0 && !wasInterrupted && recording !== false)
       await keepRecording({ dataDir, file: recording ?? recordingName(new Date()), code }, out);
     return code as ExitCode;
   } finally {
-    await keeper.end();
+    await cleanup.end();
   }
 }
 

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { plansFor } from "../../../faults/search/index.js";
 import { NoVerdict, type PlanResult, playPlans, prepare, REFERENCE_RUNS } from "../../try/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
-import { Keeper } from "../keeper/keeper.js";
+import { CleanupProcess } from "../keeper/keeper.js";
 import { TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "../try-flags.js";
@@ -33,9 +33,9 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   const interrupted = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, () => interrupted.abort());
   const screen = new Screen(out, flags.output === "json");
-  const keeper = await Keeper.start(out);
+  const cleanup = await CleanupProcess.start(out);
   try {
-    const report = await search({ command, request, flags, keeper, screen, signal: interrupted.signal });
+    const report = await search({ command, request, flags, cleanup, screen, signal: interrupted.signal });
     saveJunit(junitText(report));
     screen.print(summaryText(out.style, report));
     const json = reportJson(report);
@@ -50,7 +50,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
     throw new CliError(CODES[error.about], error.message, { fix: error.fix });
   } finally {
     screen.progress("");
-    await keeper.end();
+    await cleanup.end();
   }
 }
 
@@ -58,19 +58,19 @@ interface Search {
   readonly command: readonly string[];
   readonly request: TryRequest;
   readonly flags: TryFlags;
-  readonly keeper: Keeper;
+  readonly cleanup: CleanupProcess;
   readonly screen: Screen;
   readonly signal: AbortSignal;
 }
 
-async function search({ command, request, flags, keeper, screen, signal }: Search): Promise<TryReport> {
+async function search({ command, request, flags, cleanup, screen, signal }: Search): Promise<TryReport> {
   const { scenario, choose, jobs, limitMs, filesOf } = request;
   const beganMs = performance.now();
   const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
   played(0);
   const prepared = await prepare(
     scenario,
-    { command, temporary: keeper.directory, guard: (child) => keeper.guard(child, true), signal },
+    { command, temporary: cleanup.directory, guard: (child) => cleanup.guard(child, true), signal },
     played,
   );
   const { reference } = prepared;
