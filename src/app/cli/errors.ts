@@ -1,10 +1,13 @@
 import { errnoName, writeFailureOf } from "../../lib/host/folders/index.js";
+import { EtcdError } from "../../store/etcd/api/index.js";
 import {
   advise,
+  BackupUnreadable,
   ClusterFileBroken,
   ClusterFileTooNew,
   type ClusterKind,
   ConfigError,
+  DirectoryNotEmpty,
   FrontRefused,
   KeyDamaged,
   MachineFileBroken,
@@ -430,9 +433,11 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
       cause: error,
     });
   if (error instanceof ClusterFileBroken) return new CliError("TE0302", error.message, { cause: error });
+  if (error instanceof BackupUnreadable) return new CliError("TE0601", error.message, { cause: error });
+  if (error instanceof DirectoryNotEmpty) return new CliError("TE0602", error.message, { cause: error });
   if (error instanceof FrontRefused) return new CliError("TE0130", error.message, { fix: error.fix, cause: error });
   if (error instanceof KeyDamaged) return new CliError("TE0112", error.message, { fix: error.fix, cause: error });
-  if (error instanceof Error && error.name === "EtcdError") return new CliError("TE0502", error.message, { cause: error });
+  if (error instanceof EtcdError) return new CliError("TE0502", error.message, { cause: error });
   const failure = writeFailureOf(error);
   if (failure !== undefined) {
     const { message: told, path } = error as NodeJS.ErrnoException;

@@ -1,5 +1,4 @@
 import { Restoration } from "../cluster/index.js";
-import { CliError } from "./errors.js";
 import { quoted } from "./hints.js";
 import { discardVolumes } from "./staged-volumes.js";
 
@@ -9,7 +8,7 @@ export async function restoreInto<T>(
   members: readonly string[],
   write: (restoration: Restoration) => Promise<T>,
 ): Promise<T> {
-  const restoration = beginIn(dataDir, members);
+  const restoration = Restoration.begin(dataDir, { command: typedCommand(), members });
   try {
     await discardOwnVolumes(dataDir, restoration);
     const result = await write(restoration);
@@ -19,15 +18,6 @@ export async function restoreInto<T>(
     // If this fails, the mark keeps their names for the next attempt.
     await discardOwnVolumes(dataDir, restoration).catch(() => {});
     restoration.abandon();
-    throw error;
-  }
-}
-
-function beginIn(dataDir: string, members: readonly string[]): Restoration {
-  try {
-    return Restoration.begin(dataDir, { command: typedCommand(), members });
-  } catch (error) {
-    if (error instanceof Error && error.name === "DirectoryNotEmpty") throw new CliError("TE0602", error.message, { cause: error });
     throw error;
   }
 }

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { ProgramError } from "../../lib/host/programs/index.js";
 import {
   CLUSTER_LIMITS,
   checksumOf,
@@ -88,8 +89,8 @@ export async function restoreVolumes(
   return (style) => [ok(style, `restored ${listVolumes(localVolumes(dataDir))}`)];
 }
 
-function failed(error: unknown): never {
-  if (error instanceof Error && ["VolumesUnreadable", "ProgramError"].includes(error.name))
-    throw new CliError("TE0605", error.message, { cause: error });
+async function failed(error: unknown): Promise<never> {
+  const { VolumesUnreadable } = await import("../../node/containers/index.js");
+  if (error instanceof VolumesUnreadable || error instanceof ProgramError) throw new CliError("TE0605", error.message, { cause: error });
   throw error;
 }

@@ -34,6 +34,11 @@ export const clusterBackupPath = (snapshot: string): string => `${snapshot}.clus
 /** Where `snapshot save FILE --volumes` puts the volumes. */
 export const volumesBackupPath = (snapshot: string): string => `${snapshot}.volumes`;
 
+/** The file is no backup, or not what was written. */
+export class BackupUnreadable extends Error {
+  override readonly name = "BackupUnreadable";
+}
+
 export class ClusterBackupUnreadable extends Error {
   override readonly name = "ClusterBackupUnreadable";
 }

@@ -3,6 +3,7 @@ export { type ProcessRef, refOf, rssBytesOf } from "../../lib/host/process/index
 export { advise, CLUSTER_KINDS, type ClusterKind, type Problem } from "./advice.js";
 export { clientEnvironment } from "./client-environment.js";
 export {
+  BackupUnreadable,
   type ClusterBackup,
   ClusterBackupUnreadable,
   checksumOf,

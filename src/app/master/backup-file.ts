@@ -3,7 +3,8 @@ import { createReadStream } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { utf8 } from "../../lib/base/index.js";
 import { looksLikeDatabase, PAGE_BYTES_MIN } from "../../store/bbolt/index.js";
-import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
+import { BackupUnreadable } from "../cluster/index.js";
+import type { BackupRecord } from "./backup-record.js";
 import { readDatabase } from "./database-file.js";
 import { OLD_BACKUP_MAGIC, readOldBackup } from "./old-backup.js";
 

@@ -1,11 +1,6 @@
 import type { Bytes, Index, Term } from "../../lib/base/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 
-/** The file is no backup, or not what was written. */
-export class BackupUnreadable extends Error {
-  override readonly name = "BackupUnreadable";
-}
-
 export interface BackupCheckpoint {
   readonly index: Index;
   readonly term: Term;

@@ -1,10 +1,11 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import type { PageSource } from "../../store/bbolt/index.js";
-import { EtcdDatabase, type EtcdTail } from "../../store/etcd/database/index.js";
-import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
+import { DatabaseDamaged, type PageSource } from "../../store/bbolt/index.js";
+import { EtcdDatabase, type EtcdTail, NoEtcdDatabase } from "../../store/etcd/database/index.js";
+import { BackupUnreadable } from "../cluster/index.js";
+import type { BackupRecord } from "./backup-record.js";
 
 /** Thrown by the rooms that read it, for files that are damaged or not etcd's. */
-const DAMAGE: ReadonlySet<string> = new Set(["DatabaseDamaged", "NoEtcdDatabase", "RangeError", "SyntaxError"]);
+const DAMAGE = [DatabaseDamaged, NoEtcdDatabase, RangeError, SyntaxError] as const;
 
 /** The records of a database of etcd's. The file is only read. Throws BackupUnreadable. */
 export function* readDatabase(file: string): Generator<BackupRecord> {
@@ -39,7 +40,9 @@ export function readAlarms(file: string): EtcdTail["alarms"] {
 }
 
 const asUnreadable = (file: string, error: unknown): unknown =>
-  error instanceof Error && DAMAGE.has(error.name) ? new BackupUnreadable(`${file}: ${error.message}`, { cause: error }) : error;
+  error instanceof Error && DAMAGE.some((kind) => error instanceof kind)
+    ? new BackupUnreadable(`${file}: ${error.message}`, { cause: error })
+    : error;
 
 export function openPages(file: string): PageSource & { close(): void } {
   const descriptor = openSync(file, "r");

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type EtcdEntry, EtcdLogTail } from "../../store/etcd/database/index.js";
-import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
+import { type EtcdEntry, EtcdLogTail, LogDamaged } from "../../store/etcd/database/index.js";
+import { BackupUnreadable } from "../cluster/index.js";
+import type { BackupRecord } from "./backup-record.js";
 import { readAlarms, readDatabase } from "./database-file.js";
 import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
@@ -62,7 +63,7 @@ function readTail(database: string, directory: string): readonly EtcdEntry[] {
     try {
       tail.add(readFileSync(file), i === needed.length - 1);
     } catch (error) {
-      if (!(error instanceof Error && (error.name === "LogDamaged" || error instanceof RangeError))) throw error;
+      if (!(error instanceof LogDamaged || error instanceof RangeError)) throw error;
       throw new BackupUnreadable(`${file}: ${error.message}`, { cause: error });
     }
   }

@@ -5,16 +5,23 @@ import { createNodeDisk } from "../../lib/host/node/index.js";
 import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
 import type { EtcdTail } from "../../store/etcd/database/index.js";
 import { beginIncarnation, ClusterMembers, restoredSource, SPEAKS } from "../../store/etcd/member/index.js";
-import { beginLoad, encodeNumbers, META_ALARM, META_COMPACT, MVCC_FROM, MVCC_TO, recordRevision } from "../../store/mvcc/index.js";
+import {
+  beginLoad,
+  encodeNumbers,
+  META_ALARM,
+  META_COMPACT,
+  MVCC_FROM,
+  MVCC_TO,
+  recordRevision,
+  StoreContradiction,
+} from "../../store/mvcc/index.js";
 import { createWal } from "../../store/wal/index.js";
-import { type ClusterSpec, Restoration, STAGING_FOLDER } from "../cluster/index.js";
+import { BackupUnreadable, type ClusterSpec, Restoration, STAGING_FOLDER } from "../cluster/index.js";
 import { COST, createPasswords } from "./auth/index.js";
-import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
+import type { BackupRecord } from "./backup-record.js";
 import { writeIdentity } from "./identity-file.js";
 import { clusterIdOf, foundersOf, memberIdOf, restoredClusterId } from "./ids.js";
 import { lockedError } from "./master.js";
-
-export { DirectoryNotEmpty } from "../cluster/index.js";
 
 export interface NewMember {
   /** The new cluster. Every member is written from the same records with the same cluster. */
@@ -73,19 +80,21 @@ export async function whileMarked<T>(
   }
 }
 
+export async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
+  const lock = await (await createNodeDisk(directory)).lock(".");
+  if ("heldBy" in lock) throw lockedError(directory, lock);
+  return work().finally(() => lock.release());
+}
+
 /** Writes into the staging folder what a member finds at a start after a clean stop: a checkpoint that holds the records under new members,
  *  and a log that begins right behind it. */
 export async function stageMember(options: NewMember, source: MemberSource): Promise<Restored> {
-  const lock = await (await createNodeDisk(options.dataDir)).lock(".");
-  if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
   try {
-    return await writeFiles({ ...options, dataDir: join(options.dataDir, STAGING_FOLDER) }, source);
+    return await whileLocked(options.dataDir, () => writeFiles({ ...options, dataDir: join(options.dataDir, STAGING_FOLDER) }, source));
   } catch (error) {
     // Each record reads well, and together they cannot be what a store had.
-    if (!(error instanceof Error && error.name === "StoreContradiction")) throw error;
+    if (!(error instanceof StoreContradiction)) throw error;
     throw new BackupUnreadable(error.message, { cause: error });
-  } finally {
-    await lock.release();
   }
 }
 

@@ -19,9 +19,9 @@ import {
 import { MasterFaults } from "./faults/index.js";
 import { type Ids, readIdentityFile, WAL_DIRECTORY, writeIdentity } from "./identity-file.js";
 import { successorClusterId } from "./ids.js";
-import { lockedError, memberConfig, openMember } from "./master.js";
+import { memberConfig, openMember } from "./master.js";
 import { Metrics } from "./metrics.js";
-import type { Restored } from "./new-member.js";
+import { type Restored, whileLocked } from "./new-member.js";
 import { setAside } from "./rejoin.js";
 import { restoreBackup } from "./restore.js";
 
@@ -32,12 +32,6 @@ export interface StoppedMaster {
   readonly cluster: ClusterSpec;
   readonly master: MasterSpec;
   readonly log: Log;
-}
-
-async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
-  const lock = await (await createNodeDisk(directory)).lock(".");
-  if ("heldBy" in lock) throw lockedError(directory, lock);
-  return work().finally(() => lock.release());
 }
 
 /** From the log; or from identity.json, which a joiner has before its first start. */

@@ -1,15 +1,17 @@
 import { type Bytes, concatBytes, index, latin1, NO_LEASE, term, utf8 } from "../../lib/base/index.js";
 import { encodeNumbers, encodeRecord, META_COMPACT, recordKey } from "../../store/mvcc/index.js";
+import { BackupUnreadable } from "../cluster/index.js";
 import {
   type ChangeRecord,
   type Ending,
   type KeyRecord,
   openRecording,
   type ReadAt,
+  RecordingUnreadable,
   readRecording,
   type Start,
 } from "../recording/index.js";
-import { type BackupRecord, BackupUnreadable } from "./backup-record.js";
+import type { BackupRecord } from "./backup-record.js";
 import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
 
 export interface ReplayOptions extends Omit<NewMember, "bumpRevision"> {
@@ -46,7 +48,7 @@ async function stageRecording({ file, toRevision, ...member }: ReplayOptions): P
     const records = (): Iterable<BackupRecord> => pairsOf(open.read, { base, to: asked, sealed });
     return { ...facts, ...(await stageMember({ ...member, bumpRevision: 0 }, { records, checksum: () => `recording at ${asked}` })) };
   } catch (error) {
-    if (!(error instanceof Error && (error.name === "RecordingUnreadable" || error.name === "BackupUnreadable"))) throw error;
+    if (!(error instanceof RecordingUnreadable || error instanceof BackupUnreadable)) throw error;
     throw new BackupUnreadable(`${file}: ${error.message}`, { cause: error });
   } finally {
     open.close();

@@ -24,7 +24,6 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { unreadable } from "../verbs/restore.js";
 import { bumpOf, inherit } from "./inheritance.js";
 import { finishFounding, launch, printInvitations, SILENT } from "./launch.js";
 import {
@@ -88,7 +87,7 @@ function printOldMasters({ recovery }: MachineFile, out: Out): void {
 }
 
 async function readSource(path: string): Promise<Source> {
-  const { revision } = await readOrigin(path).catch(unreadable);
+  const { revision } = await readOrigin(path);
   try {
     return { path, revision, cluster: readClusterBackup(path) };
   } catch (error) {
@@ -150,14 +149,14 @@ async function replaceCluster(recovery: Recovery, out: Out): Promise<MachineFile
   await stopService(dataDir);
   if (source?.cluster !== undefined) placeKeys(dataDir, source.cluster);
   const backup = await keepOwnData(recovery, own, out);
-  const origin = await readOrigin(backup).catch(unreadable);
+  const origin = await readOrigin(backup);
   const { revision } = origin;
   const inherited = await inherit({ dataDir, own, facts: begun.recovery, source: origin }, out);
   const highest = Math.max(begun.knownRevision, inherited.revision);
   const planned = { ...machine, recovery: inherited.facts, knownRevision: highest + recovery.bump };
   writeMachineFile(dataDir, { ...planned, phase: { kind: "recovering", backup, ...filled({ replaces }) } });
   const stopped = { dataDir, cluster: own.spec, master: own.master, log: SILENT };
-  const done = await recoverMember(stopped, backup, replaces, planned.knownRevision - revision).catch(unreadable);
+  const done = await recoverMember(stopped, backup, replaces, planned.knownRevision - revision);
   rememberSpec(dataDir, { ...own.spec, masters: [own.master] });
   out.print(
     ok(

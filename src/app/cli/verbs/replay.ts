@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
+  BackupUnreadable,
   type ClusterSpec,
   isIgnoredFile,
   readClusterFile,
@@ -63,7 +64,7 @@ function isUnused(dataDir: string): boolean {
 }
 
 function notReplayed(error: unknown): never {
-  if (!(error instanceof Error && error.name === "BackupUnreadable")) throw error;
+  if (!(error instanceof BackupUnreadable)) throw error;
   throw new CliError("TE0604", error.message, { cause: error });
 }
 

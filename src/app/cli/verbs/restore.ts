@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { filled } from "../../../lib/base/index.js";
 import {
+  BackupUnreadable,
   CLUSTER_LIMITS,
   hasOtherKeys,
   isSpread,
@@ -25,12 +26,6 @@ import { restoreInto } from "../restore-target.js";
 import { NO_VOLUMES, type StagedVolumes, stageVolumes } from "../staged-volumes.js";
 import { warnAll } from "../stored-warnings.js";
 import { ok } from "../style.js";
-
-export function unreadable(error: unknown): never {
-  if (error instanceof Error && error.name === "BackupUnreadable") throw new CliError("TE0601", error.message, { cause: error });
-  if (error instanceof Error && error.name === "DirectoryNotEmpty") throw new CliError("TE0602", error.message, { cause: error });
-  throw error;
-}
 
 /** Writes one member's data. `report` follows its name in the output. */
 type Write = (member: Omit<NewMember, "bumpRevision">) => Promise<Restored & { readonly report: string }>;
@@ -71,7 +66,7 @@ export async function importData(etcdDirectory: string, flags: RestoreFlags & { 
   return begin({ ...plan, spec }, flags, write, out);
 }
 function notImported(error: unknown): never {
-  if (!(error instanceof Error && error.name === "BackupUnreadable")) throw error;
+  if (!(error instanceof BackupUnreadable)) throw error;
   const fix = "stop that etcd and try again; or, while it runs, etcdctl snapshot save FILE and trimast snapshot restore FILE";
   throw new CliError("TE0601", error.message, { fix, cause: error });
 }
@@ -93,7 +88,7 @@ async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out
     const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
     const common = { cluster: plan.spec, log, stageOnly: true, ...filled({ replaces: replacedCluster(plan, flags) }) };
     const members = new Map<string, Awaited<ReturnType<Write>>>();
-    for (const name of names) members.set(name, await write({ ...common, name, dataDir: join(dataDir, name) }).catch(unreadable));
+    for (const name of names) members.set(name, await write({ ...common, name, dataDir: join(dataDir, name) }));
     restoration.publish();
     await volumes.publish(restoration);
     if (plan.source) placeKeys(dataDir, plan.source.backup);

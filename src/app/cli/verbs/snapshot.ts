@@ -8,7 +8,6 @@ import { dataDirOf } from "../resolve.js";
 import { ok, table } from "../style.js";
 import { saveVolumes } from "../volume-backup.js";
 import { endpointsOf, type KvFlags, withStore } from "./kv.js";
-import { unreadable } from "./restore.js";
 
 export interface SaveFlags extends KvFlags {
   readonly volumes?: boolean;
@@ -53,7 +52,7 @@ function dataDirOfCluster(flags: KvFlags): string | undefined {
 
 export async function fileStatus(file: string, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { describeBackup } = await import("../../master/index.js");
-  const facts = await describeBackup(file).catch(unreadable);
+  const facts = await describeBackup(file);
   if (flags.output === "json") out.print(JSON.stringify(facts, undefined, 2));
   else {
     const { revision, records, index, term, bytes, sha256, members } = facts;
