@@ -85,6 +85,26 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByText("3 of 3 masters, can lose 1").waitFor();
   });
 
+  test("the card forgets an act that was undone elsewhere", async () => {
+    await page.getByRole("button", { name: /^m2 / }).click();
+    await page.getByRole("button", { name: "Pause" }).click();
+    const report = page.getByRole("region", { name: "What can be done to m2" }).getByRole("status").filter({ hasText: "m2 paused" });
+    await report.waitFor();
+    await page.getByRole("button", { name: "m2 paused" }).waitFor();
+    await api.trimast("resume", "m2");
+    await report.waitFor({ state: "detached" });
+    await page.getByText("3 of 3 masters, can lose 1").waitFor();
+  });
+
+  test("Why claims nothing about pods while it loads them", async () => {
+    const why = await browser.newPage();
+    await why.route(/status\.phase=Pending/, () => {});
+    await why.goto(dashboardLink(api.directory) as string);
+    await why.getByRole("link", { name: "Why", exact: true }).click();
+    expect(await why.getByRole("region", { name: "Where a pod may run" }).textContent()).toContain("Loading");
+    await why.close();
+  });
+
   test.each([
     { button: "Cut ↔", broken: /^m\d and m\d are cut off from each other/, cuts: 1 },
     { button: "Cut →", broken: /^what m\d sends to m\d is lost/, cuts: 1 },
@@ -100,7 +120,11 @@ describe.skipIf(lacks(missingUnless(hasBrowser, "chromium")))("the quorum in a b
     await page.getByRole("button", { name: button }).first().click();
     await faults.getByText(broken).waitFor();
     expect(await page.locator("svg line.cut").count()).toBe(cuts);
-    if (isSick) await page.getByRole("button", { name: / sick$/ }).waitFor();
+    if (isSick) {
+      await page.getByRole("button", { name: / sick$/ }).waitFor();
+      // A dashed ring means that the process does not run.
+      expect(await page.evaluate('getComputedStyle(document.querySelector(".ring .sick circle")).strokeDasharray')).toBe("none");
+    }
     await page.getByRole("button", { name: "Heal" }).click();
     await faults.waitFor({ state: "detached" });
     await page.getByText("3 of 3 masters, can lose 1").waitFor();

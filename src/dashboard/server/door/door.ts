@@ -55,7 +55,10 @@ export class Door {
     const link = this.#seal.openLink(text, this.#parts.nowMs());
     if (link === undefined) return { why: "this link is over, or of another cluster. A new one: trimast dashboard" };
     const isFirst = await this.#parts.useOnce(link.mark, link.untilMs).catch(() => undefined);
-    if (isFirst === undefined) return { why: "a link works once, and without a quorum nobody can tell: trimast start --all, then again" };
+    if (isFirst === undefined)
+      return {
+        why: "a link works once, and without a quorum nobody can tell: start the masters that are down (see trimast status), then again",
+      };
     return isFirst ? OWNER : { why: "this link was used already. A new one: trimast dashboard" };
   }
 

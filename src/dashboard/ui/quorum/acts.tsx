@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { Act, MemberFrame, QuorumFrame } from "../../server/feed/index.js";
 import { Icon } from "../parts/icon.jsx";
 import { order } from "../parts/orders.js";
@@ -44,6 +44,18 @@ const offersWhileRunning = (peers: readonly string[]): Offers => ({
 const STOP_WRITES: readonly Act[] = ["kill", "pause", "cut", "cutLink", "cutOneWay", "hangDisk"];
 const LOOKS: Readonly<Partial<Record<Act, string>>> = { kill: "danger", start: "main", resume: "main" };
 
+interface Report {
+  readonly text: string;
+  readonly tone: string;
+  /** The act that has succeeded. */
+  readonly act?: Act;
+}
+const NO_REPORT: Report = { text: "", tone: "" };
+const STATE_AFTER: Readonly<Partial<Record<Act, MemberFrame["state"]>>> = { kill: "down", pause: "paused", restart: "down" };
+/** A master is briefly unreachable on its way to any state. */
+const isOutdated = ({ act }: Report, state: MemberFrame["state"]): boolean =>
+  act !== undefined && state !== "unreachable" && state !== (STATE_AFTER[act] ?? "running");
+
 interface ActsProps {
   readonly frame: QuorumFrame;
   readonly member: MemberFrame;
@@ -57,7 +69,9 @@ export function Acts({ frame, member, keep }: ActsProps) {
   const stopped = STOPPED[state];
   const peers = frame.members.filter((m) => m.name !== name && m.state !== "removed").map((m) => m.name);
   const [asked, setAsked] = useState<string>();
-  const [said, setSaid] = useState({ text: "", tone: "" });
+  const [said, setSaid] = useState(NO_REPORT);
+  // The master may be started or killed from elsewhere.
+  useEffect(() => setSaid((last) => (isOutdated(last, state) ? NO_REPORT : last)), [state]);
   const act = async (offer: Offer): Promise<void> => {
     keep();
     if (frame.canLose === 0 && frame.leader !== null && STOP_WRITES.includes(offer.act) && asked !== offer.text) {
@@ -71,7 +85,7 @@ export function Acts({ frame, member, keep }: ActsProps) {
     try {
       await order(`masters/${name}`, offer.act, offer.peer);
       if (offer.act === "kill") markKill(name, atMs);
-      setSaid({ text: `${name} ${offer.done}`, tone: "" });
+      setSaid({ text: `${name} ${offer.done}`, tone: "", act: offer.act });
     } catch (error) {
       setSaid({ text: (error as Error).message, tone: "bad" });
     }

@@ -1,6 +1,7 @@
 import { useRef } from "preact/hooks";
 import { count } from "../parts/text.js";
 import { useWidth } from "../parts/windowed.js";
+import { LABEL_PX, type LabelPlace, placeLabels } from "./labels.js";
 import { type Beat, beats, SHOWN_MS } from "./pulse.js";
 import { type Mark, marks } from "./story.js";
 
@@ -12,8 +13,6 @@ const DECADES = ["1 ms", "10 ms", "100 ms", "1 s", "10 s"] as const;
 /** A young page shows a shorter time, so that its first writes do not crowd in a corner. */
 const SPANS_MS = [15_000, 30_000, SHOWN_MS] as const;
 const TICKS = [0, 1, 2, 3] as const;
-const LABEL_ROWS = 3;
-const LABEL_PX = { high: 15, wide: 90 } as const;
 
 const yOf = (ms: number): number => FLOOR - (FLOOR - MARGIN.top) * Math.min(1, Math.log10(Math.max(1, ms)) / (DECADES.length - 1));
 
@@ -28,6 +27,7 @@ export function Latency() {
   const xOf = (atMs: number): number => Math.max(MARGIN.left, right - ((right - MARGIN.left) * (nowMs - atMs)) / spanMs);
   const points = shown.flatMap(({ atMs, ms }) => (ms === undefined ? [] : [`${xOf(atMs).toFixed(1)} ${yOf(ms).toFixed(1)}`]));
   const happened = marks.value.filter(({ atMs }) => atMs > nowMs - spanMs);
+  const places = placeLabels(happened.map(({ atMs, text }) => ({ x: xOf(atMs), text })));
   return (
     <section aria-label="Writes as this page feels them">
       <header>
@@ -56,8 +56,8 @@ export function Latency() {
           )}
           <path class="trace" d={points.map((point, i) => `${i === 0 ? "M" : "L"}${point}`).join("")} />
           <path class="dots" d={points.map((point) => `M${point}h0`).join("")} />
-          {happened.map((mark) => (
-            <Marked key={`${mark.atMs} ${mark.text}`} mark={mark} x={xOf(mark.atMs)} />
+          {happened.map((mark, i) => (
+            <Marked key={`${mark.atMs} ${mark.text}`} mark={mark} x={xOf(mark.atMs)} place={places[i]} />
           ))}
         </svg>
       </div>
@@ -65,15 +65,21 @@ export function Latency() {
   );
 }
 
-function Marked({ mark: { text, tone, serial }, x }: { readonly mark: Mark; readonly x: number }) {
-  const y = (serial % LABEL_ROWS) * LABEL_PX.high;
-  const isLeft = x > LABEL_PX.wide;
+/** The line begins below all labels, so that it crosses none; a tick beside the label shows which one it is. */
+function Marked({ mark: { text, tone }, x, place }: { readonly mark: Mark; readonly x: number; readonly place: LabelPlace | undefined }) {
+  const isLeft = place !== undefined && place.from < x;
   return (
     <g class={`marked ${tone}`} transform={`translate(${x} 0)`}>
-      <path d={`M0 ${y + 2}V${FLOOR}`} />
-      <text x={isLeft ? -5 : 5} y={y + 12} text-anchor={isLeft ? "end" : "start"}>
-        {text}
-      </text>
+      <title>{text}</title>
+      <path d={`M0 ${MARGIN.top}V${FLOOR}`} />
+      {place && (
+        <g transform={`translate(0 ${place.row * LABEL_PX.high})`}>
+          <path d={`M0 0v${LABEL_PX.high}`} />
+          <text x={isLeft ? -LABEL_PX.gap : LABEL_PX.gap} y="12" text-anchor={isLeft ? "end" : "start"}>
+            {text}
+          </text>
+        </g>
+      )}
     </g>
   );
 }

@@ -35,9 +35,7 @@ export function tell(before: QuorumFrame, now: QuorumFrame): void {
 }
 
 /** A happening in the chart. Its time is the browser's, like that of the writes: a master's clock may have been moved. */
-export interface Mark extends Omit<Happening, "label"> {
-  readonly serial: number;
-}
+export type Mark = Omit<Happening, "label">;
 export const marks = signal<readonly Mark[]>([]);
 /** A kill and the frame that shows its master down are one mark if they are so close. */
 const SAME_MS = 5_000;
@@ -48,9 +46,6 @@ function addMark(text: string, tone: Mark["tone"], atMs: number): void {
   const isRecent = last !== undefined && Math.abs(atMs - last.atMs) < SAME_MS;
   if (isRecent && text === `${name} down` && last.text === `${name} killed`) return;
   const replaced = isRecent && text === `${name} killed` && last.text === `${name} down` ? last : undefined;
-  const serial = replaced?.serial ?? Math.max(-1, ...marks.value.map((mark) => mark.serial)) + 1;
-  marks.value = [...marks.value.filter((mark) => mark !== replaced), { atMs, text, tone, serial }]
-    .sort((a, b) => a.atMs - b.atMs)
-    .slice(-KEPT);
+  marks.value = [...marks.value.filter((mark) => mark !== replaced), { atMs, text, tone }].sort((a, b) => a.atMs - b.atMs).slice(-KEPT);
 }
 export const markKill = (name: string, atMs: number): void => addMark(`${name} killed`, "bad", atMs);

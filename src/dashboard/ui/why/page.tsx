@@ -1,5 +1,5 @@
 import type { SeenRequest } from "../../server/feed/index.js";
-import { useAsked } from "../parts/asked.js";
+import { type Asked, useAsked } from "../parts/asked.js";
 import { useFrame } from "../parts/follow.js";
 import { query, setQuery } from "../route.js";
 import { Ending } from "./ending.jsx";
@@ -40,7 +40,7 @@ export function Page() {
           </datalist>{" "}
           <button type="submit">Explain</button>
         </form>
-        <Waiting pods={waiting.value} />
+        <Waiting pods={waiting} />
         {pod !== "" && <PodPlaces pod={pod} />}
       </section>
       <Ending />
@@ -49,8 +49,10 @@ export function Page() {
   );
 }
 
-function Waiting({ pods }: { readonly pods: Pods | undefined }) {
-  const items = pods?.items ?? [];
+function Waiting({ pods }: { readonly pods: Asked<Pods> }) {
+  if (pods.why !== "") return <p role="alert">{pods.why}</p>;
+  if (pods.value === undefined) return <p class="faint">Loading …</p>;
+  const { items = [] } = pods.value;
   if (items.length === 0) return <p class="faint">No pod waits for a node.</p>;
   return (
     <ul class="waiting" aria-label="Pods that wait for a node">
@@ -74,7 +76,7 @@ function Refused() {
     <section aria-label="Refused writes">
       <h2>Why was this refused?</h2>
       {why !== "" && <p role="alert">{why}</p>}
-      {writes.length === 0 && <p class="faint">The master that serves this page has refused no write lately.</p>}
+      {frame !== undefined && writes.length === 0 && <p class="faint">The master that serves this page has refused no write lately.</p>}
       <ul class="refused">
         {writes.map((r) => (
           <li key={`${r.atMs} ${r.path}`}>
