@@ -1,5 +1,6 @@
-import { isMap, isNode, isScalar, type LineCounter, type YAMLMap } from "yaml";
+import { isMap, isNode, isScalar, isSeq, type LineCounter, type YAMLMap } from "yaml";
 import { nearest } from "../index.js";
+import { noteLookalike } from "./lookalikes.js";
 
 /** A configuration file while it is read: every error names its line and column. */
 export interface YamlFile {
@@ -9,7 +10,9 @@ export interface YamlFile {
 }
 
 export function errorAt(file: YamlFile, node: unknown, message: string): Error {
-  return file.error(isNode(node) && node.range ? file.lines.linePos(node.range[0]) : { line: 1, col: 1 }, message);
+  const values = (isSeq(node) ? node.items : [node]).filter(isScalar).map(({ value }) => String(value));
+  const note = noteLookalike(values.join(), "it");
+  return file.error(isNode(node) && node.range ? file.lines.linePos(node.range[0]) : { line: 1, col: 1 }, message + note);
 }
 
 /** Throws unless the node is a mapping. `name` stands for it in the error. */

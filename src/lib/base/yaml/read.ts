@@ -11,6 +11,7 @@ import {
   type YAMLError,
 } from "yaml";
 import { runAll, type Steps } from "../index.js";
+import { noteLookalike } from "./lookalikes.js";
 
 /** Lists and maps within each other. The library's composer overflows the main thread's stack at about 800. */
 export const YAML_NESTING_MAX = 500;
@@ -56,10 +57,10 @@ export function readYamlDocuments(
 ): { readonly kind: "documents"; readonly documents: readonly Document[]; readonly lines: LineCounter } | YamlFault {
   const parsed = runAll(parseTokens(endLinesAtCr(text), Number.POSITIVE_INFINITY));
   if (parsed.kind === "fault") return parsed;
-  const { tokens, lines, length } = parsed;
-  const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, length)]);
+  const { tokens, lines } = parsed;
+  const documents = withoutStackTraces(() => [...new Composer().compose(tokens, true, text.length)]);
   const error = documents.map(firstError).find((first) => first !== undefined);
-  return error === undefined ? { kind: "documents", documents, lines } : fault(lines, error.pos[0], error.code, error.message);
+  return error === undefined ? { kind: "documents", documents, lines } : syntaxFault(parsed, error);
 }
 
 const COLLECTIONS: readonly string[] = ["block-map", "block-seq", "flow-collection"];
@@ -68,7 +69,7 @@ interface Tokens {
   readonly kind: "tokens";
   readonly tokens: readonly CST.Token[];
   readonly lines: LineCounter;
-  readonly length: number;
+  readonly text: string;
 }
 
 /** A CR alone ends a line too (YAML 1.2, section 5.4), which the library does not know. */
@@ -96,7 +97,7 @@ function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFa
     if (count % STEP_TOKENS === 0) yield;
   }
   if (documents <= documentsMax) tokens.push(...parser.end());
-  return { kind: "tokens", tokens, lines, length: text.length };
+  return { kind: "tokens", tokens, lines, text };
 }
 
 function withoutStackTraces<T>(compose: () => T): T {
@@ -116,18 +117,31 @@ const fault = (lines: LineCounter, offset: number, code: string, message: string
   ...lines.linePos(offset),
 });
 
+/** The library may notice a wrong character one line before or after it. */
+function syntaxFault({ lines, text }: Tokens, { pos: [offset], code, message }: YAMLError): YamlFault {
+  const { line } = lines.linePos(offset);
+  const notes = [line, line - 1, line + 1].map((number) => {
+    const start = lines.lineStarts[number - 1] ?? text.length;
+    // A byte order mark at the start is harmless, and so is anything in a comment.
+    const [content = ""] = text.slice(start === 0 && text[0] === "\ufeff" ? 1 : start, lines.lineStarts[number]).split("#", 1);
+    return noteLookalike(content, `line ${number}`);
+  });
+  return fault(lines, offset, code, message + (notes.find((note) => note !== "") ?? ""));
+}
+
 /** A reserved character, as in a Markdown fence, is the cause of other errors at its position, but the library reports it after them. */
 function firstError({ errors }: Document): YAMLError | undefined {
   const [first] = errors;
   return errors.find(({ code, pos }) => code === "BAD_SCALAR_START" && pos[0] === first?.pos[0]) ?? first;
 }
 
-function composeFirst({ tokens, lines, length }: Tokens, { further = "refused", ...options }: YamlOptions): YamlRead {
-  const documents = new Composer(options).compose(tokens, true, length);
+function composeFirst(parsed: Tokens, { further = "refused", ...options }: YamlOptions): YamlRead {
+  const { tokens, lines, text } = parsed;
+  const documents = new Composer(options).compose(tokens, true, text.length);
   // With `true` above, an empty text is a document too.
   const document = documents.next().value as Document.Parsed;
   const error = firstError(document);
-  if (error !== undefined) return fault(lines, error.pos[0], error.code, error.message);
+  if (error !== undefined) return syntaxFault(parsed, error);
   const second = further === "ignored" ? undefined : documents.next().value;
   if (second) return fault(lines, second.range[0], "MULTIPLE_DOCS", "the file has multiple documents: keep one");
   return { kind: "document", document, lines };
