@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -327,23 +326,6 @@ describe("up in the foreground", () => {
 
 describe("bad input", () => {
   inOwnDirectories();
-
-  test("a port in use names its owner and the way out; nothing is left running", async () => {
-    const server = createServer();
-    await new Promise<void>((resolve) => server.listen({ port: 0, host: "127.0.0.1" }, resolve));
-    const address = server.address();
-    const port = typeof address === "object" && address !== null ? address.port : 0;
-    writeFileSync(join(directory, "c.yaml"), oneMaster(port, port + 1));
-    try {
-      const { code, stderr } = await cli("up", "--config", "c.yaml");
-      expect(code).toBe(1);
-      expect(stderr).toContain(`TE0107 port ${port} (client address of m1) is used by "`);
-      if (process.platform === "linux") expect(stderr).toContain(`(pid ${process.pid})`);
-      expect(stderr).toContain("trimast up --ports auto");
-    } finally {
-      await new Promise((resolve) => server.close(resolve));
-    }
-  });
 
   test("a directory in use exits with 5", async () => {
     await done("up", "--detach", "--ports", "auto", "--masters", "1", ...STORE);

@@ -64,7 +64,9 @@ export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE>> {
 export interface MasterArguments {
   readonly cluster: ClusterSpec;
   readonly name: string;
+  /** This master's own directory. */
   readonly dataDir: string;
+  /** "existing": joins a cluster that knows it already. */
   readonly initialState: "new" | "existing";
   readonly forceNewCluster?: boolean;
   /** Existing data determines the master's identity; `cluster` is then ignored for it. */

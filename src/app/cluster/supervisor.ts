@@ -35,7 +35,7 @@ export interface SupervisorOptions {
   /** A master that dies is started again. */
   readonly restart: boolean;
   readonly onEvent: (event: SupervisorEvent) => void;
-  /** Of a master that starts others for a command. */
+  /** Set if a master starts others on behalf of a command. */
   readonly lent?: Lent | undefined;
 }
 export interface Lent {
@@ -64,18 +64,17 @@ interface Run {
   readonly process: SpawnedMaster;
   /** As the cluster's file names it. */
   readonly entry: MasterProcess;
-  listening: boolean;
-  /** It started without a state. */
-  waited: boolean;
-  serving: boolean;
-  /** Another one's API is enough for a start. */
-  readonly servesLater: boolean;
+  state: "spawned" | "awaitingSnapshot" | "listening" | "serving";
+  /** A start does not wait for this master's API, which begins with `serveAll`. */
+  readonly defersApi: boolean;
   leader: string;
   term: number;
-  wanted: boolean;
+  isExitExpected: boolean;
   readonly tail: string[];
   failure: MasterFailure | undefined;
 }
+
+const isListening = ({ state }: Run): boolean => state === "listening" || state === "serving";
 
 /** Open sockets that a master is started with, by number. */
 interface Inherited {
@@ -93,7 +92,7 @@ export class Supervisor {
   #control: ControlServer | undefined;
   #front: FrontSocket | undefined;
   #dashboard: DashboardAt | undefined;
-  /** Of masters that have their API after the first one. */
+  /** The sockets of masters that defer their API. */
   #apis: ReadonlyMap<string, FrontSocket> = new Map();
   #stopping = false;
   #started = 0;
@@ -125,10 +124,11 @@ export class Supervisor {
    */
   async prepareApi(inTurn: readonly string[] = []): Promise<void> {
     const { cluster, dataDir } = this.#options;
-    const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
-    const file = readClusterFile(dataDir);
-    const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && livingMasters(file).length > 0 });
+    // What can throw comes before the first socket is opened.
     prepareCertificates(dataDir, cluster, cluster.masters);
+    const file = readClusterFile(dataDir);
+    const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
+    const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && livingMasters(file).length > 0 });
     this.#front = await opening;
     this.#dashboard = await page;
     if (this.#front !== undefined) this.#apis = await openApis(cluster, this.#members(inTurn).slice(1));
@@ -177,9 +177,9 @@ export class Supervisor {
     );
   }
 
-  /** Those that have their API after the first one begin it. */
+  /** Starts the API on the masters that deferred it. */
   serveAll(): void {
-    for (const { servesLater, process } of this.#runs.values()) if (servesLater) process.serve();
+    for (const { defersApi, process } of this.#runs.values()) if (defersApi) process.serve();
   }
 
   /** Resolves when all that were started listen and most know a leader; rejects with why the first one could not start. */
@@ -198,9 +198,9 @@ export class Supervisor {
         if (runs.length < majority && !this.#stopping && this.#started >= majority)
           return done(() => reject(new MastersEnded(runs.length)));
         const led = runs.filter((r) => r.leader !== "").length;
-        if (runs.every((r) => r.listening && (r.serving || r.servesLater)) && led >= majority) done(resolve);
+        if (runs.every((r) => r.state === "serving" || (r.state === "listening" && r.defersApi)) && led >= majority) done(resolve);
       };
-      const waiting = () => this.running.filter((name) => this.#runs.get(name)?.waited && !this.#runs.get(name)?.listening);
+      const waiting = () => this.running.filter((name) => this.#runs.get(name)?.state === "awaitingSnapshot");
       const timer = setTimeout(() => done(() => reject(new NotReadyInTime(timeoutMs, waiting()))), timeoutMs);
       this.#waiting.add(look);
       look();
@@ -213,7 +213,7 @@ export class Supervisor {
     this.#options.onEvent({ kind: "stopping" });
     this.#stopping = true;
     for (const run of runs) {
-      run.wanted = true;
+      run.isExitExpected = true;
       signal(refOf(run.process.pid), "SIGCONT");
       const body: StopRequest = { transfer: false };
       controlPost(run.process.socket, "/stop", body).catch(() => run.process.kill("SIGTERM"));
@@ -234,7 +234,7 @@ export class Supervisor {
   kill(name: string, how: NodeJS.Signals): void {
     const run = this.#runs.get(name);
     if (!run) return;
-    run.wanted = true;
+    run.isExitExpected = true;
     run.process.kill(how);
   }
 
@@ -268,13 +268,11 @@ export class Supervisor {
     this.#runs.set(name, {
       process,
       entry: { ...refOf(process.pid), name, socket: process.socket },
-      listening: false,
-      waited: false,
-      serving: this.#options.cluster.front === undefined,
-      servesLater: api !== undefined,
+      state: "spawned",
+      defersApi: api !== undefined,
       leader: "",
       term: 0,
-      wanted: false,
+      isExitExpected: false,
       tail: [],
       failure: undefined,
     });
@@ -286,15 +284,15 @@ export class Supervisor {
     if (!run) return;
     switch (message.kind) {
       case "listening":
-        run.listening = true;
+        run.state = this.#options.cluster.front === undefined ? "serving" : "listening";
         this.#restartMs.delete(name);
         this.#options.onEvent({ kind: "listening", name });
         break;
       case "waiting":
-        run.waited = true;
+        run.state = "awaitingSnapshot";
         break;
       case "serving":
-        run.serving = true;
+        run.state = "serving";
         break;
       case "leader":
         run.leader = message.leader;
@@ -331,14 +329,14 @@ export class Supervisor {
   #exited(name: string, code: number | null, by: NodeJS.Signals | null): void {
     const run = this.#runs.get(name);
     if (!run) return;
-    if (!run.listening && run.failure === undefined && !run.wanted) {
+    if (!isListening(run) && run.failure === undefined && !run.isExitExpected) {
       const failure: MasterFailure = { code: "other", message: run.tail.slice(-3).join("\n") || `ended with ${by ?? `code ${code}`}` };
       run.failure = failure;
       this.#options.onEvent({ kind: "failed", name, failure });
       this.#look();
     }
     this.#runs.delete(name);
-    const wanted = run.wanted || code === 0 || this.#stopping;
+    const wanted = run.isExitExpected || code === 0 || this.#stopping;
     this.#options.onEvent({ kind: "exited", name, code, signal: by, wanted });
     this.#look();
     if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
@@ -378,7 +376,7 @@ export class Supervisor {
   #expect(names: readonly string[]): void {
     for (const name of this.#known(names)) {
       const run = this.#runs.get(name);
-      if (run) run.wanted = true;
+      if (run) run.isExitExpected = true;
     }
   }
 

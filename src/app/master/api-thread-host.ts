@@ -1,5 +1,5 @@
 import { totalmem } from "node:os";
-import { MessageChannel, Worker } from "node:worker_threads";
+import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import type { InjectorAnswer } from "../../faults/injector/index.js";
 import type { FaultView } from "../../faults/table/index.js";
 import type { Log } from "../../lib/host/index.js";
@@ -43,17 +43,22 @@ export interface ApiThread {
   stop(): Promise<void>;
 }
 
-export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): ApiThread {
-  const { port1: own, port2: store } = new MessageChannel();
+function startWorker(args: ApiArguments, store: MessagePort): Worker {
   // The cache of all objects lives on this heap, which V8 would end at 2 or 4 GB, whatever the machine has.
   const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
   const totals = new ThreadTotals("store");
   sharedMemory().shareWith(totals);
   const workerData = { args, store, totals: totals.buffer };
-  const worker = new Worker(bundled("api-thread.js"), { workerData, transferList: [store], resourceLimits });
+  return new Worker(bundled("api-thread.js"), { workerData, transferList: [store], resourceLimits });
+}
+
+export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): ApiThread {
+  const { port1: own, port2: store } = new MessageChannel();
+  const worker = startWorker(args, store);
   const order = (message: ApiOrder): void => worker.postMessage(message);
   const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
   let { frontFd } = args;
+  let isStopping = false;
   const injector = new InjectorCalls(order);
   const reloads = new KeyReloads(order);
   const news: { readonly [K in ApiNews["kind"]]: (news: Extract<ApiNews, { readonly kind: K }>) => void } = {
@@ -72,7 +77,12 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   };
   worker.on("message", (message: ApiNews) => news[message.kind](message as never));
   worker.on("error", fatal);
-  worker.on("exit", () => stopped.resolve());
+  worker.on("exit", () => {
+    stopped.resolve();
+    if (!isStopping) listening.reject(new Error("the thread of the API ended before it listened"));
+  });
+  // The thread may end before `begin` awaits this.
+  listening.promise.catch(() => {});
   const watches: { stop(): void }[] = [];
   return {
     injector,
@@ -99,7 +109,8 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
     reloadKeys: () => reloads.ask(),
     frontFd: () => frontFd,
     stop: async () => {
-      for (const watch of watches) watch.stop();
+      isStopping = true;
+      for (const watch of watches.splice(0)) watch.stop();
       order({ kind: "stop" });
       // Requests that still wait are cut off: the store is to be closed in time.
       const late = setTimeout(stopped.resolve, STOP_MS_MAX);

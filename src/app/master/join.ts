@@ -16,8 +16,11 @@ export { type Identity, WAL_DIRECTORY };
 const JOIN_TIMEOUT_MS = 5_000;
 
 /** A founder's follows from the configuration. One that was added later got its id from the cluster: it asks, and remembers, because the
- *  others may be away at its next start. `dataDecides`: existing data identifies the member, whatever the configuration says. */
-export async function identityOf(place: StartPlace, how: { readonly joins: boolean; readonly dataDecides: boolean }): Promise<Identity> {
+ *  others may be away at its next start. `identityFromData`: existing data identifies the member, whatever the configuration says. */
+export async function identityOf(
+  place: StartPlace,
+  how: { readonly joins: boolean; readonly identityFromData: boolean },
+): Promise<Identity> {
   const { cluster, spec, disk } = place;
   const founder = founderIdentity(cluster, spec);
   const file = await readIdentityFile(disk);
@@ -29,14 +32,14 @@ export async function identityOf(place: StartPlace, how: { readonly joins: boole
     founder: false,
     isRestored,
   });
-  const known = how.joins || how.dataDecides ? await readMemberIdentity(disk, WAL_DIRECTORY) : undefined;
+  const known = how.joins || how.identityFromData ? await readMemberIdentity(disk, WAL_DIRECTORY) : undefined;
   if (known !== undefined) {
     const ids = { id: memberId(known.memberId), clusterId: clusterId(known.clusterId) };
     return ids.id === founder.id && ids.clusterId === founder.clusterId ? founder : withIds(ids);
   }
   if (file === "damaged") return withIds(await fromLog(disk));
   if (file === "absent") return how.joins ? joinCluster(place, founder) : founder;
-  if (!how.joins && !how.dataDecides) refuseOtherConfiguration(file, founder);
+  if (!how.joins && !how.identityFromData) refuseOtherConfiguration(file, founder);
   return withIds(file);
 }
 

@@ -1,5 +1,5 @@
 import { hexId, utf8 } from "../../lib/base/index.js";
-import type { Host } from "../../lib/host/index.js";
+import type { Disposers, Host } from "../../lib/host/index.js";
 import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 import { type ClusterSpec, keepCertificates, prepareOwnCertificates } from "../cluster/index.js";
@@ -27,9 +27,10 @@ const recordStampOf = ({ hasState, mvcc }: StoreMember): string =>
     : "";
 
 /** Renews this master's certificates before they expire, and takes part in rotations. */
-export function keepKeys({ dataDir, cluster, member, api, thread, security, host: { clock, log } }: KeepKeys): { stop(): void } {
-  const parts = [
-    keepCertificates({ dataDir, cluster, clock, log }),
+export function keepKeys({ dataDir, cluster, member, api, thread, security, host }: KeepKeys, disposers: Disposers): void {
+  const { clock, log } = host;
+  disposers.use(keepCertificates({ dataDir, cluster, clock, log }));
+  disposers.use(
     new KeyFollower({
       ...{ dataDir, clock, log },
       member: hexId(member.id),
@@ -39,10 +40,5 @@ export function keepKeys({ dataDir, cluster, member, api, thread, security, host
       reload: async () => thread?.reloadKeys(),
       dropped: () => security.closeUntrusted?.(),
     }),
-  ];
-  return {
-    stop: () => {
-      for (const part of parts) part.stop();
-    },
-  };
+  );
 }

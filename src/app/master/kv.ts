@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Bytes, utf8 } from "../../lib/base/index.js";
-import type { Log } from "../../lib/host/index.js";
+import { type Disposers, type Log, startOrUnwind, unlessAborted } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import * as etcd from "../../store/etcd/api/index.js";
 import {
@@ -14,8 +14,8 @@ import {
 } from "../../store/etcd/checked/index.js";
 import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { StartRefused } from "../cluster/index.js";
-import { createKv, type Kv, optional, Session, StoreClosed } from "../kv/index.js";
+import { CLUSTER_LIMITS, StartRefused } from "../cluster/index.js";
+import { createKv, type Kv, optional, Scope, Session, StoreClosed } from "../kv/index.js";
 import { configuredUrls, judgePeers, judgeWithoutPeers, listedUrls, type PeersVerdict } from "./kv-members.js";
 import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
 import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
@@ -101,7 +101,12 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
     log.error("the embedded store failed", { dataDir: plan.dataDir, why });
     lifetime.end(new etcd.EtcdError("stopped", { more: `the store failed: ${why}`, cause }));
   };
-  const starting = start(plan, log, fatal);
+  // A member that has failed must not go on waiting for a majority.
+  const wait = new Scope(plan.signal);
+  lifetime.onEnd((error) => wait.abort(error));
+  const starting = startOrUnwind((disposers) => start({ ...plan, signal: wait.signal }, log, fatal, disposers)).finally(() =>
+    wait.detach(),
+  );
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     stopping ??= starting.then((master) => master.stop());
@@ -109,7 +114,15 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
   };
   // Clients of `listen` must not keep waiting for a member that has failed. A caller of `close` gets its error.
   lifetime.onEnd(() => queueMicrotask(() => void stop().catch(() => {})));
-  const master = await lifetime.run(() => starting);
+  const master = await lifetime
+    .run(() => starting)
+    .catch(async (error: unknown) => {
+      // The directory must be free for the caller's next try, unless the disk hangs.
+      const limit = new Scope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
+      await unlessAborted(stop(), limit.signal).catch(() => {});
+      limit.detach();
+      throw error;
+    });
   const { rangeSoon, putSoon, leaseKeepAliveSoon } = master.api;
   const api = Object.assign(checkedApi(master.api, lifetime), { rangeSoon, putSoon, leaseKeepAliveSoon });
   return { ...handleOf({ api: master.api, stop }, lifetime), api, clientPorts: master.clientPorts.map((p) => p.port) };
@@ -124,7 +137,12 @@ function handleOf(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> },
   });
 }
 
-async function start({ signal, ...plan }: OpenPlan, log: Log, fatal: (cause: unknown) => void): Promise<RunningMaster> {
+async function start(
+  { signal, ...plan }: OpenPlan,
+  log: Log,
+  fatal: (cause: unknown) => void,
+  disposers: Disposers,
+): Promise<RunningMaster> {
   signal?.throwIfAborted();
   const peers = plan.cluster.masters.flatMap((master) => master.peerUrls).join();
   if (peers === "")
@@ -132,7 +150,7 @@ async function start({ signal, ...plan }: OpenPlan, log: Log, fatal: (cause: unk
       ...plan,
       log,
       fatal,
-      inspect: (member) => stopIfRefused(plan, member, judgeWithoutPeers(member.state.members.list())),
+      inspect: async ({ state }) => throwIfRefused(plan, judgeWithoutPeers(state.members.list())),
     });
   let opened: { readonly member: StoreMember; readonly verdict: PeersVerdict } | undefined;
   const inspect = async (member: StoreMember): Promise<void> => {
@@ -152,8 +170,10 @@ async function start({ signal, ...plan }: OpenPlan, log: Log, fatal: (cause: unk
   };
   try {
     const master = await startMaster({ ...plan, log, fatal, waiting, removed, inspect, dataDecides: true });
+    disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);
-    if (opened?.verdict.kind === "moved") await recordAddress(master, opened.verdict.peerUrls);
+    if (opened?.verdict.kind === "moved")
+      await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: opened.verdict.peerUrls });
     warnOfOtherPeers(plan, master.member, log);
     return master;
   } catch (error) {
@@ -187,23 +207,12 @@ async function refuseOtherMember(plan: Plan, member: StoreMember): Promise<Peers
   // A store that never had another member has joined nothing, and the other peers may have founded their own.
   const { members } = member.state;
   const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
-  if (!isTrusted || wasAlwaysAlone) await stopIfRefused(plan, member, verdict);
+  if (!isTrusted || wasAlwaysAlone) throwIfRefused(plan, verdict);
   return verdict;
 }
 
-async function stopIfRefused(plan: Plan, member: StoreMember, verdict: PeersVerdict): Promise<void> {
-  if (verdict.kind !== "refused") return;
-  await member.stop({ transfer: false });
-  throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
-}
-
-async function recordAddress(master: RunningMaster, peerUrls: readonly string[]): Promise<void> {
-  try {
-    await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls });
-  } catch (error) {
-    await master.stop({ transfer: false });
-    throw error;
-  }
+function throwIfRefused(plan: Plan, verdict: PeersVerdict): void {
+  if (verdict.kind === "refused") throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
 }
 
 function warnOfOtherPeers(plan: Plan, member: StoreMember, log: Log): void {
@@ -212,7 +221,7 @@ function warnOfOtherPeers(plan: Plan, member: StoreMember, log: Log): void {
   if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
 }
 
-/** Any response to a linearizable read shows a majority, also a refusal. Stops the member if the signal aborts first. */
+/** Any response to a linearizable read shows a majority, also a refusal. */
 async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefined): Promise<void> {
   const call = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
   const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });
@@ -220,7 +229,6 @@ async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefi
   await createSession(master.api)
     .repeat(call, read)
     .catch(() => {});
-  if (signal?.aborted) await master.stop({ transfer: false });
   signal?.throwIfAborted();
 }
 

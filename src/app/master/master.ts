@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, filled } from "../../lib/base/index.js";
-import type { DiskLock, DiskLockHeld, Host, Log, Net } from "../../lib/host/index.js";
+import { type DiskLockHeld, type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
 import {
   admitOwner,
   createNodeClock,
@@ -27,9 +27,9 @@ import {
   CLUSTER_LIMITS,
   type ClusterSpec,
   DASHBOARD_URL,
+  type MasterArguments,
   type MasterSpec,
   refuseUnfinishedRestore,
-  type ServiceCommand,
 } from "../cluster/index.js";
 import { checkFront, FrontHolder, type FrontPlace, type HolderOptions } from "../held-front/index.js";
 import { MACHINE_LIMITS } from "../machine/index.js";
@@ -55,6 +55,7 @@ import { slowRequests } from "./slow-requests.js";
 import { STANDING_PATH } from "./standing.js";
 import { rejoinFix } from "./start-context.js";
 import { StartGuard } from "./start-guard.js";
+import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start-kind.js";
 
 /** Another living process has the data directory open. */
 export class DirectoryLocked extends Error {
@@ -66,37 +67,20 @@ export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHel
   return new DirectoryLocked(`${directory} may be in use by process ${heldBy}: if that is not Trimast, delete ${join(directory, "LOCK")}`);
 }
 
-export interface MasterOptions {
-  readonly cluster: ClusterSpec;
-  readonly name: string;
-  /** This master's own directory. */
-  readonly dataDir: string;
+export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
   readonly log: Log;
-  /** "existing": joins a cluster that knows it already. */
-  readonly initialState: "new" | "existing";
-  readonly forceNewCluster?: boolean;
-  /** Existing data identifies this master, not the configuration: etcd ignores its --initial-* flags then. */
-  readonly dataDecides?: boolean;
-  readonly clusterDir?: string;
-  readonly frontFd?: number;
-  readonly joinsFront?: boolean;
-  readonly apiFd?: number;
-  readonly dashboard?: string;
-  readonly dashboardFd?: number;
   /** Through it the caller slows this master's disk, moves its clock and cuts its links. */
   readonly faults?: MasterFaults;
   /** Resolves when a master with `apiFd` may begin its API. */
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
-  /** The member is open, and has not published its name yet. A rejection ends the start; the callee stops the member. */
+  /** The member is open, and has not published its name yet. A rejection ends the start. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
   /** The member is open. The start goes on after this, and may still fail. */
   readonly opened?: (watched: WatchedMember) => void;
   /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
-  /** The command of the service that starts the process again when it ends. With one, backups are saved by default. */
-  readonly service?: ServiceCommand;
   /** An operator has asked for a restart; the process should stop the master and end. */
   readonly restart?: () => void;
   /** The member cannot go on; the process must end. */
@@ -119,10 +103,12 @@ export interface RunningMaster {
   stop(options?: { readonly transfer: boolean }): Promise<void>;
 }
 
-type StartOptions = MasterOptions & { readonly faults: MasterFaults };
+type StartOptions = Omit<MasterOptions, keyof StartFields> & { readonly start: StartKind; readonly faults: MasterFaults };
 
+/** A start that fails leaves nothing open, so the caller may try again. */
 export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
-  const options: StartOptions = { ...given, cluster: withinLogLimit(given.cluster, given.log), faults: given.faults ?? new MasterFaults() };
+  const { faults = new MasterFaults() } = given;
+  const options: StartOptions = { ...given, start: startKindOf(given), cluster: withinLogLimit(given.cluster, given.log), faults };
   const spec = options.cluster.masters.find((m) => m.name === options.name);
   if (!spec)
     throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
@@ -132,15 +118,12 @@ export async function startMaster(given: MasterOptions): Promise<RunningMaster> 
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
-  const thread = apiThread(options, spec);
-  options.faults.clients.api = thread?.injector;
-  try {
-    return await run(options, spec, { disk, lock, thread, frontPlace });
-  } catch (error) {
-    await thread?.stop();
-    await lock.release();
-    throw error;
-  }
+  return startOrUnwind((disposers) => {
+    disposers.defer(() => lock.release());
+    const thread = disposers.use(apiThread(options, spec));
+    faults.clients.api = thread?.injector;
+    return run(options, spec, { disk, disposers, thread, frontPlace });
+  });
 }
 
 /** Loads its program while the store opens; undefined for a master without an API. */
@@ -162,7 +145,7 @@ const MEMBER_LIST_PATH = "/etcdserverpb.Cluster/MemberList";
 
 interface Opened {
   readonly disk: Host["disk"];
-  readonly lock: DiskLock;
+  readonly disposers: Disposers;
   readonly thread: ApiThread | undefined;
   readonly frontPlace: FrontPlace | undefined;
 }
@@ -175,36 +158,50 @@ function createFrontHolder(
   return place && thread && new FrontHolder({ ...parts, place, isListening: () => thread.frontFd() !== undefined });
 }
 
-async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise<RunningMaster> {
+/** All that comes before the member opens. */
+async function prepare(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
+  const { dataDir, start } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
   // A joining member knows only the others' peer addresses (--initial-cluster), and asks them for its own id.
   const peerCalls = new Map<string, (request: Bytes) => Promise<Bytes>>();
   const log = options.log.with({ member: spec.name });
-  const security = await securityOf(options.cluster, spec, {
-    dataDir: options.dataDir,
-    clusterDir: options.clusterDir ?? options.dataDir,
-    log,
-  });
+  const security = await securityOf(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
   const calls = (path: string, request: Bytes): Promise<Bytes> | undefined => peerCalls.get(path)?.(request);
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
   const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
-  const host: Host = { clock, net, log, disk: at.disk, random: createNodeRandom() };
-  const place = { ...options, spec, disk: at.disk, security, log };
+  const host: Host = { clock, net, log, disk, random: createNodeRandom() };
+  const place = { ...options, clusterDir: start.clusterDir, spec, disk, security, log };
   const guard = await StartGuard.check(place, options);
   const config = { ...memberConfig(options, spec, guard.identity), rejoinFix: rejoinFix(place) };
+  return { host, security, admit, peerCalls, guard, config };
+}
+
+async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise<RunningMaster> {
+  const { cluster, start, faults } = options;
+  const { disposers, thread } = at;
+  const { host, security, admit, peerCalls, guard, config } = await prepare(options, spec, at.disk);
   const metrics = new Metrics();
+  let clientPorts: readonly ClientPort[] = [];
+  // The ports close after the member, so that clients are served while it hands over the leadership.
+  disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
   const member = await openMember(options, { host, config, guard, metrics });
+  let stopOptions = { transfer: false };
+  disposers.defer(() => member.stop(stopOptions));
   await guard.opened(member);
   peerCalls.set(STANDING_PATH, (request) => guard.answerStanding(request));
   await options.inspect?.(member);
-  if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await compareData(member);
+  if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const api = new MasterApi(member);
   const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = keepBackups(options, { member, api, metrics, host });
   const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested: () => guard.isContested });
-  const { faults, service } = options;
-  const watched = { name: spec.name, member, guard, metrics, backups, front, faults, links: new LinkWatch(member), service };
+  // The thread started before the member, but needs it to release its Leases.
+  disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
+  disposers.use(faults.clients.store);
+  disposers.defer(() => faults.setDisk(undefined));
+  const service = serviceOf(start);
+  const watched = { name: spec.name, member, guard, metrics, backups, front, faults, links: disposers.use(new LinkWatch(member)), service };
   options.opened?.(watched);
   const admin = adminMethods(member, api, { status: () => statusOf(watched), restart: service && options.restart, backups });
   const serving = clientServing(spec, { member, api, metrics, faults, admin });
@@ -214,12 +211,11 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   const published = publishWhenPossible(member, spec);
   // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
-  const clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
+  clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
-  const kube = await at.thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => clock.monotonicMs() });
-  const { cluster, clusterDir } = options;
-  const renewal =
-    clusterDir === undefined ? undefined : keepKeys({ ...at, dataDir: clusterDir, cluster, member, api: inside, security, host });
+  const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() });
+  if (start.clusterDir !== undefined)
+    keepKeys({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, host }, disposers);
   backups?.start();
   if (kube !== undefined) front?.start(kube.ready);
   return {
@@ -228,16 +224,10 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
     backups,
     clientPorts,
     serving: kube?.ready,
-    frontFd: () => at.thread?.frontFd(),
-    stop: async (how = { transfer: true }) => {
-      renewal?.stop();
-      watched.links.stop();
-      options.faults.setDisk(undefined);
-      options.faults.clients.store.stop();
-      await Promise.all([at.thread?.stop().then(() => front?.stop()), backups?.stop()]);
-      await member.stop(how);
-      await Promise.all(clientPorts.map((p) => p.close()));
-      await at.lock.release();
+    frontFd: () => thread?.frontFd(),
+    stop: (how = { transfer: true }) => {
+      stopOptions = how;
+      return disposers.dispose();
     },
   };
 }
@@ -318,14 +308,14 @@ function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments
 }
 
 /** What the thread of the API needs to know, as plain data. */
-function apiArguments(options: MasterOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
+function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
   if (apiUrl === undefined) return undefined;
-  const { cluster, name, clusterDir, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster), service } = options;
+  const { cluster, name, start, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster) } = options;
   return {
     name,
     settings: { ...cluster, ...filled({ serving }) },
-    spec: { url: apiUrl, ...filled({ front: cluster.front }), ...apiAddresses(cluster, name), mayGrow: service === "serve" },
-    clusterDir: clusterDir ?? dataDir,
+    spec: { url: apiUrl, ...filled({ front: cluster.front }), ...apiAddresses(cluster, name), mayGrow: serviceOf(start) === "serve" },
+    clusterDir: start.clusterDir ?? dataDir,
     auditLog: join(dataDir, "audit.log"),
     dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
     ...filled({ frontFd, joinsFront, apiFd }),
@@ -333,7 +323,7 @@ function apiArguments(options: MasterOptions, { apiUrl, serving }: MasterSpec): 
 }
 
 export function memberConfig(
-  options: Pick<MasterOptions, "cluster" | "forceNewCluster" | "service">,
+  options: Pick<StartOptions, "cluster" | "forceNewCluster" | "start">,
   spec: MasterSpec,
   identity: Identity,
 ): MemberConfig {
@@ -348,8 +338,8 @@ export function memberConfig(
     peerListenUrls: spec.peerUrls,
     advertisePeerUrls: spec.advertisePeerUrls,
     forceNewCluster: options.forceNewCluster ?? false,
-    waitsForPeers: options.service === "serve",
-    followsMoves: options.service !== undefined,
+    waitsForPeers: serviceOf(options.start) === "serve",
+    followsMoves: options.start.kind === "service",
   };
 }
 
@@ -365,15 +355,6 @@ function observed(methods: readonly RpcMethod[], { metrics, log, slowMs }: Obser
     if (tookMs !== undefined) slow?.(path, tookMs);
   };
   return { methods, observe };
-}
-
-async function compareData(member: StoreMember): Promise<void> {
-  try {
-    await member.compareData();
-  } catch (error) {
-    await member.stop({ transfer: true });
-    throw error;
-  }
 }
 
 function newSha256(): { update(bytes: Bytes): void; digest(): Bytes } {

@@ -3,6 +3,7 @@ import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
 import { BackupKeeper } from "../backups/index.js";
 import { DEFAULT_BACKUPS, type MasterArguments } from "../cluster/index.js";
 import type { Metrics } from "./metrics.js";
+import type { StartKind } from "./start-kind.js";
 
 interface BackupParts {
   readonly member: StoreMember;
@@ -13,13 +14,13 @@ interface BackupParts {
 
 /** Undefined for a master that saves no backups by itself. It begins with `start`. */
 export function keepBackups(
-  { cluster, name, clusterDir, service }: Pick<MasterArguments, "cluster" | "name" | "clusterDir" | "service">,
+  { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
   { member, api, metrics, host }: BackupParts,
 ): BackupKeeper | undefined {
-  const settings = cluster.backups ?? (service !== undefined ? DEFAULT_BACKUPS : undefined);
-  if (clusterDir === undefined || settings?.enabled !== true) return undefined;
+  const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);
+  if (start.clusterDir === undefined || settings?.enabled !== true) return undefined;
   const source = { snapshot: () => api.snapshot({ user: "root" }), doubt: () => findDoubt(member) };
-  const keeper = new BackupKeeper({ dataDir: clusterDir, name, cluster, settings, source, host });
+  const keeper = new BackupKeeper({ dataDir: start.clusterDir, name, cluster, settings, source, host });
   metrics.backups = () => keeper.status;
   return keeper;
 }

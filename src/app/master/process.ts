@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { writeFailureOf } from "../../lib/host/folders/index.js";
-import type { Log } from "../../lib/host/index.js";
+import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
 import { createNodeLog } from "../../lib/host/node/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
 import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
@@ -30,11 +30,18 @@ export async function runMaster(
   /** Called when the control socket answers, which may be long before the master serves. */
   controlled: () => void = () => {},
 ): Promise<RunningMaster> {
+  return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
+}
+
+async function startProcess(args: MasterArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
   const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);
-  process.on("SIGTERM", () => stop({ transfer: true }));
-  process.on("SIGINT", () => stop({ transfer: true }));
-  if (args.attached) process.on("disconnect", () => stop({ transfer: false }));
+  for (const event of ["SIGTERM", "SIGINT", ...(args.attached ? ["disconnect"] : [])]) {
+    const handler = (): void => stop({ transfer: event !== "disconnect" });
+    process.on(event, handler);
+    disposers.defer(() => process.off(event, handler));
+  }
+  disposers.defer(() => running.control?.close());
   const removed = (): void => stop({ transfer: true });
   const restart = (): void => {
     log.info("ending for a restart: the service starts what is installed", { member: args.name });
@@ -59,6 +66,7 @@ export async function runMaster(
     running.watched = watched;
   };
   const master = await startMaster({ ...args, ...mayServe, log, opened, waiting, fatal: (error) => die(log, error), removed, restart });
+  disposers.defer(() => master.stop({ transfer: false }));
   running.master = master;
   const { member } = master;
   await control();

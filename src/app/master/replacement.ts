@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { clusterId, hexId, memberId } from "../../lib/base/index.js";
-import type { Log, Net } from "../../lib/host/index.js";
+import { type Log, NO_NET } from "../../lib/host/index.js";
 import { createNodeClock, createNodeDisk, createNodeRandom } from "../../lib/host/node/index.js";
 import type { SnapshotChunk } from "../../store/etcd/api/index.js";
 import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js";
@@ -68,7 +68,6 @@ async function inScratch<T>(dataDir: string, name: "old" | "new", work: (directo
   return work(join(parent, name)).finally(clear);
 }
 
-const NO_NET: Net = { dial: () => ({ send: () => "closed", close: () => {} }), listen: async () => ({ close: async () => {} }) };
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
 
 /**
@@ -84,7 +83,8 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
     for (const name of MEMBER_FILES.filter((one) => existsSync(join(directory, one))))
       cpSync(join(directory, name), join(copy, name), { recursive: true, dereference: true });
     const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
-    const config = memberConfig({ cluster, forceNewCluster: true }, master, { ...ids, members: [], founder: false, isRestored: false });
+    const alone = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
+    const config = memberConfig(alone, master, { ...ids, members: [], founder: false, isRestored: false });
     let fail: (error: unknown) => void = () => {};
     const guard = {
       beforeBirth: () => Promise.reject(new Error(`${directory} holds no data`)),

@@ -10,12 +10,13 @@ import { PeerWatch } from "./peer-watch.js";
 import { awaitRemoval, refuseRemoved } from "./removal.js";
 import { refuseOlderDirectory } from "./siblings.js";
 import { enclosingCluster, type Identity, type StartContext, type StartPlace, startRecordOf } from "./start-context.js";
+import type { StartKind } from "./start-kind.js";
 import { Succession } from "./succession.js";
 import { refuseReplaced } from "./succession-marks.js";
 
 interface GuardOptions {
   readonly initialState: "new" | "existing";
-  readonly dataDecides?: boolean;
+  readonly start: StartKind;
   readonly forceNewCluster?: boolean;
   readonly fatal: (error: unknown) => void;
   readonly removed?: () => void;
@@ -37,7 +38,8 @@ export class StartGuard {
   /** Before the member opens, so that a refusal leaves the directory as it was. */
   static async check(place: StartPlace, options: GuardOptions): Promise<StartGuard> {
     if (!options.forceNewCluster || (await hasForceActed(place.disk))) await refuseRemoved(place);
-    const identity = await identityOf(place, { joins: options.initialState === "existing", dataDecides: options.dataDecides ?? false });
+    const { identityFromData } = options.start;
+    const identity = await identityOf(place, { joins: options.initialState === "existing", identityFromData });
     const start = { ...place, identity };
     const guard = new StartGuard(start, options);
     const hasData = holdsMemberData(start.dataDir);
@@ -75,13 +77,11 @@ export class StartGuard {
    *  and acknowledges nothing meanwhile. */
   async opened(member: StoreMember): Promise<void> {
     const start = this.#start;
-    await stopOnError(member, async () => {
-      if (enclosingCluster(start) !== undefined || startRecordOf(start) !== undefined)
-        writeStartRecord(start.dataDir, { id: hexId(start.identity.id), clusterId: hexId(start.identity.clusterId) });
-      if (this.#forces) await rememberForce(start);
-      const succession = new Succession(start, member);
-      this.#running = { member, succession, oldMasters: new OldMasters(start, member, succession) };
-    });
+    if (enclosingCluster(start) !== undefined || startRecordOf(start) !== undefined)
+      writeStartRecord(start.dataDir, { id: hexId(start.identity.id), clusterId: hexId(start.identity.clusterId) });
+    if (this.#forces) await rememberForce(start);
+    const succession = new Succession(start, member);
+    this.#running = { member, succession, oldMasters: new OldMasters(start, member, succession) };
   }
 
   answerStanding(request: Uint8Array): Promise<Uint8Array> {
@@ -97,7 +97,8 @@ export class StartGuard {
     const checked = this.#birth === undefined ? watch.checkAtStart() : Promise.resolve();
     // If a verdict ends the start first, no caller is left for this one.
     checked.catch(() => {});
-    await stopOnError(member, () => unlessLed(member, checked).then(() => succession.settled()));
+    await unlessLed(member, checked);
+    await succession.settled();
     Promise.race([checked.then(() => watch.keepChecking()), succession.replaced]).catch(
       (error: unknown) => member.stopped || this.#options.fatal(error),
     );
@@ -109,15 +110,6 @@ export class StartGuard {
     awaitRemoval(this.#start, member, succession)
       .catch((error: unknown) => this.#start.log.error("cannot record the member's removal", { why: String(error) }))
       .finally(() => member.stopped || this.#options.removed?.());
-  }
-}
-
-async function stopOnError(member: StoreMember, run: () => Promise<void>): Promise<void> {
-  try {
-    await run();
-  } catch (error) {
-    await member.stop({ transfer: false });
-    throw error;
   }
 }
 

@@ -3,6 +3,7 @@ import { extname, join } from "node:path";
 import { viewOfClients } from "../../faults/conduct/index.js";
 import { Injector } from "../../faults/injector/index.js";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.js";
+import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
 import { LOOPS, temporaryPki } from "../cluster/index.js";
@@ -48,7 +49,10 @@ export async function startReal(options: ClusterOptions, keys = temporaryPki(), 
   };
 }
 
-export async function startIn(world: World, options: ClusterOptions, from: Image | undefined): Promise<Started> {
+export const startIn = (world: World, options: ClusterOptions, from: Image | undefined): Promise<Started> =>
+  startOrUnwind((disposers) => assemble(world, options, from, disposers));
+
+async function assemble(world: World, options: ClusterOptions, from: Image | undefined, disposers: Disposers): Promise<Started> {
   const { clock, during } = world;
   const manifests = readManifests(options.apply ?? []);
   const injector = new Injector(clock);
@@ -63,25 +67,17 @@ export async function startIn(world: World, options: ClusterOptions, from: Image
   const client = as(ADMIN);
   const nodesClock = new MortalClock(clock);
   let stopping: Promise<void> | undefined;
-  const stop = async (): Promise<void> => {
-    injector.stop();
+  disposers.defer(() => nodesClock.die());
+  disposers.defer(async () => {
     const nodesStopped = nodes?.stop();
     await ports.close();
     // Not after the nodes: without a quorum their requests end only with the masters.
     await Promise.all([nodesStopped, masters.stop()]);
-    nodesClock.die();
-  };
-  try {
-    nodes = await startNodes(
-      options,
-      { ...world, clock: nodesClock },
-      clientOf(loopbackTransport({ handle, identity: NODES }), nodesClock),
-    );
-    for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(withFile(error, file)));
-  } catch (error) {
-    await stop();
-    throw error;
-  }
+  });
+  disposers.use(injector);
+  const nodesClient = clientOf(loopbackTransport({ handle, identity: NODES }), nodesClock);
+  nodes = await startOrUnwind((own) => startNodes(options, { ...world, clock: nodesClock }, nodesClient, own));
+  for (const { file, text } of manifests) await client.apply(text).catch((error: Error) => Promise.reject(withFile(error, file)));
   const cluster: Started["cluster"] = {
     client,
     as: (user, groups) => as(loopbackUser(user, groups)),
@@ -92,7 +88,7 @@ export async function startIn(world: World, options: ClusterOptions, from: Image
     ...faultMethods(world, masters, injector),
     record: (file) => during(recordStore(etcd, clock, file)),
     stop: () => {
-      stopping ??= during(stop());
+      stopping ??= during(disposers.dispose());
       return stopping;
     },
   };

@@ -1,5 +1,6 @@
 import type { RestClient } from "../../kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
+import { type Disposers, SILENT } from "../../lib/host/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import {
   ApiAccess,
@@ -11,7 +12,6 @@ import {
   serveNode,
   startProvisioner,
 } from "../../node/kubelet/index.js";
-import { SILENT } from "../master/memory/index.js";
 import { nodeCountOf } from "./options.js";
 import type { World } from "./world.js";
 
@@ -36,6 +36,7 @@ export async function startNodes(
   { nodes: wanted, stages = [] }: { readonly nodes?: number; readonly stages?: readonly Stage[] },
   { clock, random, keys }: World,
   client: RestClient,
+  disposers: Disposers,
 ): Promise<RunningNodes | undefined> {
   const count = nodeCountOf(wanted);
   if (count === 0) return undefined;
@@ -43,6 +44,7 @@ export async function startNodes(
   const runtime = hollowRuntime({ pod: (namespace, name) => carried?.pod(namespace, name), pods: () => carried?.pods() ?? [] }, clock);
   const access = new ApiAccess({ client, clock });
   const endpoint = await serveNode({ runtime, access, tls: { ...keys.node, ca: keys.ca }, host: NODE_HOST, port: 0 });
+  disposers.defer(() => endpoint.close());
   const nodes = new HollowNodes({
     client,
     clock,
@@ -54,15 +56,11 @@ export async function startNodes(
     port: NODE_PORT,
   });
   carried = nodes;
+  let claims: { stop(): unknown } | undefined;
+  disposers.defer(() => Promise.all([nodes.stop(), claims?.stop()]));
   nodes.start();
   await nodes.registered();
   const places = hollowPlaces((name) => nodes.has(name));
-  const claims = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places, hollow: true });
-  return {
-    port: endpoint.port,
-    stop: async () => {
-      await Promise.all([nodes.stop(), claims.stop()]);
-      await endpoint.close();
-    },
-  };
+  claims = await startProvisioner({ client, clock, random: random.fork("claims"), log: SILENT, places, hollow: true });
+  return { port: endpoint.port, stop: disposers.dispose };
 }

@@ -43,3 +43,13 @@ export async function startOrUnwind<T>(start: (disposers: Disposers) => Promise<
     throw error;
   }
 }
+
+/** As `Promise.all`, but if one cannot be opened, the others are closed before it rejects. */
+export async function openAllOrNone<T extends { close(): unknown }>(opening: readonly Promise<T | readonly T[]>[]): Promise<T[]> {
+  const results = await Promise.allSettled(opening);
+  const opened = results.flatMap<T>((result) => (result.status === "fulfilled" ? result.value : []));
+  const failure = results.find((result) => result.status === "rejected");
+  if (failure === undefined) return opened;
+  await Promise.allSettled(opened.map((part) => part.close()));
+  throw failure.reason;
+}

@@ -11,3 +11,5 @@ export interface Log {
   /** The same log, with `fields` in every line. */
   with(fields: LogFields): Log;
 }
+
+export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };

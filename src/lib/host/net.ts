@@ -27,3 +27,6 @@ export interface Net {
   /** Listens for links; `accept` is called for each one and returns its handlers. */
   listen(address: string, accept: (link: Link) => LinkHandlers): Promise<{ close(): Promise<void> }>;
 }
+
+/** For a member that has no peers. */
+export const NO_NET: Net = { dial: () => ({ send: () => "closed", close: () => {} }), listen: async () => ({ close: async () => {} }) };

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import tls, { type TLSSocket } from "node:tls";
 import { trustWholeBundle } from "../base/index.js";
-import { type Clock, descriptorOf } from "../host/index.js";
+import { type Clock, descriptorOf, openAllOrNone } from "../host/index.js";
 import { countHttp1, Http2Sockets, OpenSockets, serveHttp1, sharedMemory } from "../wire/socket/index.js";
 import { type ListenAt, type TakenAddress, withAddress } from "./address.js";
 import { ClientAuthorities } from "./authorities.js";
@@ -39,7 +39,7 @@ export interface Listener {
 
 /** HTTPS for HTTP/2 and HTTP/1.1 on one or more sockets, one of them perhaps inherited and shared with other masters. */
 export async function listen(options: ListenerOptions, at: readonly ListenAt[]): Promise<readonly Listener[]> {
-  return Promise.all(at.map((one) => withAddress(one, async (taken) => listenOne(options, taken))));
+  return openAllOrNone(at.map((one) => withAddress(one, async (taken) => listenOne(options, taken))));
 }
 
 function listenOne(options: ListenerOptions, at: TakenAddress): Promise<Listener> {

@@ -20,7 +20,7 @@ const spec = present(cluster.masters[0], "a first master");
 const JOINED = { clusterId: 0x1234n, memberId: 0xabcdef0123456789n };
 const log = createNodeLog({ level: "error" });
 const identityIn = (disk: Disk) =>
-  identityOf({ cluster, spec, disk, dataDir: directory, log, security: {} }, { joins: false, dataDecides: false });
+  identityOf({ cluster, spec, disk, dataDir: directory, log, security: {} }, { joins: false, identityFromData: false });
 
 test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself from its log when identity.json is %j", async (text) => {
   const disk = await createNodeDisk(directory);

@@ -1,4 +1,4 @@
-import { addressOf, endpointOf, isSecure } from "../../../lib/host/index.js";
+import { addressOf, endpointOf, isSecure, openAllOrNone } from "../../../lib/host/index.js";
 import { type AdmitSocket, openAtEachAddress } from "../../../lib/host/node/index.js";
 import type { PagePolicy } from "../../../lib/wire/http/index.js";
 import {
@@ -34,6 +34,7 @@ type Services = Pick<ClientPortOptions, "grpc" | "http" | "upgrade">;
 /** gRPC, its JSON gateway and the pages beside them, on each address; or apart, where the master has addresses for HTTP alone. */
 export async function openClientPorts(spec: Addresses, security: Pick<Security, "client">, serve: ServeClients): Promise<ClientPort[]> {
   const { clientUrls, httpUrls = [], metricsUrls = [] } = spec;
+  if (clientUrls.length + httpUrls.length + metricsUrls.length === 0) return [];
   const pages = pagePolicy(spec);
   const http = httpOf(pages, serve, spec.serving?.jsonGateway !== false);
   const besideGrpc = httpUrls.length > 0 ? httpOf(pages, { ...serve, handle: notFound }, false) : http;
@@ -55,7 +56,10 @@ export async function openClientPorts(spec: Addresses, security: Pick<Security, 
     const options = portOptions(place, security, { ...services, admit: serve.admit });
     return openAtEachAddress(options.endpoint, (endpoint) => openClientPort({ ...options, endpoint }));
   });
-  return (await Promise.all(opened)).flat();
+  return openAllOrNone(opened).catch((error: unknown) => {
+    for (const { services } of groups) services.grpc.close();
+    throw error;
+  });
 }
 
 interface Http {

@@ -1,1 +1,2 @@
-export { MemoryFiles, type MemoryMember, openInMemory, openMember, SILENT } from "./member.js";
+export { SILENT } from "../../../lib/host/index.js";
+export { MemoryFiles, type MemoryMember, openInMemory, openMember } from "./member.js";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { type Bytes, clusterId, memberId, seededRandom } from "../../../lib/base/index.js";
-import type { Host, Log, Net } from "../../../lib/host/index.js";
+import { type Host, NO_NET, SILENT } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.js";
 import { SimDisk } from "../../../lib/host/sim/index.js";
 import { createMemoryBackend, createMemoryStore, type MemoryStore } from "../../../store/backend/index.js";
@@ -11,12 +11,6 @@ import { DEFAULT_STORE } from "../../cluster/index.js";
 import { createAuth } from "../auth/index.js";
 import { MemoryLog } from "./memory-wal.js";
 
-export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
-/** A single member needs no network. */
-const NO_NET: Net = {
-  dial: () => ({ send: () => "closed", close: () => {} }),
-  listen: async () => ({ close: async () => {} }),
-};
 const CLUSTER_ID = 0xc1n;
 const memberNumber = (number: number) => ({
   id: memberId(BigInt(number)),

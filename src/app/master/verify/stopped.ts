@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type ClusterId, clusterId, hexId, type MemberId, memberId } from "../../../lib/base/index.js";
-import type { Disk, Log } from "../../../lib/host/index.js";
+import { type Disk, SILENT } from "../../../lib/host/index.js";
 import { createNodeDisk } from "../../../lib/host/node/index.js";
 import { BackendTooNew } from "../../../store/backend/index.js";
 import { listSetAside } from "../../../store/disposal/index.js";
@@ -49,7 +49,6 @@ export interface StoppedMember {
 }
 
 const WAL_DIRECTORY = "wal";
-const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 type LoadedState = NonNullable<Survey["state"]>;
 
 /** Reads a directory as a start does, and writes nothing there. The replica can be hashed until `copies` is closed. */
@@ -121,9 +120,9 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
 /** The ids that a start would open the directory with. Founders on one machine are held to their configuration. */
 async function idsOf(at: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
-  const dataDecides = at.configured === undefined || isSpread(at.configured.cluster, at.configured.master) || hasOwnIds;
+  const identityFromData = at.configured === undefined || isSpread(at.configured.cluster, at.configured.master) || hasOwnIds;
   const expected = hasOwnIds ? undefined : configuredIds(at);
-  if (!dataDecides) return expected;
+  if (!identityFromData) return expected;
   const owner = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
     if (error instanceof WalCorrupt) return undefined;
     throw error;

@@ -1,4 +1,5 @@
 import { hexId, type Index, type MemberId, type Random, type Revision } from "../../../lib/base/index.js";
+import { openAllOrNone } from "../../../lib/host/index.js";
 import type { AnswerInit, Call } from "../../../lib/wire/gen/trimast-peer.js";
 import type { Backend } from "../../backend/types.js";
 import type { Mvcc } from "../../mvcc/types.js";
@@ -467,7 +468,7 @@ export class StoreMember {
   async #start(): Promise<void> {
     const { host, config } = this.parts;
     this.#membersChanged();
-    const listeners = await Promise.all(config.peerListenUrls.map((url) => host.net.listen(url, (link) => this.peers.accept(link))));
+    const listeners = await openAllOrNone(config.peerListenUrls.map((url) => host.net.listen(url, (link) => this.peers.accept(link))));
     this.#listener = { close: async () => void (await Promise.all(listeners.map((l) => l.close()))) };
     host.log.info("member is open", {
       id: hexId(this.id),

@@ -95,7 +95,12 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     else if (options.plainToo) firstByte(socket, (byte) => (byte === HANDSHAKE ? secured.take(socket) : listen(socket)));
     else secured.take(socket);
   });
-  await listenAt(server, endpoint);
+  await listenAt(server, endpoint).catch((error: unknown) => {
+    // Not `grpc`: other ports may share it.
+    secured?.close();
+    http.close();
+    throw error;
+  });
   const address = server.address();
   return {
     port: typeof address === "object" && address !== null ? address.port : 0,
