@@ -1,12 +1,12 @@
 import { type Bytes, present, utf8 } from "../../lib/base/index.js";
 import { putRequest, type RangeRequest, rangeRequest } from "../../store/etcd/api/index.js";
 import { hasCode, LeaseLost, LockLost, messageOf } from "./errors.js";
-import { compareRevision, firstKeyOf, oneKey, withPrefix } from "./keys.js";
+import { compareRevision, firstKeyOf, oneKey, toEntry, withPrefix } from "./keys.js";
 import { grantLease, type KeptLease } from "./lease.js";
 import { CALL_MS_MAX } from "./limits.js";
 import { Scope } from "./scope.js";
 import type { Session } from "./session.js";
-import type { Hold, Lock } from "./types.js";
+import type { Entry, Hold, Lock } from "./types.js";
 import { follow } from "./watch.js";
 
 /** A place in the queue of a lock or an election: the key NAME/LEASE, as in etcd. The oldest key is the holder. */
@@ -23,6 +23,14 @@ export interface Claiming {
 export const queueOf = (name: string) => withPrefix(utf8(`${name}/`));
 export const oldestOf = (name: string): RangeRequest =>
   rangeRequest({ ...queueOf(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
+
+/** A key without a lease is ordinary data. Taken for a holder, it would block the queue for ever. */
+export function checkHolder(name: string, entry: Entry): Entry {
+  if (entry.lease !== undefined) return entry;
+  throw new Error(
+    `"${name}" cannot name a lock or an election: the key "${entry.key}" has its prefix and no lease. Choose another name, or delete that key`,
+  );
+}
 
 /** Resolves when the key that was created at `createRevision` is gone. */
 async function awaitDeletion(session: Session, key: Bytes, at: { createRevision: number; after: number }, signal: AbortSignal) {
@@ -43,6 +51,7 @@ async function enqueue(session: Session, lease: KeptLease, { name, value }: Clai
   } as const;
   const result = await session.repeatWrite({ what: `lock "${name}"`, ...call }, (context) => session.api.txn(context, request));
   const fence = result.succeeded ? result.header.revision : present(firstKeyOf(result.responses[0]), "a key that exists").createRevision;
+  const oldest = checkHolder(name, toEntry(present(firstKeyOf(result.responses[1]), "a key in the queue")));
   const held = new Scope();
   const lost = (cause: unknown): unknown =>
     cause === session.closing.reason ? cause : new LockLost(`"${name}" is not held any more: ${messageOf(cause)}`, { cause });
@@ -52,12 +61,12 @@ async function enqueue(session: Session, lease: KeptLease, { name, value }: Clai
     (error: unknown) => held.abort(lost(error)),
   );
   const claim: Claim = { key, fence, signal: held.signal, lease };
-  return { claim, isFirst: firstKeyOf(result.responses[1])?.createRevision === fence };
+  return { claim, isFirst: oldest.createRevision === fence };
 }
 
 /** Watches only the next older key, so that a release wakes one waiter. The last read also proves that this key still exists. */
 async function awaitTurn(session: Session, name: string, { key, fence }: Claim, signal: AbortSignal): Promise<void> {
-  const older = rangeRequest({ ...oldestOf(name), sortOrder: "descend", maxCreateRevision: fence - 1, keysOnly: true });
+  const older = rangeRequest({ ...oldestOf(name), sortOrder: "descend", maxCreateRevision: fence - 1 });
   const request = { kind: "txn", compare: [compareRevision(utf8(key), "create", fence)], success: [older], failure: [] } as const;
   const call = { what: `lock "${name}"`, signal, limitMs: Number.POSITIVE_INFINITY };
   for (;;) {
@@ -65,6 +74,7 @@ async function awaitTurn(session: Session, name: string, { key, fence }: Claim, 
     if (!succeeded) throw new LockLost(`"${key}" was deleted while it waited`);
     const ahead = firstKeyOf(responses[0]);
     if (ahead === undefined) return;
+    checkHolder(name, toEntry(ahead));
     await awaitDeletion(session, ahead.key, { createRevision: ahead.createRevision, after: header.revision }, signal);
   }
 }

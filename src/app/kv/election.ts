@@ -2,7 +2,7 @@ import { utf8 } from "../../lib/base/index.js";
 import { putRequest } from "../../store/etcd/api/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 import { readCallOptions, readHoldOptions } from "./arguments.js";
-import { awaitClaim, type Claim, oldestOf, queueOf, runHolding, toLock } from "./claim.js";
+import { awaitClaim, type Claim, checkHolder, oldestOf, queueOf, runHolding, toLock } from "./claim.js";
 import { toEntry, write } from "./keys.js";
 import type { Session } from "./session.js";
 import type { Election, Entry, Leadership } from "./types.js";
@@ -21,7 +21,7 @@ function toLeadership(session: Session, claim: Claim): Leadership {
 }
 
 /** Looks at the candidates only between revisions: one that is deleted together with the leader never led. */
-async function* eachLeader(batches: Batches): AsyncGenerator<Entry | undefined> {
+async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry | undefined> {
   const candidates = new Map<string, Entry>();
   let reported: string | undefined;
   for await (const batch of batches)
@@ -37,7 +37,7 @@ async function* eachLeader(batches: Batches): AsyncGenerator<Entry | undefined> 
       let leader: Entry | undefined;
       for (const entry of candidates.values()) if (leader === undefined || entry.createRevision < leader.createRevision) leader = entry;
       const state = `${leader?.revision} ${leader?.key}`;
-      if (state !== reported) yield leader;
+      if (state !== reported) yield leader && checkHolder(name, leader);
       reported = state;
     }
 }
@@ -67,9 +67,11 @@ export function createElection(session: Session, name: string): Election {
     leader: async (options) => {
       const call = { what: `reading the leader of "${name}"`, ...readCallOptions(options, "leader: options") };
       const [oldest] = (await session.repeat(call, (context) => session.api.range(context, oldestOf(name)))).kvs;
-      return oldest && toEntry(oldest);
+      return oldest && checkHolder(name, toEntry(oldest));
     },
     observe: (options) =>
-      openWatch(session, queueOf(name), { initial: true, after: undefined, ...readCallOptions(options, "observe: options") }, eachLeader),
+      openWatch(session, queueOf(name), { initial: true, after: undefined, ...readCallOptions(options, "observe: options") }, (batches) =>
+        eachLeader(name, batches),
+      ),
   };
 }

@@ -7,6 +7,7 @@ import { createElection } from "./election.js";
 import { oneKey, readRange, toText, update, withPrefix, write } from "./keys.js";
 import { grantLease, toLease } from "./lease.js";
 import type { Session } from "./session.js";
+import { UpdateTurns } from "./turns.js";
 import type { Entry, Hold, Kv, Lock } from "./types.js";
 import { eachChange, openWatch } from "./watch.js";
 
@@ -15,6 +16,7 @@ const readKeys = (key: unknown, prefix: boolean, path: string): KeyRange =>
   prefix ? withPrefix(bytes(key, path)) : oneKey(read.readKey(key, path));
 
 function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete" | "update" | "watch"> {
+  const turns = new UpdateTurns(session);
   return {
     get: async (key, options) => {
       const range = oneKey(read.readKey(key, "get: key"));
@@ -41,7 +43,9 @@ function keyMethods(session: Session): Pick<Kv, "get" | "list" | "put" | "delete
     update: async (key, change, options) => {
       callback(change, "update: change");
       const checked = async (current: Entry | undefined) => bytes(await change(current), "update: the result of change");
-      return update(session, read.readKey(key, "update: key"), checked, read.readUpdateOptions(options, "update: options"));
+      const keyBytes = read.readKey(key, "update: key");
+      const conditions = read.readUpdateOptions(options, "update: options");
+      return turns.run(keyBytes, conditions.signal, () => update(session, keyBytes, checked, conditions));
     },
     watch: (key, options) => {
       const { prefix, ...start } = read.readWatchOptions(options, "watch: options");

@@ -12,6 +12,8 @@ export const WATCH_BUFFER_EVENTS_MAX = 1_000;
 /** Compare-and-set rounds of one `update`, and the longest random pause between two. */
 export const UPDATE_TRIES_MAX = 100;
 export const UPDATE_PAUSE_MS_MAX = 100;
+/** After this time the next `update` of the same key begins anyway: `change` may be waiting for it. */
+export const UPDATE_TURN_MS_MAX = 1_000;
 /** Of a lock's or a leader's lease. etcd's sessions have 60 s, which is how long a dead holder then blocks the others. */
 export const HOLD_TTL_SECONDS = 10;
 /** Timers hold 24 days. */

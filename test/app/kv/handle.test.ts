@@ -26,6 +26,39 @@ describe.each(["memory", "disk", "gRPC"])("decisions: %s", (kind) => {
   for (const [at, [name, row]] of Object.entries(DECISIONS).entries()) test(name, () => row(remote?.kv ?? store, `row${at}-`, store.api));
 });
 
+describe("updates of one key through one handle", () => {
+  test("take turns, so that none is repeated", async () => {
+    await using kv = await open();
+    let tries = 0;
+    await Promise.all(Array.from({ length: 400 }, () => kv.update("n", () => String(++tries))));
+    expect([tries, (await kv.get("n"))?.text]).toEqual([400, "400"]);
+  });
+  test("go on after one fails, is aborted, or waits for a later one", async () => {
+    await using kv = await open();
+    const abort = new AbortController();
+    const calls = [
+      kv.update("n", () => Promise.reject(new Error("no"))),
+      kv.update("n", () => "aborted", { signal: abort.signal }),
+      kv.update("n", async (entry) => `${(entry ?? (await kv.update("n", () => "inner"))).text} outer`),
+    ];
+    abort.abort();
+    expect((await Promise.allSettled(calls)).map(({ status }) => status)).toEqual(["rejected", "rejected", "fulfilled"]);
+    expect((await kv.get("n"))?.text).toBe("inner outer");
+  });
+});
+
+test("a key without a lease holds no lock and leads no election", async () => {
+  await using kv = await open();
+  const held = await kv.lock("jobs");
+  await kv.put("jobs/1", "data");
+  await expect(kv.lock("jobs")).rejects.toThrow('"jobs/1"');
+  await held.release();
+  const { leader, campaign, observe } = kv.election("jobs");
+  for (const call of [() => kv.lock("jobs"), () => kv.tryLock("jobs"), leader, () => campaign("me"), () => take(observe(), 1)])
+    await expect(call()).rejects.toThrow('"jobs/1"');
+  await until("no claim is left", async () => (await kv.list("jobs/")).length === 1);
+});
+
 describe("over a link that breaks", () => {
   let member: MemoryMember;
   let link: FaultyLink;

@@ -1,0 +1,45 @@
+import { type Bytes, latin1 } from "../../lib/base/index.js";
+import { unlessAborted } from "../../lib/host/index.js";
+import { OutcomeUnknown, StoreUnavailable } from "./errors.js";
+import { UPDATE_TURN_MS_MAX } from "./limits.js";
+import { Scope } from "./scope.js";
+import type { Session } from "./session.js";
+
+/** Updates of one key through one handle run in turn; at once, N of them would take N² tries. Safety still comes from compare-and-set. */
+export class UpdateTurns {
+  readonly #session: Session;
+  /** For each key, the functions that start its updates. The first one is running. */
+  readonly #queues = new Map<string, Set<() => void>>();
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  async run<T>(key: Bytes, signal: AbortSignal | undefined, update: () => Promise<T>): Promise<T> {
+    const name = latin1(key);
+    const queue = this.#queues.get(name) ?? new Set();
+    let begin = (): void => {};
+    const turn = new Promise<void>((resolve) => (begin = resolve));
+    this.#queues.set(name, queue.add(begin));
+    if (queue.size === 1) begin();
+    const leave = (): void => {
+      if (!queue.delete(begin)) return;
+      const [first] = queue;
+      if (first === undefined) this.#queues.delete(name);
+      else first();
+    };
+    const waiting = new Scope(signal, this.#session.closing);
+    try {
+      await unlessAborted(turn, waiting.signal);
+      const timer = this.#session.clock.after(UPDATE_TURN_MS_MAX, leave);
+      return await update().finally(() => timer.cancel());
+    } catch (error) {
+      // In an outage, the time limits of the waiting calls must not add up.
+      if (error instanceof StoreUnavailable || error instanceof OutcomeUnknown) for (const start of queue) start();
+      throw error;
+    } finally {
+      waiting.detach();
+      leave();
+    }
+  }
+}
