@@ -3,7 +3,7 @@ import { filled } from "../../lib/base/index.js";
 import { startOrUnwind } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import type { RemoteTls } from "../../store/etcd/rpc/client/index.js";
-import type { Pki } from "../cluster/index.js";
+import { type Pki, SettingsRefused } from "../cluster/index.js";
 import { addressOf, configureClusterApi } from "./api.js";
 import { assembleApi } from "./api-assembly/index.js";
 import type { ApiSettings } from "./api-settings.js";
@@ -27,10 +27,18 @@ export function serveRemote({ endpoints, tls, url, pki, renewed, waits, cluster 
   return startOrUnwind(async (disposers) => {
     const host = { clock: createNodeClock(), log: createNodeLog({ level: "warn" }), random: createNodeRandom() };
     const used = new UsedKeys(pki);
-    const config = configureClusterApi({ settings: {}, ...cluster, spec: { url }, host }, used);
+    const config = configureOrRefuse({ settings: {}, ...cluster, spec: { url }, host }, used);
     const etcd = await connectStore({ endpoints, ...filled({ tls }) }, { clock: host.clock, waits }, disposers);
     const api = await assembleApi({ ...config, etcd, listen: [addressOf(url)] }, disposers);
     disposers.use(renewed && followCertificates({ read: renewed, used, api, host }));
     return api;
   });
 }
+
+const configureOrRefuse: typeof configureClusterApi = (api, keys) => {
+  try {
+    return configureClusterApi(api, keys);
+  } catch (error) {
+    throw new SettingsRefused("file", (error as Error).message, "restore or correct that file: the cluster's settings name it");
+  }
+};

@@ -13,6 +13,8 @@ export function checkOptions(options: ClusterOptions): void {
   if (loops && loops !== true && !(Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop))))
     throw new RangeError(`loops is true, or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
   if (apply !== undefined && !Array.isArray(apply)) throw new TypeError('apply is a list of files and folders, such as ["config/crd"]');
+  if (options.stages?.length && nodeCountOf(nodes) === 0)
+    process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredText(name), "TrimastWarning");
 }

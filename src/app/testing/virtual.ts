@@ -46,6 +46,7 @@ const sharedKeys = (): World["keys"] => {
 
 export async function startVirtual({ time, seed = 1, startsAt, ...options }: VirtualOptions): Promise<VirtualCluster> {
   if (time !== "virtual") throw new RangeError(`time is "virtual", or left out for the machine's, not ${JSON.stringify(time)}`);
+  if (Number.isNaN(startsAt?.getTime())) throw new RangeError("startsAt is an invalid Date");
   return startAt({ seed, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
 }
 

@@ -1,9 +1,11 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { ensurePki, kubeconfigPath, type Pki } from "../../cluster/index.js";
+import { filled } from "../../../lib/base/index.js";
+import { ensurePki, kubeconfigPath, type Pki, readClusterFile, readMachineFile } from "../../cluster/index.js";
 import { readTls } from "../client-tls.js";
 import { refuseForeignFiles } from "../data-directory.js";
 import { CliError, type ExitCode } from "../errors.js";
+import { ownMaster } from "../machines/place.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ownDataDirOf } from "../resolve.js";
@@ -20,6 +22,17 @@ export interface ApiserverFlags {
 
 const NO_MASTERS = { masters: [] };
 
+/** The settings with which the directory's masters would start. Throws if they cannot be read: defaults would store Secrets in plain text. */
+async function readSettings(dataDir: string) {
+  const machine = readMachineFile(dataDir);
+  if (machine?.role === "worker")
+    throw new CliError("TE1001", `${dataDir} belongs to a worker, which lacks the cluster's settings`, {
+      fix: "repeat the command on a master",
+    });
+  const spec = machine === undefined ? readClusterFile(dataDir)?.spec : (await ownMaster(dataDir, machine, [])).spec;
+  return { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
+}
+
 /** An apiserver by itself in front of a store elsewhere: a quorum of ours, or a real etcd. Runs until a signal ends it. */
 export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCode> {
   const dataDir = resolve(ownDataDirOf(flags.dataDir, process.env));
@@ -27,6 +40,9 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;
   if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, NO_MASTERS);
+  const settings = await readSettings(dataDir);
+  // Several servers may share the directory.
+  const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = (): Pki => ensurePki(dataDir, { server, ips: [] });
   const { serveRemote, StoreAway } = await import("../../master/index.js");
   const running = await serveRemote({
@@ -37,10 +53,13 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
       key: { value: flags.etcdKeyfile, from: "--etcd-keyfile" },
     }),
     url: server,
+    cluster: { settings, clusterDir: dataDir, auditLog },
     pki: certificates(),
     renewed: certificates,
     waits: (why) => out.print(`  waiting for the store at ${flags.etcdEndpoints}: ${why}`),
   }).catch((error: unknown) => {
+    const { syscall, message } = error as NodeJS.ErrnoException;
+    if (syscall === "listen") throw new CliError("TE0107", message, { fix: "choose another address with --listen", cause: error });
     if (!(error instanceof StoreAway)) throw error;
     throw new CliError("TE0501", error.message, { fix: "start the store, or name another with --etcd-endpoints", cause: error });
   });
