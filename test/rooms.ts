@@ -680,6 +680,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/cluster": {
     may: [
+      "kube/meta",
       "lib/base/yaml",
       "dashboard/server/seal",
       "lib/pki",

@@ -1,11 +1,11 @@
 import type { ApiServerOptions, RunningApiServer } from "../../control-plane/apiserver/index.js";
 import type { Injector } from "../../faults/injector/index.js";
-import { startOrUnwind } from "../../lib/host/index.js";
+import { SILENT, startOrUnwind } from "../../lib/host/index.js";
 import type { Dial } from "../../lib/http/index.js";
 import { type Loop, signerOf } from "../cluster/index.js";
 import { assembleApi } from "../master/api-assembly/index.js";
 import { type RunningLoops, startLoops } from "../master/loops/index.js";
-import { type MemoryMember, SILENT } from "../master/memory/index.js";
+import type { MemoryMember } from "../master/memory/index.js";
 import type { MortalClock } from "./mortal-clock.js";
 import { tlsOf, type World } from "./world.js";
 

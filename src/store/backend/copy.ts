@@ -1,7 +1,7 @@
 import { copyFile, mkdir, mkdtemp, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import type { Log } from "../../lib/host/index.js";
+import { SILENT } from "../../lib/host/index.js";
 import { createNodeDisk } from "../../lib/host/node/index.js";
 import { removeScratch } from "../disposal/index.js";
 import { ifPresent, onDisk, readTwice } from "./failures.js";
@@ -10,8 +10,6 @@ import { inspectDatabase } from "./inspect/database.js";
 import type { LevelBackend } from "./level.js";
 import { MARKER, MARKER_TEXT, parseMarker } from "./marker.js";
 import { inspectionFor, openLevelBackend, refuseOrphans } from "./open.js";
-
-const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };
 
 /**
  * Opens a stopped member's backend without changing it: verifies every block, then runs `run` on a copy in the temporary directory, which

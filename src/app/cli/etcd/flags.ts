@@ -1,3 +1,4 @@
+import { parseDuration } from "../../../kube/meta/index.js";
 import type { LogFields } from "../../../lib/host/index.js";
 import {
   AUTO_COMPACTION,
@@ -123,7 +124,7 @@ export function checkKind(name: string, kind: FlagKind, value: string): void {
     string: true,
     bool: /^(1|0|t|f|true|false|T|F|TRUE|FALSE|True|False)$/.test(value),
     number: /^-?\d+$/.test(value),
-    duration: /^-?(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$|^0$/.test(value),
+    duration: parseDuration(value) !== undefined,
   };
   if (!fits[kind]) throw new CliError("TE0002", `invalid value "${value}" for flag --${name}: it is a ${kind}`, { fix: `--${name}=VALUE` });
 }

@@ -1,7 +1,7 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
 import { type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { hexId } from "../../../lib/base/index.js";
-import type { Log } from "../../../lib/host/index.js";
+import { SILENT } from "../../../lib/host/index.js";
 import {
   controlSocketPath,
   kubeconfigPath,
@@ -28,8 +28,6 @@ const READY_MS_MAX = 10 * 60_000;
 const API_READY_MS_MAX = 120_000;
 /** The machines that make a cluster of one highly available. */
 const INVITATIONS = 2;
-
-export const SILENT: Log = { debug() {}, info() {}, warn() {}, error() {}, with: () => SILENT };
 
 /**
  * Ends the phase `founding`: runs the only master in this process, for as long as it takes to make tokens for the next machines. If it has no

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { filled, hexId } from "../../../lib/base/index.js";
+import { SILENT } from "../../../lib/host/index.js";
 import { listBackups, saveBackup } from "../../backups/index.js";
 import {
   type ClusterBackup,
@@ -25,7 +26,7 @@ import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
 import { bumpOf, inherit } from "./inheritance.js";
-import { finishFounding, launch, printInvitations, SILENT } from "./launch.js";
+import { finishFounding, launch, printInvitations } from "./launch.js";
 import {
   atPresentAddress,
   machineDirOf,

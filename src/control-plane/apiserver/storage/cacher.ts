@@ -34,7 +34,7 @@ interface Waiter {
   done(reached: boolean): void;
 }
 
-/** The version of a stored object that cannot be decoded, and would take every list of its kind along; undefined for all others. */
+/** Returns the API version of a stored object that cannot be decoded and would fail every list of its kind; otherwise undefined. */
 export type UnknownVersion = (value: Bytes) => string | undefined;
 
 export interface CacherOptions {
@@ -54,7 +54,7 @@ export class Cacher {
   readonly #objects = new Map<string, CachedObject>();
   readonly #sorted = new SortedObjects();
   readonly #indexes: Indexes;
-  /** Apart, so that the selectors of one namespace cannot push out the index of all pods by node. */
+  /** Kept separately, so that the selectors of one namespace cannot evict the index of all pods by node. */
   readonly #namespaceIndexes: Indexes;
   /** By resource: every write lists several resources that are usually empty. */
   readonly #amounts = new Map<string, { objects: number; bytes: number }>();
@@ -65,14 +65,14 @@ export class Cacher {
   #stream: WatchStream | undefined;
   #stopped = false;
   /** The revision request in flight. */
-  #asked: Promise<void> = Promise.resolve();
+  #inFlight: Promise<void> = Promise.resolve();
   /** The next request, shared by reads that arrive meanwhile. */
   #next: Promise<boolean> | undefined;
   readonly #locked: Locked;
   readonly #unknown: UnknownVersion;
-  /** By resource, of those that are packed. */
+  /** One entry for each packed resource. */
   readonly #packed: ReadonlyMap<string, RetentionPolicy>;
-  /** In the order in which they are loaded; and those that are not loaded yet. */
+  /** Resources that load late, in loading order; the next field has those that are still loading. */
   readonly #lateResources: readonly string[];
   readonly #late = new Map<string, LateLoad>();
   readonly #others: RetentionPolicy;
@@ -98,7 +98,7 @@ export class Cacher {
     this.#locked = new Locked({ store, clock, readable: (items) => this.#unlock(items) });
   }
 
-  /** Everything up to this revision is in. */
+  /** The cache has every change up to this revision. */
   get revision(): number {
     return this.#revision;
   }
@@ -157,18 +157,18 @@ export class Cacher {
     for (const waiter of [...this.#waiters]) waiter.done(false);
   }
 
-  /** Reads what could not be decrypted at once: there may be other keys. */
+  /** Retries undecryptable values immediately, because the keys may have changed. */
   tryKeys(): void {
     this.#locked.readSoon();
   }
-  /** They were the newest versions when they were read. */
+  /** These values were the newest versions when they were read. */
   #unlock(items: readonly Stored[]): void {
     const same = items.filter(({ key, revision }) => this.#objects.get(key)?.revision === revision);
     for (const item of same) this.#set(this.#cached(item));
     for (const resource of new Set(same.map(({ key }) => resourceOf(key)))) this.#terminateWatchers(resource, this.#revision);
   }
 
-  /** Nothing while its resource is loading: what is there may be long outdated. */
+  /** Returns nothing while the resource is loading, because the cached object may be stale. */
   get(key: string): CachedObject | undefined {
     return this.#late.size > 0 && this.#late.has(resourceOf(key)) ? undefined : this.#objects.get(key);
   }
@@ -186,7 +186,7 @@ export class Cacher {
   #indexesOf(prefix: string): Indexes {
     return prefix === resourceOf(prefix) ? this.#indexes : this.#namespaceIndexes;
   }
-  /** What is there from a key on. With a term, objects that do not have its value may be left out. */
+  /** Returns the current objects, starting at a key. With a term, objects that do not have its value may be left out. */
   now(prefix: string, from: string, term?: Term): Snapshot {
     if (term?.facet === KEY) {
       const object = term.value >= from ? this.#objects.get(term.value) : undefined;
@@ -194,7 +194,7 @@ export class Cacher {
     }
     return (term && this.#indexesOf(prefix).snapshot(prefix, term, { prefix, from })) ?? this.#sorted.snapshot(prefix, from);
   }
-  /** The same at an earlier revision; undefined: the changes since are not known. With a term, its count means nothing. */
+  /** Returns the objects at an earlier revision, or undefined if the changes since are gone. With a term, the count is not valid. */
   snapshot(revision: number, prefix: string, from: string, term?: Term): Snapshot | undefined {
     const changes = revision <= this.#revision ? this.changesAfter(revision, prefix) : undefined;
     if (changes === undefined) return undefined;
@@ -216,7 +216,7 @@ export class Cacher {
     return this.#subscribers.add(prefix, subscriber, term);
   }
 
-  /** False when the revision did not come in time. */
+  /** False if the cache does not reach the revision in time. */
   waitFor(revision: number, waitMs = CACHE_WAIT_MS): Promise<boolean> {
     if (this.#revision >= revision) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -230,22 +230,22 @@ export class Cacher {
         },
       };
       this.#waiters.add(waiter);
-      // The revision may belong to a key outside of the cache's range: only a progress notification tells that no change is missing.
+      // The revision may belong to a key outside of the cache's range: only a progress notification proves that no change is missing.
       this.#stream?.requestProgress();
     });
   }
 
   /**
-   * Resolves when the cache is as new as the store was at the call. Reads that come while the store is being asked share the next question: the
-   * answer to one that has left may be older than they are. A question leaves at the end of the turn, for the reads of all connections.
+   * Resolves when the cache is as new as the store was at the call. Reads that arrive during a revision request share the next one,
+   * because the pending response may predate them. A request is sent at the end of the loop turn, for the reads of all connections.
    */
   current(): Promise<boolean> {
-    this.#next ??= this.#asked
+    this.#next ??= this.#inFlight
       .then(() => new Promise<void>((resolve) => this.#clock.soon(resolve)))
       .then(() => {
         this.#next = undefined;
         const revision = this.#store.currentRevision();
-        this.#asked = revision.then(ignore, ignore);
+        this.#inFlight = revision.then(ignore, ignore);
         return revision.then((confirmed) => this.waitFor(confirmed));
       });
     return this.#next;
@@ -263,7 +263,7 @@ export class Cacher {
     }
   }
   /**
-   * With what was there at a revision; 0: now. Page by page, each at once: the plugins of admission and the authorizers read the cache meanwhile,
+   * Loads the objects of a revision (0: the newest). Each page is applied atomically: admission plugins and authorizers read the cache meanwhile,
    * and must not find it without webhooks, policies or quotas.
    */
   async #fill(at: number, span: Span, isWanted = (): boolean => true): Promise<number> {
@@ -345,7 +345,7 @@ export class Cacher {
     const text = utf8Text(event.kv.key);
     const late = this.#late.size === 0 ? undefined : this.#late.get(resourceOf(text));
     if (late !== undefined) return late.hold(event);
-    // One text for all versions: each would bring its own.
+    // All versions share one string, instead of keeping a copy each.
     const key = this.#objects.get(text)?.key ?? text;
     const { value, modRevision: revision } = event.kv;
     // The object exists, so its last readable version stays: a deletion would make controllers and nodes act on it.
