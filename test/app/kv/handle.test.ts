@@ -54,7 +54,13 @@ test("a key without a lease holds no lock and leads no election", async () => {
   await expect(kv.lock("jobs")).rejects.toThrow('"jobs/1"');
   await held.release();
   const { leader, campaign, observe } = kv.election("jobs");
-  for (const call of [() => kv.lock("jobs"), () => kv.tryLock("jobs"), leader, () => campaign("me"), () => take(observe(), 1)])
+  for (const call of [
+    () => kv.lock("jobs"),
+    () => kv.tryLock("jobs"),
+    leader,
+    () => campaign("me"),
+    () => observe()[Symbol.asyncIterator]().next(),
+  ])
     await expect(call()).rejects.toThrow('"jobs/1"');
   await until("no claim is left", async () => (await kv.list("jobs/")).length === 1);
 });

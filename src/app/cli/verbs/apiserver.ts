@@ -43,7 +43,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   const settings = await readSettings(dataDir);
   // Several servers may share the directory.
   const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
-  const certificates = (): Pki => ensurePki(dataDir, { server, ips: [] });
+  const certificates = (): Pki => ensurePki(dataDir, { server, ips: settings.tlsSan ?? [] });
   const { serveRemote, StoreAway } = await import("../../master/index.js");
   const running = await serveRemote({
     endpoints: flags.etcdEndpoints.split(","),
