@@ -1,6 +1,6 @@
 // One cluster of `init` and `join` through its life, on network namespaces and without pods. Each test goes on from the one before.
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, rmSync, watch, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { VERSION } from "../../src/app/cluster/version.js";
@@ -251,5 +251,21 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     await fleet.stop("d");
     expect(await fleet.trimast("a", "remove", "d")).toContain("no longer told");
     await until("a has the front", () => hasFront("a"));
+  });
+
+  test("at another site, a copied backup has its true time, and the cluster gets another front or none", async () => {
+    fleet.lan.add("e", "10.79.0.1");
+    fleet.addresses.set("e", "10.79.0.1");
+    const recover = ["recover", "--from", "drill.db", ...fleet.setupFlags("e")];
+    expect(await fleet.refusal("e", ...recover)).toMatch(/TE0130[\s\S]*--front IP/);
+    const file = join(fleet.directory, "drill.db.cluster");
+    const { savedAt, ...older } = JSON.parse(readFileSync(file, "utf8")) as { savedAt: string };
+    utimesSync(join(fleet.directory, "drill.db"), 0, 0);
+    expect(await fleet.refusal("e", ...recover, "--no-front")).toContain(`saved at ${savedAt}`);
+    writeFileSync(file, JSON.stringify(older));
+    expect(await fleet.trimast("e", ...recover, "--front", "10.79.0.100", "--yes")).toContain("saved at an unknown time");
+    fleet.powerOn("e");
+    await until("e has the new front", async () => (await fleet.run("e", ["ip", "address"])).includes("10.79.0.100/"));
+    expect(await until("e serves the API", () => fleet.trimast("e", "kubeconfig", "--for", "alice"))).toContain("https://10.79.0.100:6443");
   });
 });

@@ -37,6 +37,8 @@ export function addMachines(program: Command, out: Out, done: Done): void {
     .action(async (name, flags) => done(await (await import("./machines/remove.js")).remove(name, flags, out)));
   describesMachine(program.command("recover"), "that of the default route")
     .option("--from <backup>", "go on from this backup, not from this master's data")
+    .option("--front <ip>", "another shared address, such as for a new site")
+    .option("--no-front", "go on without a shared address")
     .option("--bump-revision <n>", "go so far above the highest revision that this machine knows (default: 1000000000)")
     .option("-y, --yes", "do not ask")
     .action(async (flags) => done(await (await import("./machines/recover.js")).recover(flags, out)));

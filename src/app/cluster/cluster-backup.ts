@@ -14,6 +14,8 @@ export interface ClusterBackup {
   readonly formatVersion: typeof BACKUP_VERSION;
   /** Checksum at the end of the snapshot that it was written with. */
   readonly snapshot?: string;
+  /** An ISO time, since release 0.5.0. The file's own time changes when it is copied. */
+  readonly savedAt?: string;
   readonly spec: ClusterSpec;
   readonly provenance?: ClusterFile["provenance"];
   readonly addedNodes: readonly NodeGroup[];
@@ -64,7 +66,7 @@ export function clusterBackupOf(dataDir: string, file: Pick<ClusterFile, "spec" 
 
 /** The file beside the snapshot that ends with `checksum`. */
 export const clusterBackupText = (backup: ClusterBackup, checksum: string): string =>
-  `${JSON.stringify({ ...backup, snapshot: checksum }, undefined, 2)}\n`;
+  `${JSON.stringify({ ...backup, snapshot: checksum, savedAt: new Date().toISOString() }, undefined, 2)}\n`;
 
 /** The one that was written with this snapshot; undefined when there is none. */
 export function readClusterBackup(snapshot: string): ClusterBackup | undefined {

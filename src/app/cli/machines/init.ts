@@ -90,11 +90,16 @@ async function begin(dataDir: string, flags: InitFlags): Promise<MachineFile> {
   return machine;
 }
 
-function frontOf({ front }: InitFlags): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
+export function frontOf(
+  { front }: Pick<InitFlags, "front">,
+  ports = NEW_CLUSTER.ports,
+): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
   if (front === undefined) return {};
   if (isIP(front) === 0)
-    throw new CliError("TE0002", `--front ${front}: it is an IP address`, { fix: "for a name or a load balancer: spec.front in --config" });
-  return { front: urlAt(front, NEW_CLUSTER.ports.api), holdFront: true };
+    throw new CliError("TE0002", `--front ${front}: it is an IP address`, {
+      fix: "for a name or a load balancer: spec.front in the settings (--config of init)",
+    });
+  return { front: urlAt(front, ports.api), holdFront: true };
 }
 
 /** The text is copied into each master's data directory, where it must mean the same. */

@@ -1,10 +1,11 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { filled, hexId } from "../../../lib/base/index.js";
 import { SILENT } from "../../../lib/host/index.js";
 import { listBackups, saveBackup } from "../../backups/index.js";
 import {
   type ClusterBackup,
+  FrontRefused,
   hasOtherKeys,
   holdsMemberData,
   MACHINE_FORMAT,
@@ -18,7 +19,7 @@ import {
   readStartRecord,
   writeMachineFile,
 } from "../../cluster/index.js";
-import { asOldMasters, hostOf, listedIn, settingsOf, stopService, unitOf } from "../../machine/index.js";
+import { asOldMasters, hostOf, listedIn, settingsOf, settingsPath, stopService, unitOf } from "../../machine/index.js";
 import { readOrigin, recoverMember, snapshotAlone, storedIds } from "../../master/index.js";
 import { confirmOrRefuse } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -26,6 +27,7 @@ import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
 import { bumpOf, inherit } from "./inheritance.js";
+import { frontOf } from "./init.js";
 import { finishFounding, launch, printInvitations } from "./launch.js";
 import {
   atPresentAddress,
@@ -44,6 +46,7 @@ import { refuseSurvivors } from "./survivors.js";
 
 export interface RecoverFlags extends PlaceFlags {
   readonly from?: string;
+  readonly front?: string | false;
   readonly bumpRevision?: string;
   readonly yes?: boolean;
 }
@@ -62,11 +65,14 @@ export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> 
   const interrupted = existing?.phase.kind === "recovering" ? existing.phase.backup : undefined;
   const from = flags.from === undefined ? interrupted : resolve(flags.from);
   const source = from === undefined ? undefined : await readSource(from);
-  const machine = existing === undefined ? newMachine(flags, source) : survivor(existing, flags);
+  const machine = withFront(existing === undefined ? newMachine(flags, source) : survivor(existing, flags), flags);
   const wantsUnit = flags.service && (existing === undefined || unitOf(dataDir) === "own");
   await refuseUnfitMachine(dataDir, machine, { service: wantsUnit });
+  const own = await ownMaster(dataDir, machine, existing === undefined ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined);
+  const recovery = { dataDir, existing, machine, source, flags, bump };
+  refuseUnfitSettings(recovery, own);
   const isReplaced = machine.phase.kind === "founding" && flags.from === undefined && flags.bumpRevision === undefined;
-  const founding = isReplaced ? writeMachineFile(dataDir, machine) : await replaceCluster({ dataDir, machine, source, flags, bump }, out);
+  const founding = isReplaced ? writeMachineFile(dataDir, machine) : await replaceCluster(recovery, own, out);
   if (founding === undefined) return EXIT.failed;
   const invitations = await finishFounding(dataDir, founding);
   await launch({ dataDir, machine: founding, wantsUnit }, out);
@@ -121,8 +127,30 @@ function newMachine(flags: RecoverFlags, source: Source | undefined): MachineFil
   return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...placeOf(flags), settings };
 }
 
+function withFront(machine: MachineFile, { front }: RecoverFlags): MachineFile {
+  const { settings } = machine;
+  if (front === undefined || settings === undefined) return machine;
+  const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
+  const cluster = front === false ? others : { ...others, ...frontOf({ front }, settings.ports) };
+  return { ...machine, settings: { ...settings, cluster } };
+}
+
+function refuseUnfitSettings({ dataDir, machine, flags }: Recovery, { spec }: OwnMaster): void {
+  const isOverridden = spec.front !== machine.settings?.cluster.front || (flags.front !== false && !spec.holdFront);
+  if (flags.front !== undefined && isOverridden)
+    throw new CliError("TE0002", `a flag and ${settingsPath(dataDir)} both set the shared address`, { fix: "leave one of them out" });
+  try {
+    refuseSettings(spec);
+  } catch (error) {
+    if (!(error instanceof FrontRefused)) throw error;
+    throw new CliError("TE0130", error.message, { fix: "add --front IP, with an unused address of this machine's subnet, or --no-front" });
+  }
+}
+
 interface Recovery {
   readonly dataDir: string;
+  /** As this command found it; undefined on a new machine. */
+  readonly existing: MachineFile | undefined;
   readonly machine: MachineFile;
   /** Undefined: the master's own data. */
   readonly source: Source | undefined;
@@ -131,11 +159,9 @@ interface Recovery {
 }
 
 /** Resolves with the machine in the phase `founding`; undefined if the operator has declined. */
-async function replaceCluster(recovery: Recovery, out: Out): Promise<MachineFile | undefined> {
+async function replaceCluster(recovery: Recovery, own: OwnMaster, out: Out): Promise<MachineFile | undefined> {
   const { dataDir, machine, source, flags } = recovery;
-  const isNew = readMachineFile(dataDir) === undefined;
-  const own = await ownMaster(dataDir, machine, isNew ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined);
-  refuseSettings(own.spec);
+  const isNew = recovery.existing === undefined;
   const directory = masterDirectory(dataDir, machine.name);
   if (source === undefined && !holdsMemberData(directory)) throw withoutData(dataDir, own, `${directory} holds no data`);
   const answers = await refuseSurvivors({ dataDir, own, keys: isNew ? source?.cluster : undefined, usesOwnData: source === undefined });
@@ -195,11 +221,11 @@ function lossLines({ dataDir, machine: { name }, source }: Recovery, { spec }: O
   const alone = `${name} becomes the only master of a new cluster${others && `, without ${others}. If they can be started, do that instead; if not, make sure that they are stopped, not merely cut off`}`;
   if (source === undefined)
     return [alone, `writes that ${name} has not received are lost: those made while it was down or cut off, and the very last ones`];
-  const time = statSync(source.path).mtime.toISOString();
+  const time = source.cluster?.savedAt ?? "an unknown time";
   const hasNewerKeys = source.cluster !== undefined && hasOtherKeys(dataDir, source.cluster);
   return [
     alone,
-    `all writes after revision ${source.revision} are lost; the backup's file is of ${time}`,
+    `all writes after revision ${source.revision} are lost; the backup was saved at ${time}`,
     ...(hasNewerKeys
       ? [
           "the backup has other keys than this machine, which keeps its own: run trimast rotate tokens afterwards, to renew the tokens in Secrets",
@@ -209,7 +235,7 @@ function lossLines({ dataDir, machine: { name }, source }: Recovery, { spec }: O
 }
 
 /** Saves the master's own data as a backup, and resolves with the backup to go on from. */
-async function keepOwnData({ dataDir, machine, source }: Recovery, own: OwnMaster, out: Out): Promise<string> {
+async function keepOwnData({ dataDir, existing, machine, source }: Recovery, own: OwnMaster, out: Out): Promise<string> {
   const { name, phase } = machine;
   const isHalfReplaced = phase.kind === "recovering" && phase.backup !== undefined;
   if (source !== undefined && (isHalfReplaced || !holdsMemberData(masterDirectory(dataDir, name)))) return source.path;
@@ -224,7 +250,7 @@ async function keepOwnData({ dataDir, machine, source }: Recovery, own: OwnMaste
     // With a backup to go on from, the files are set aside as they are.
     if (source !== undefined) out.complain(warn(out.errorStyle, what));
     if (source !== undefined) return source.path;
-    writeMachineFile(dataDir, machine);
+    writeMachineFile(dataDir, existing ?? machine);
     throw withoutData(dataDir, own, `${what}. Nothing was changed, but the service is stopped`);
   }
 }
