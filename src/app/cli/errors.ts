@@ -230,7 +230,7 @@ export const ERRORS = {
     EXIT.quorumLost,
     "no quorum",
     "Fewer than a majority of the masters run, reach each other and have all their data. Writes and linearizable reads wait, and continue as soon as a majority is back, so start the silent masters first. If they are lost for good, or all answer and none can be elected, restore a backup or go on with the master that has the newest log, which loses the writes that it lacks.",
-    (kind) => `${advise("mastersDown", kind)}; only if they are lost for good: ${advise("majorityLost", kind)}`,
+    (kind) => `${advise("mastersDown", kind)}; only if they are lost for good, for the survivor: ${advise("majorityLost", kind)}`,
   ),
   TE0402: row(
     EXIT.notReady,

@@ -9,6 +9,6 @@ export const useKubeconfig = (file: string, platform: string = process.platform)
 export function refuseContainers(platform: string = process.platform): void {
   if (platform === "linux") return;
   throw new CliError("TE0002", "containers run on Linux alone", {
-    fix: `trimast up, whose nodes run no containers; for real ones use a virtual machine${platform === "win32" ? ", or WSL" : ""}`,
+    fix: `leave out --runtime for nodes that run no containers; for real ones use a virtual machine${platform === "win32" ? ", or WSL" : ""}`,
   });
 }

@@ -223,13 +223,17 @@ export interface KillFacts {
 
 export function killText(style: Style, f: KillFacts, view: ClusterView, autoRestart: boolean): string {
   const { members, up, canLose } = view.quorum;
+  const kind = clusterKindOf(view.dataDir);
   const at = (ms: number): string => `t=+${Math.round(ms)} ms`;
   if (verdictOf(view) === "unknown")
     return warn(style, inDirectory(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));
   if (!hasQuorum(view.quorum)) {
     return [
       bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL). ${up} of ${members} up: NO QUORUM. Serializable reads go on; writes wait.`),
-      inDirectory(`    fix:  trimast start ${f.name}      or      trimast start --all        why: trimast explain TE0401`, view.dataDir),
+      inDirectory(
+        `    fix:  ${advise("down", kind, f)}      or      ${advise("mastersDown", kind)}        why: trimast explain TE0401`,
+        view.dataDir,
+      ),
     ].join("\n");
   }
   const steps: string[][] = [[bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL)`), "t=0"]];
@@ -240,6 +244,8 @@ export function killText(style: Style, f: KillFacts, view: ClusterView, autoRest
     steps.push([ok(style, `first write acknowledged by ${f.acknowledged.by.join(",")}`), at(f.acknowledged.ms), lost]);
   }
   const next = canLose > 0 ? `can lose ${canLose} more.` : "losing one more stops writes.";
-  const restart = autoRestart ? "it is started again by itself" : `heal: trimast start ${f.name}   (auto-restart is off)`;
+  const restart = autoRestart
+    ? "it is started again by itself"
+    : `heal: ${advise("down", kind, f)}${kind === "up" ? "   (auto-restart is off)" : ""}`;
   return [table(steps, ""), warn(style, `${up} of ${members} masters up: ${next}   ${inDirectory(restart, view.dataDir)}`)].join("\n");
 }

@@ -14,7 +14,9 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
     return spec;
   }
   if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
-  throw new CliError("TE0101", `the scheduler's configuration ${file} is gone`, { fix: "trimast up --scheduler-config FILE" });
+  throw new CliError("TE0101", `the scheduler's configuration ${file} is gone`, {
+    fix: "put it back, or start the cluster with --scheduler-config FILE",
+  });
 }
 
 /** What the configuration says without effect, one sentence each. A mistake in it is reported here, not in a master's log. */

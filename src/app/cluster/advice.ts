@@ -99,15 +99,15 @@ const ADVICE = {
       other: "remove the member from its cluster, and add it again",
     };
   },
-  majorityLost: ({ dataDir, config }) => {
-    const force = `trimast master --name NAME${flag("config", config)}${flag("data-dir", dataDir)} --force-new-cluster`;
+  majorityLost: ({ name = "NAME", dataDir, config }) => {
+    const force = `trimast master --name ${quoted(name)}${flag("config", config)}${flag("data-dir", dataDir)} --force-new-cluster`;
     return {
       up: `trimast down${flag("data-dir", dataDir)}, then ${force}`,
       master: `stop all masters, then ${force}`,
       init: "trimast recover",
       worker: "trimast recover, on a master",
-      etcd: "stop all members, then start one once with --force-new-cluster",
-      other: "restore a snapshot of the store",
+      etcd: "start it once with --force-new-cluster",
+      other: "stop all members, and force a new cluster from one (see docs/operations.md)",
     };
   },
   allDataLost: ({ dataDir }) => {

@@ -203,7 +203,7 @@ export {
   type MasterSpec,
   type ServingSettings,
 } from "./spec.js";
-export { FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
+export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
 export {
   hasLogDisk,
   hasLostData,

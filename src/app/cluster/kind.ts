@@ -4,7 +4,7 @@ import { type ClusterFile, readClusterFile } from "./cluster-file.js";
 import { isMachineDirectory, readMachineFile } from "./machine-file.js";
 import { isOnNetwork } from "./machines.js";
 import { holdsOurLog } from "./owned.js";
-import { argumentsPath } from "./paths.js";
+import { argumentsPath, masterDirectory } from "./paths.js";
 
 /** The kind of cluster in a data directory; `ifNone` if it holds none. It is called to report errors, so it never throws. */
 export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
@@ -22,5 +22,6 @@ export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind =
 /** For files of a restore, or of a release before 0.5.0. Only `up` and `start` leave a file of arguments for each master. */
 function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
-  return masters.length > 0 || isOnNetwork(spec) ? "master" : "up";
+  const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  return masters.length > 0 || !hasAllData || isOnNetwork(spec) ? "master" : "up";
 }

@@ -1,4 +1,5 @@
 import { isSecure, isUnix, type TlsSettings } from "../../lib/host/index.js";
+import type { ClusterKind } from "./advice.js";
 import type { Loop } from "./components.js";
 import type { Settings } from "./config/key.js";
 import type { CLUSTER_WIDE, SERVING, StoreSettings } from "./config/keys.js";
@@ -69,6 +70,8 @@ export interface MasterArguments {
   /** "existing": joins a cluster that knows it already. */
   readonly initialState: "new" | "existing";
   readonly forceNewCluster?: boolean;
+  /** For the advice in errors: what the directory does not show. */
+  readonly advice?: { readonly kind?: ClusterKind; readonly config?: string | undefined };
   /** Existing data determines the master's identity; `cluster` is then ignored for it. */
   readonly dataDecides?: boolean;
   /** The cluster's own directory: certificates of the API are there. */

@@ -51,3 +51,8 @@ export class FrontRefused extends Error {
     this.fix = fix;
   }
 }
+
+/** Another living process has the data directory open. */
+export class DirectoryLocked extends Error {
+  override readonly name = "DirectoryLocked";
+}

@@ -85,7 +85,7 @@ export function refuseLostData(dataDir: string, spec: ClusterSpec, names: readon
   if (lost !== undefined) throw lostDataRefusal(dataDir, spec, lost);
 }
 
-export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string): StartRefused {
+export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
   const directory = masterDirectory(dataDir, name);
   const mine = spec.masters.find((m) => m.name === name);
   const hasOtherCopies =
@@ -96,6 +96,6 @@ export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string
   return new StartRefused({
     reason: "lostData",
     what: `${name} has run before, but ${directory} holds no data`,
-    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir }) : alone}`,
+    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config }) : alone}`,
   });
 }

@@ -35,7 +35,7 @@ export function refuseEarlierLife(start: StartContext): void {
     // `trimast etcd` and `open` may be given a master's directory, and know nothing of the cluster around it.
     const clusterDir = dirname(resolve(dataDir));
     const around = start.clusterDir === undefined ? readClusterFile(clusterDir)?.spec : undefined;
-    throw lostDataRefusal(clusterDir, around ?? cluster, basename(resolve(dataDir)));
+    throw lostDataRefusal(clusterDir, around ?? cluster, basename(resolve(dataDir)), start.advice?.config);
   }
   if (!identity.isRestored) return;
   const fix = cluster.masters.length > 1 ? rejoinFix(start) : `move ${dataDir} away and restore the backup again`;

@@ -14,7 +14,7 @@ import {
 } from "../../store/etcd/checked/index.js";
 import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { CLUSTER_LIMITS, StartRefused } from "../cluster/index.js";
+import { CLUSTER_LIMITS } from "../cluster/index.js";
 import { createKv, type Kv, optional, Scope, Session, StoreClosed } from "../kv/index.js";
 import { configuredUrls, judgePeers, judgeWithoutPeers, listedUrls, type PeersVerdict } from "./kv-members.js";
 import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
@@ -60,11 +60,10 @@ export type {
   WatchCreateInput,
 } from "../../store/etcd/checked/index.js";
 export { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
-export { StartRefused } from "../cluster/index.js";
+export { DirectoryLocked, StartRefused } from "../cluster/index.js";
 export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "../kv/index.js";
 export type * from "../kv/types.js";
 export type { OpenOptions } from "./kv-options.js";
-export { DirectoryLocked } from "./master.js";
 
 /** A member of a store in this process, with the same interface that a quorum elsewhere has. */
 export interface EmbeddedStore {
@@ -144,10 +143,12 @@ async function start(
   disposers: Disposers,
 ): Promise<RunningMaster> {
   signal?.throwIfAborted();
+  const advice = { kind: "kv" } as const;
   const peers = plan.cluster.masters.flatMap((master) => master.peerUrls).join();
   if (peers === "")
     return startMaster({
       ...plan,
+      advice,
       log,
       fatal,
       inspect: async ({ state }) => throwIfRefused(plan, judgeWithoutPeers(state.members.list())),
@@ -169,18 +170,13 @@ async function start(
     else signal?.addEventListener("abort", abort);
   };
   try {
-    const master = await startMaster({ ...plan, log, fatal, waiting, removed, inspect, dataDecides: true });
+    const master = await startMaster({ ...plan, advice, log, fatal, waiting, removed, inspect, dataDecides: true });
     disposers.defer(() => master.stop({ transfer: false }));
     await awaitMajority(master, signal);
     if (opened?.verdict.kind === "moved")
       await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: opened.verdict.peerUrls });
     warnOfOtherPeers(plan, master.member, log);
     return master;
-  } catch (error) {
-    if (!(error instanceof StartRefused) || !["lostData", "otherCluster"].includes(error.refusal.reason)) throw error;
-    const fix =
-      "at a running member call api.memberRemove for it if it is listed, and api.memberAdd, then open an empty directory with join: true";
-    throw new StartRefused({ ...error.refusal, fix });
   } finally {
     clearTimeout(warning);
     signal?.removeEventListener("abort", abort);

@@ -27,6 +27,7 @@ import {
   CLUSTER_LIMITS,
   type ClusterSpec,
   DASHBOARD_URL,
+  DirectoryLocked,
   type MasterArguments,
   type MasterSpec,
   refuseUnfinishedRestore,
@@ -53,14 +54,10 @@ import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./publi
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
 import { STANDING_PATH } from "./standing.js";
-import { rejoinFix } from "./start-context.js";
+import { adviseMaster, rejoinFix } from "./start-context.js";
 import { StartGuard } from "./start-guard.js";
 import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start-kind.js";
 
-/** Another living process has the data directory open. */
-export class DirectoryLocked extends Error {
-  override readonly name = "DirectoryLocked";
-}
 export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
   if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
   if (doubtful === undefined) return new DirectoryLocked(`${directory} is in use by process ${heldBy}`);
@@ -173,7 +170,11 @@ async function prepare(options: StartOptions, spec: MasterSpec, disk: Host["disk
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
   const place = { ...options, clusterDir: start.clusterDir, spec, disk, security, log };
   const guard = await StartGuard.check(place, options);
-  const config = { ...memberConfig(options, spec, guard.identity), rejoinFix: rejoinFix(place) };
+  const config = {
+    ...memberConfig(options, spec, guard.identity),
+    rejoinFix: rejoinFix(place),
+    forceFix: adviseMaster("majorityLost", place),
+  };
   return { host, security, admit, peerCalls, guard, config };
 }
 

@@ -8,6 +8,7 @@ import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import {
   CLUSTER_LIMITS,
   type ControlServer,
+  DirectoryLocked,
   keepOwnLogShort,
   type MasterArguments,
   type MasterFailure,
@@ -18,7 +19,7 @@ import {
   whenDirectoryIsGone,
 } from "../cluster/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
-import { DirectoryLocked, type RunningMaster, startMaster } from "./master.js";
+import { type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
 
 export type { MasterArguments } from "../cluster/index.js";

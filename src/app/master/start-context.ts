@@ -1,7 +1,16 @@
 import { dirname, resolve } from "node:path";
 import type { Disk, Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
-import { advise, type ClusterSpec, clusterKindOf, type MasterSpec, readStartRecord, type StartRecord } from "../cluster/index.js";
+import {
+  advise,
+  type ClusterSpec,
+  clusterKindOf,
+  type MasterArguments,
+  type MasterSpec,
+  type Problem,
+  readStartRecord,
+  type StartRecord,
+} from "../cluster/index.js";
 import type { Ids } from "./identity-file.js";
 import type { Peer } from "./peer-answers.js";
 import type { Security } from "./security.js";
@@ -15,7 +24,7 @@ export interface Identity extends Ids {
 }
 
 /** A master that is starting, before it knows its identity. */
-export interface StartPlace {
+export interface StartPlace extends Pick<MasterArguments, "advice"> {
   readonly cluster: ClusterSpec;
   readonly spec: MasterSpec;
   /** The master's own directory, which `disk` is rooted in. */
@@ -43,10 +52,11 @@ export function startRecordOf(place: StartPlace): StartRecord | undefined {
 export const configuredPeers = ({ cluster, spec }: StartPlace): readonly Peer[] =>
   cluster.masters.filter((m) => m.name !== spec.name).map(({ name, advertisePeerUrls }) => ({ name, peerUrls: advertisePeerUrls }));
 
-/** How this master becomes a new member of the cluster that the others have. */
-export function rejoinFix(place: StartPlace): string {
-  const { spec, dataDir } = place;
+export function adviseMaster(problem: Problem, place: StartPlace): string {
+  const { spec, dataDir, advice } = place;
   const clusterDir = enclosingCluster(place);
-  const kind = clusterDir === undefined ? "etcd" : clusterKindOf(clusterDir, "master");
-  return advise("memberLost", kind, { name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
+  const kind = advice?.kind ?? (clusterDir === undefined ? "etcd" : clusterKindOf(clusterDir, "master"));
+  return advise(problem, kind, { ...advice, name: spec.name, dataDir: clusterDir ?? dataDir, peerUrls: spec.advertisePeerUrls });
 }
+/** How this master becomes a new member of the cluster that the others have. */
+export const rejoinFix = (place: StartPlace): string => adviseMaster("memberLost", place);

@@ -21,7 +21,9 @@ export const PROMISES = {
   "a rolling restart keeps the quorum": {},
 
   // advice.test.ts
-  "each fix, run as printed, does no harm": {},
+  "each fix, run as printed, does no harm": {
+    startCluster: "It has no data directory, and its errors name options, not commands.",
+  },
 } as const satisfies Record<string, Partial<Record<Way, string>>>;
 
 /** One row of the table. A proof declares the tests of its cell. A cell with neither a proof nor a reason fails, and so does one with both. */

@@ -62,8 +62,7 @@ export class CleanupProcess {
     return new Promise((resolve, reject) => {
       this.#child.on("message", (event: CleanupEvent) => {
         if (event.kind === kind) resolve(event as Extract<CleanupEvent, { readonly kind: Kind }>);
-        if (event.kind === "failed")
-          reject(new CliError(event.code, event.message, { fix: event.fix.replace("trimast up", "trimast run") }));
+        if (event.kind === "failed") reject(new CliError(event.code, event.message, { fix: event.fix }));
       });
       const fix = "check that the temporary directory (TMPDIR) exists, can be written to, and has room";
       void waitForEnd(this.#child).then(() =>

@@ -2,10 +2,12 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { escapeControls } from "../../../lib/base/index.js";
 import {
+  advise,
   argumentsPath,
   type ClusterFile,
   ClusterFileBroken,
   clusterFolder,
+  clusterKindOf,
   controlPost,
   controlSocketPath,
   endForSuccessors,
@@ -103,7 +105,7 @@ export async function start(names: readonly string[], flags: LifeFlags, out: Out
   if (flags.all && (await hasQuorumOnceConnected(dataDir, out))) await startWhatIsDown(dataDir, started, out);
   const view = await observe(dataDir);
   for (const line of quorumLines(out.style, view)) out.print(line);
-  const next = view.members.some((m) => m.state === "down") ? "trimast start --all" : "trimast status";
+  const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", clusterKindOf(dataDir)) : "trimast status";
   if (!hasQuorum(view.quorum)) out.print(inDirectory(`    next: ${next}`, dataDir));
   started.check();
   return EXIT.done;
@@ -185,7 +187,7 @@ export async function down(flags: LifeFlags, out: Out): Promise<ExitCode> {
   const stopped = await stopAll(dataDir);
   if (stopped === 0) out.print(ok(out.style, `nothing runs in ${dataDir}`));
   else out.print(ok(out.style, `${stopped} master${stopped === 1 ? "" : "s"} stopped, data kept in ${dataDir}`));
-  out.print(inDirectory("    next: trimast up", dataDir));
+  out.print(inDirectory(`    next: ${advise("stopped", clusterKindOf(dataDir))}`, dataDir));
   return EXIT.done;
 }
 

@@ -20,7 +20,7 @@ import {
   withMaster,
 } from "../../cluster/index.js";
 import { refuseForeignFiles, refuseForeignMember, rememberedCluster } from "../data-directory.js";
-import { CliError, type ExitCode, fixText, OF_FAILURE, toCliError } from "../errors.js";
+import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
@@ -71,13 +71,14 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
       // Machines are replaced while the others keep their data: the file then names other founders than the log.
       ...(planned.spread ? { dataDecides: true } : {}),
       controlSocket,
+      advice: { config: flags.config },
       service: "master" as const,
       clusterDir: resolve(dataDir),
       ...(flags.forceNewCluster ? { forceNewCluster: true } : {}),
     };
     await runMaster(args, undefined, record);
   } catch (error) {
-    throw withConfigFlag(await startError(name, error), flags);
+    throw await startError(name, error);
   }
   return new Promise(() => {});
 }
@@ -88,13 +89,6 @@ export async function startError(name: string, error: unknown): Promise<CliError
   if (known.code !== "TE0003") return known;
   const { code, message } = (await import("../../master/index.js")).startFailureOf(error);
   return new CliError(OF_FAILURE[code], `${name}: ${message}`, { cause: error });
-}
-
-/** A new machine has no cluster.json, and that of a machine which is replaced may name other masters. */
-function withConfigFlag(error: CliError, { config }: MasterFlags): CliError {
-  if (config === undefined) return error;
-  const fix = fixText(error.fix, "master").replace(/trimast rejoin \S+/, (command) => `${command} --config ${quoted(config)}`);
-  return new CliError(error.code, error.message, { fix, cause: error.cause });
 }
 
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {

@@ -5,6 +5,8 @@ import {
   answersAt,
   type ClusterFile,
   type ClusterSpec,
+  clusterKindOf,
+  DirectoryLocked,
   holdsOurLog,
   isOwnAddress,
   isRemovedMaster,
@@ -170,7 +172,7 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
 }
 
 async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
-  if (error instanceof Error && error.name === "DirectoryLocked")
+  if (error instanceof DirectoryLocked)
     return new CliError("TE0301", error.message, { fix: `stop ${master.name}, then again`, cause: error });
   if (error instanceof Error && error.name === "NameTaken")
     return new CliError("TE0203", error.message, {
@@ -185,9 +187,9 @@ async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly
       fix: "start them, or run trimast status on their machines; then again",
       cause: error,
     });
-  const force = `trimast master --name NAME --data-dir ${quoted(dataDir)} --force-new-cluster`;
+  const force = advise("majorityLost", clusterKindOf(dataDir, "master"), { dataDir });
   return new CliError("TE0401", `the other masters have no quorum: ${error.message}`, {
-    fix: `start them. If a majority is lost for good, stop all, run ${force} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
+    fix: `start them. If a majority is lost for good, ${force} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
     cause: error,
   });
 }

@@ -1,8 +1,10 @@
 import { resolve } from "node:path";
 import {
+  advise,
   CLUSTER_LIMITS,
   type ClusterFile,
   claimName,
+  clusterKindOf,
   dashboardLink,
   forgetNodeGroups,
   givenName,
@@ -114,7 +116,12 @@ async function alreadyRuns(dataDir: string, file: ClusterFile, flags: UpFlags, o
         `already running in ${dataDir}: ${running} of ${members} masters up, leader ${leader ?? "none"}${by ? ` (up: pid ${by.pid})` : ""}`,
       ),
     );
-    out.print(inDirectory(`    next: trimast status      ${running < members ? "trimast start --all      " : ""}trimast down`, dataDir));
+    out.print(
+      inDirectory(
+        `    next: trimast status      ${running < members ? `${advise("mastersDown", clusterKindOf(dataDir))}      ` : ""}trimast down`,
+        dataDir,
+      ),
+    );
   }
   return hasNodes ? EXIT.done : EXIT.notReady;
 }

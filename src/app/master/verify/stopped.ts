@@ -18,6 +18,7 @@ import {
   IDENTITY_FILE,
   isSpread,
   type MasterSpec,
+  type Problem,
   refuseLostData,
   refuseUnfinishedRestore,
   StartRefused,
@@ -99,7 +100,8 @@ function advised({ name, directory, configured }: MemberDirectory, id: MemberId,
   const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
   if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
   const dataDir = dirname(directory);
-  return { id, name, advertisePeerUrls, rejoinFix: advise("memberLost", clusterKindOf(dataDir), { name, dataDir }) };
+  const fixFor = (problem: Problem): string => advise(problem, clusterKindOf(dataDir), { name, dataDir });
+  return { id, name, advertisePeerUrls, rejoinFix: fixFor("memberLost"), forceFix: fixFor("majorityLost") };
 }
 
 const foundersOf = ({ masters, store }: ClusterSpec): readonly Member[] =>

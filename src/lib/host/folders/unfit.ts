@@ -6,7 +6,7 @@ import { join } from "node:path";
 export class UnfitDisk extends Error {
   override readonly name = "UnfitDisk";
   constructor(what: string) {
-    super(`${what}: name a folder on another disk of this machine (trimast up --data-dir, trimast node --root-dir)`);
+    super(`${what}: name a folder on another disk of this machine (--data-dir; for trimast node, --root-dir)`);
   }
 }
 

@@ -44,6 +44,8 @@ export interface MemberConfig {
   readonly corruptCheckMs?: number;
   /** How this member is replaced by a new one, for errors that only that mends. Absent: with etcdctl. */
   readonly rejoinFix?: string;
+  /** How this member goes on alone. Absent: with etcd's flag. */
+  readonly forceFix?: string;
   /** A member that connects with another address than the log has is dialled there. Absent: as with etcd, only the log counts. */
   readonly followsMoves?: boolean;
   /** The quorum is lost for good: go on alone with what this member has. Acts once, until a start without it. */

@@ -2,7 +2,7 @@ import { hexId } from "../../../lib/base/index.js";
 import type { Refusal } from "./open.js";
 import type { MemberConfig } from "./options.js";
 
-type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix">;
+type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
 /** A data directory that this member must not open. The message names its owner and says what to do. */
 export class WrongDirectory extends Error {
@@ -30,9 +30,10 @@ export class CannotRecover extends Error {
   }
 }
 
-export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoinFix }: Advised): string {
+export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoinFix, forceFix }: Advised): string {
   const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
   const replace = rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
+  const force = forceFix ?? "start it once with --force-new-cluster";
   switch (refusal) {
     case "votesUnknown":
       return `This member cannot tell how it has voted: ${replace}`;
@@ -41,9 +42,9 @@ export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoi
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replace}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":
-      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or start once with --force-new-cluster`;
+      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or go on alone: ${force}`;
     case "onlyLogLost":
-      return "Acknowledged writes may be missing, and no other member has them. Nothing was changed: put the file right, restore a snapshot, or go on with what is readable by starting once with --force-new-cluster";
+      return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: put the file right, restore a snapshot, or go on with what is readable: ${force}`;
     case "onlyStateLost":
       return "There is no other member to rebuild the state from. Nothing was changed: put the file right, or restore a snapshot";
   }
