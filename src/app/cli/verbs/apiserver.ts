@@ -1,7 +1,16 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { filled } from "../../../lib/base/index.js";
-import { ensurePki, kubeconfigPath, type Pki, readClusterFile, readMachineFile } from "../../cluster/index.js";
+import {
+  apiNames,
+  type ClusterSpec,
+  ensurePki,
+  kubeconfigPath,
+  masterDirectory,
+  type Pki,
+  readClusterFile,
+  readMachineFile,
+} from "../../cluster/index.js";
 import { readTls } from "../client-tls.js";
 import { refuseForeignFiles } from "../data-directory.js";
 import { CliError, type ExitCode } from "../errors.js";
@@ -23,14 +32,13 @@ export interface ApiserverFlags {
 const NO_MASTERS = { masters: [] };
 
 /** The settings with which the directory's masters would start. Throws if they cannot be read: defaults would store Secrets in plain text. */
-async function readSettings(dataDir: string) {
+async function readSpec(dataDir: string): Promise<ClusterSpec | undefined> {
   const machine = readMachineFile(dataDir);
   if (machine?.role === "worker")
     throw new CliError("TE1001", `${dataDir} belongs to a worker, which lacks the cluster's settings`, {
       fix: "repeat the command on a master",
     });
-  const spec = machine === undefined ? readClusterFile(dataDir)?.spec : (await ownMaster(dataDir, machine, [])).spec;
-  return { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
+  return machine === undefined ? readClusterFile(dataDir)?.spec : (await ownMaster(dataDir, machine, [])).spec;
 }
 
 /** An apiserver by itself in front of a store elsewhere: a quorum of ours, or a real etcd. Runs until a signal ends it. */
@@ -40,10 +48,14 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;
   if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, NO_MASTERS);
-  const settings = await readSettings(dataDir);
+  const spec = await readSpec(dataDir);
+  const settings = { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
+  // The directory's masters use the same certificate, so a renewal must keep their names.
+  const masters = spec?.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  const ips = spec === undefined ? [] : apiNames(dataDir, spec, masters);
   // Several servers may share the directory.
   const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
-  const certificates = (): Pki => ensurePki(dataDir, { server, ips: settings.tlsSan ?? [] });
+  const certificates = (): Pki => ensurePki(dataDir, { server, ips });
   const { serveRemote, StoreAway } = await import("../../master/index.js");
   const running = await serveRemote({
     endpoints: flags.etcdEndpoints.split(","),
