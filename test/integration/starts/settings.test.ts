@@ -1,0 +1,161 @@
+import { spawn } from "node:child_process";
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { PROGRAM, TestApi } from "../../kit/api.js";
+import { Workshop } from "../../kit/command-line.js";
+import { Fleet } from "../../kit/fleet.js";
+import { missingForMachines } from "../../kit/machines.js";
+import { missingProgram } from "../../kit/missing.js";
+import { lacks } from "../../kit/needs.js";
+import { freePorts } from "../../kit/ports.js";
+import { until } from "../../kit/until.js";
+import { EFFECT, TAKEN_OUT } from "./settings-apis.js";
+import { prove } from "./table.js";
+
+const fileOf = (spec: object): string => JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec });
+const ENCRYPTION = JSON.stringify({
+  apiVersion: "apiserver.config.k8s.io/v1",
+  kind: "EncryptionConfiguration",
+  resources: [{ resources: ["secrets"], providers: [{ aesgcm: { keys: [{ name: "k", secret: Buffer.alloc(32).toString("base64") }] } }] }],
+});
+const ORIGIN = "https://ui.example.com";
+const D = ["--data-dir", "d"];
+const SET = { allowedOrigins: ORIGIN, disableAdmissionPlugins: "NamespaceLifecycle", tlsSan: "k8s.example.com" };
+const namesIn = (dataDir: string) => new X509Certificate(readFileSync(join(dataDir, "pki/apiserver.crt"))).subjectAltName ?? "";
+const admitsOrigin = async (store: string): Promise<boolean> => (await fetch(`${store}/version`, { headers: { origin: ORIGIN } })).ok;
+
+function workshop(): Workshop {
+  const at = new Workshop();
+  onTestFinished(() => at.close());
+  return at;
+}
+
+/** Runs a command in the foreground until `look` succeeds. */
+async function during<T extends object>(at: Workshop, args: readonly string[], look: () => Promise<T>) {
+  const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: at.directory, stdio: ["ignore", "ignore", "pipe"] });
+  const closed = once(child, "close");
+  let stderr = "";
+  child.stderr.on("data", (part) => (stderr += part));
+  const seen = await until(`trimast ${args.join(" ")} serves`, look).finally(() => child.kill() && closed);
+  return { seen, stderr };
+}
+
+/** One master from a cluster file. `start` reports which of the settings in SET are in force. */
+async function clusterOf(command: readonly string[]) {
+  const at = workshop();
+  const [client, peer, apiserver, front] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
+  at.write("enc.yaml", ENCRYPTION);
+  const args = (keys: object): readonly string[] => {
+    at.write(
+      "c.yaml",
+      fileOf({ front, dashboard: "off", roles: "store,apiserver", masters: [{ name: "m1", client, peer, apiserver }], ...keys }),
+    );
+    return [...command, "--config", "c.yaml", ...D];
+  };
+  const look = async () => {
+    const api = TestApi.of(at.path("d"));
+    const { code } = await api.request("POST", "/api/v1/namespaces/absent/configmaps", { metadata: { generateName: "c" } });
+    expect([201, 404]).toContain(code);
+    return [await admitsOrigin(api.stores[0] ?? ""), code === 201, namesIn(at.path("d")).includes(SET.tlsSan)];
+  };
+  return { at, args, start: (keys: object) => during(at, args(keys), look) };
+}
+const UP = ["up", "--no-context", "--ports", "auto"];
+const MASTER = ["master", "--name", "m1"];
+
+const hasEffect = (command: readonly string[]) => () =>
+  test("keys that are added later count, and an unknown one is refused", async () => {
+    const { at, args, start } = await clusterOf(command);
+    expect((await start({})).seen).toEqual([false, false, false]);
+    expect(await start({ ...SET, mirrorOf: "x" })).toEqual({
+      seen: [true, true, true],
+      stderr: expect.stringContaining("registry: mirrorOf"),
+    });
+    expect(await at.run(args({ allowedUser: 1 }))).toMatchObject({ code: 2, stderr: expect.stringContaining("unknown key") });
+  });
+
+const isGone = (command: readonly string[]) => () =>
+  test("keys return to their defaults, and encryption only if the file says so", async () => {
+    const { at, args, start } = await clusterOf(command);
+    expect((await start({ ...SET, encryptionConfig: "enc.yaml" })).seen).toEqual([true, true, true]);
+    expect(await at.run(args({}))).toMatchObject({ code: 2, stderr: expect.stringContaining("unset: [encryptionConfig]") });
+    const stderr = expect.stringContaining("tlsSan, encryptionConfig, disableAdmissionPlugins, allowedOrigins");
+    expect(await start({ unset: "encryptionConfig" })).toEqual({ seen: [false, false, false], stderr });
+    expect(await at.done("config", "print", ...D)).toMatch(/disableAdmissionPlugins +\(unset/);
+  });
+
+async function etcdOf() {
+  const at = workshop();
+  const [client = "", peer = ""] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const args = ["etcd", ...D, "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer];
+  return { at, args, start: (...flags: readonly string[]) => during(at, [...args, ...flags], async () => [await admitsOrigin(client)]) };
+}
+
+const onMachines = test.skipIf(lacks(missingForMachines(), missingProgram("curl")));
+const [OWN, SECOND] = ["10.84.0.1", "10.84.0.101"];
+function machine() {
+  const fleet = new Fleet({ a: OWN });
+  onTestFinished(() => fleet.close());
+  const curl = ["curl", "-sSf", "--noproxy", "*", "--cacert", "a/pki/ca.crt", "--resolve", `a:6443:${OWN}`];
+  return {
+    fleet,
+    reach: (host: string) => until(`the API answers as ${host}`, () => fleet.run("a", [...curl, `https://${host}:6443/readyz`])),
+  };
+}
+
+prove("a setting has its effect, or is refused", {
+  ...EFFECT,
+  up: hasEffect(UP),
+  master: hasEffect(MASTER),
+  etcd: () =>
+    test("a flag counts, gets a warning or is refused", async () => {
+      const { at, args, start } = await etcdOf();
+      expect(await start("--cors", ORIGIN, "--enable-pprof")).toEqual({ seen: [true], stderr: expect.stringContaining("enable-pprof") });
+      expect(await at.run([...args, "--corz", ORIGIN])).toMatchObject({ code: 2, stderr: expect.stringContaining("corz") });
+    }),
+  init: () =>
+    onMachines("the API answers by the machine's name, on loopback, and at a listed address that appears later", async () => {
+      const { fleet, reach } = machine();
+      writeFileSync(join(fleet.directory, "c.yaml"), fileOf({ nodes: 3 }));
+      expect(await fleet.refusal("a", "init", ...fleet.setupFlags("a"), "--config", "c.yaml")).toContain("nodes: leave it out");
+      await fleet.init("a", "--tls-san", SECOND);
+      expect([await reach("a"), await reach("127.0.0.1")]).toEqual(["ok", "ok"]);
+      await fleet.run("a", ["ip", "address", "add", `${SECOND}/24`, "dev", "eth0"]);
+      expect(await reach(SECOND)).toBe("ok");
+      const kubeconfig = ["kubeconfig", "--for", "reader", "--server"];
+      expect(await fleet.trimast("a", ...kubeconfig, `https://${SECOND}:6443`)).toContain(SECOND);
+      expect(await fleet.refusal("a", ...kubeconfig, "https://other.example.com")).toContain("add other.example.com to spec.tlsSan");
+    }),
+});
+
+prove("a setting that is taken out is gone", {
+  ...TAKEN_OUT,
+  up: isGone(UP),
+  master: isGone(MASTER),
+  etcd: () =>
+    test("no flag is remembered", async () => {
+      const { start } = await etcdOf();
+      expect([(await start("--cors", ORIGIN)).seen, (await start()).seen]).toEqual([[true], [false]]);
+    }),
+  init: () =>
+    onMachines("keys return to their defaults, and encryption only if the file says so", async () => {
+      const { fleet, reach } = machine();
+      const [encryptionConfig, settings] = [join(fleet.directory, "enc.yaml"), join(fleet.dataDir("a"), "settings.yaml")];
+      writeFileSync(encryptionConfig, ENCRYPTION);
+      writeFileSync(join(fleet.directory, "c.yaml"), fileOf({ ...SET, encryptionConfig }));
+      await fleet.init("a", "--config", "c.yaml");
+      await reach(OWN);
+      expect(namesIn(fleet.dataDir("a"))).toContain(SET.tlsSan);
+      await fleet.stop("a");
+      writeFileSync(settings, fileOf({}));
+      expect(await fleet.refusal("a", "serve")).toContain("unset: [encryptionConfig]");
+      writeFileSync(settings, fileOf({ unset: "encryptionConfig" }));
+      fleet.powerOn("a");
+      await reach(OWN);
+      expect(namesIn(fleet.dataDir("a"))).not.toContain(SET.tlsSan);
+      expect(fleet.log("a", 100_000)).toContain("tlsSan, encryptionConfig, disableAdmissionPlugins, allowedOrigins");
+    }),
+});
