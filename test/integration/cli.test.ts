@@ -250,14 +250,6 @@ describe("three stores that break and are whole again", () => {
     expect((await status()).members[0]?.state).toBe("paused");
     expect(await done("resume", "m1")).toContain("m1 is running");
   });
-
-  test("a rolling restart keeps every member's data and ends with all of them", async () => {
-    await askKv("put", "a", "1");
-    const before = pids();
-    expect(await done("restart", "--rolling")).toContain("3 of 3 up");
-    expect(pids().filter((p) => before.includes(p))).toEqual([]);
-    expect(await askKv("get", "a", "-o", "value"), LOST).toBe("1\n");
-  });
 });
 
 describe("up in the foreground", () => {

@@ -174,11 +174,15 @@ describe("masters with directories of their own", () => {
     for (const [i, refusal] of refusals.entries()) {
       expect(refusal).toContain("TE0120 m1 at");
       expect(readdirSync(at.path(`h${i + 2}/m${i + 2}`))).toEqual(["LOCK"]);
-      // The second time finds the member added, and no quorum until it starts.
+      // The second time finds the member added.
       for (let time = 0; time < 2 - i; time++) await at.done(...advised(refusal, "rejoin"), "--timeout", "3s");
+      // A learner that has not started costs no quorum.
+      await lan.put(1, "kept");
       lan.start(i + 2, "three.yaml");
       expect(await lan.keys(i + 2), LOST).toEqual(["kept"]);
     }
+    const { members } = await lan.ask(1, (api, context) => api.memberList(context, { linearizable: true }));
+    expect(members.map((m) => m.isLearner)).toEqual([false, false, false]);
   });
 
   test("two that founded one while the first was away say which directory is in the way", async () => {
@@ -188,8 +192,9 @@ describe("masters with directories of their own", () => {
     await lan.put(1, "kept");
     await until("m2 reports it", () => /another cluster.*h2\/m2 holds a second one.*trimast rejoin m2/.test(second[0]?.output() ?? ""));
     await lan.kill(2, 3);
-    await at.done("rejoin", "m2", "--config", "three.yaml", "--data-dir", "h2");
-    lan.start(2, "three.yaml");
+    // The second finds the only place for a learner taken.
+    for (const n of [2, 3]) await at.done("rejoin", `m${n}`, "--config", "three.yaml", "--data-dir", `h${n}`);
+    for (const n of [2, 3]) lan.start(n, "three.yaml");
     expect(await lan.keys(2), LOST).toEqual(["kept"]);
   });
 

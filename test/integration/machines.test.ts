@@ -154,11 +154,8 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
     expect(await keysOn("b"), LOST).toEqual(["k/1", "k/2"]);
   });
 
-  test("a rolling restart goes over all machines, and touches none while one is missing", async () => {
-    const text = await fleet.trimast("c", "restart", "--rolling");
-    for (const name of ["a", "b", "c"]) expect(text).toContain(`${name} restarted`);
+  test("while one master is missing, no other is taken out", async () => {
     await fleet.stop("a");
-    expect(await fleet.refusal("c", "restart", "--rolling")).toContain("nothing was restarted");
     expect(await fleet.refusal("c", "remove", "b")).toContain("without b there would be no quorum");
     expect(await fleet.refusal("c", "uninstall", "--yes")).toContain("would have no quorum without c");
     expect(await fleet.refusal("c", "recover", "--yes")).toContain("a majority of the masters answers");

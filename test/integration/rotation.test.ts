@@ -6,7 +6,7 @@ import { cpSync, openSync } from "node:fs";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { replaceFile } from "../../src/app/cluster/index.js";
-import { joinCommand, kubeconfigFor } from "../../src/app/node-process/index.js";
+import { kubeconfigFor } from "../../src/app/node-process/index.js";
 import { type ConfigMap, RESOURCES, type Secret } from "../../src/kube/api/index.js";
 import { fromKubeconfig, type HttpsOptions, httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
@@ -128,7 +128,7 @@ test("a user's kubeconfig has the rights of one binding, and ends with it", asyn
 
 test("a CA that one master renews reaches the others and the namespaces, and join tokens stay good", async () => {
   const [, server = "", token = ""] =
-    /--server (\S+) --token (\S+)/.exec(joinCommand(await at.done("node", "token", "--data-dir", "m1"))) ?? [];
+    /--server (\S+) --token (\S+)/.exec(await at.done("node", "token", "--command", "--data-dir", "m1")) ?? [];
   // As it is renewed in ten years: it begins with the old one, and ends later.
   const old = {
     validFrom: new Date(Date.now() - 3_600 * 86_400_000).toUTCString(),
@@ -165,7 +165,13 @@ test("the key of tokens changes, and a master that is down holds the phase", { t
   const published = async (name: Name) =>
     (await get<{ keys: unknown[] }>({ ...adminOf(name), server: serverOf(name) }, "/openid/v1/jwks")).keys;
   for (const name of NAMES) expect(await published(name)).toHaveLength(2);
+  const status = async () => (await at.run(["status", "--data-dir", "m2"])).stdout;
+  await until("status shows it", async () => /unfinished, in phase sign.*trimast rotate tokens --data-dir m2/.test(await status()));
+  const backups = () => at.read("m2.log").split("backup saved").length;
+  const backupsBefore = backups();
   expect((await rotate("tokens")).code).toBe(0);
+  await until("a backup has the new key alone", () => backups() > backupsBefore);
+  await until("status shows no rotation", async () => !(await status()).includes("unfinished"));
   expect(await current()).toEqual([]);
   for (const name of NAMES) {
     await expect(get(withToken(name, oldToken), "/api")).rejects.toThrow("Unauthorized");

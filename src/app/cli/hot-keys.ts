@@ -87,7 +87,7 @@ function toggle(number: number, { out, supervisor, plan }: KeyContext): void {
 
 function rolling({ out, plan }: KeyContext): void {
   out.print(ok(out.style, "rolling restart"));
-  import("./verbs/lifecycle.js")
+  import("./verbs/restart.js")
     .then(({ restart }) => restart([], { rolling: true, dataDir: plan.dataDir }, out))
     .catch((error: unknown) => out.print(bad(out.style, String(error))));
 }

@@ -47,7 +47,7 @@ async function withImagesIn(directories: readonly string[], work: (nodes: readon
   }
 }
 
-/** Of the cluster's own nodes, or of that of `trimast node`; one that runs comes first. The machine's name may have changed: then that is meant. */
+/** Returns the node directories on this machine, running nodes first. A changed host name is tolerated. */
 export async function nodeDirectories(flags: NodeImagesFlags): Promise<readonly string[]> {
   const roots =
     flags.rootDir === undefined

@@ -1,5 +1,5 @@
 import { filled } from "../../lib/base/index.js";
-import { advise, clusterKindOf, livingSupervisor } from "../cluster/index.js";
+import { advise, clusterKindOf, findUnfinishedSetup, livingSupervisor } from "../cluster/index.js";
 import {
   brokenNow,
   type ClusterView,
@@ -13,11 +13,17 @@ import {
   verdictOf,
 } from "../cluster/members/index.js";
 import { inDirectory } from "./hints.js";
+import type { NodeReleases } from "./node-releases.js";
 import { useKubeconfig } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 
+export interface StatusView extends ClusterView {
+  /** null: the API does not respond. Undefined if the cluster is stopped or has no API. */
+  readonly clusterNodes?: NodeReleases | null | undefined;
+}
+
 /** The shape of `status -o json`, which scripts depend on. */
-export function statusJson(view: ClusterView) {
+export function statusJson(view: StatusView) {
   return {
     quorum: view.quorum,
     verdict: verdictOf(view),
@@ -46,6 +52,7 @@ export function statusJson(view: ClusterView) {
     problems: problemsOf(view),
     clientFaults: clientFaultsIn(view),
     ...filled({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire }),
+    ...(view.clusterNodes === undefined ? {} : { clusterNodes: view.clusterNodes }),
     ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
   };
 }
@@ -83,17 +90,25 @@ function backupLines(style: Style, { members }: ClusterView): readonly string[] 
 const summaryLines = (style: Style, view: ClusterView): readonly string[] =>
   [quorumLines, frontLines, backupLines, upgradeLines].flatMap((lines) => lines(style, view));
 
-export function statusText(style: Style, view: ClusterView): string {
+export function statusText(style: Style, view: StatusView): string {
   const rows = [["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "CLIENT"], ...view.members.map((m) => narrow(style, m))];
   return [table(rows), "", ...nodeLines(style, view), ...summaryLines(style, view)].join("\n");
 }
-function nodeLines(style: Style, { nodes = [] }: ClusterView): readonly string[] {
-  if (nodes.length === 0) return [];
-  const rows = nodes.map(({ name, state, pid }) => [name, paint(style, state === "running" ? "green" : "red", state), String(pid ?? "-")]);
-  return [table([["NODE", "STATE", "PID"], ...rows]), ""];
+function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): readonly string[] {
+  const { real = [], hollow = [] } = clusterNodes ?? {};
+  const rows = [...new Set([...nodes, ...real].map(({ name }) => name))].map((name) => {
+    const local = nodes.find((node) => node.name === name);
+    const { ready, release } = real.find((node) => node.name === name) ?? {};
+    const state = local?.state ?? (ready === null ? "unknown" : ready ? "ready" : "not ready");
+    const color = state === "running" || state === "ready" ? "green" : "red";
+    return [name, paint(style, color, state), String(local?.pid ?? "-"), release ?? "unknown"];
+  });
+  rows.push(...hollow.map(({ count, release }) => [`${count} hollow`, "-", "-", release ?? "unknown"]));
+  const unknown = clusterNodes === null ? [warn(style, "the nodes and their releases are unknown: the API has not responded")] : [];
+  return rows.length === 0 ? unknown : [table([["NODE", "STATE", "PID", "RELEASE"], ...rows]), "", ...unknown];
 }
 
-export function statusWide(style: Style, view: ClusterView): string {
+export function statusWide(style: Style, view: StatusView): string {
   const head = ["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
   const rows = view.members.map((m) => {
     const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
@@ -139,7 +154,8 @@ const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
   brokenNow(view).filter(({ what }) => verdictOf(view) !== "stopped" || !what.endsWith(" is down"));
 /** An `up` that still runs holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {
-  return advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", clusterKindOf(dataDir));
+  const unfinished = dataDir === undefined ? undefined : findUnfinishedSetup(dataDir);
+  return unfinished?.fix ?? advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", clusterKindOf(dataDir));
 }
 
 /** How much more may fail, and what is broken now. */

@@ -33,7 +33,7 @@ export function addMachines(program: Command, out: Out, done: Done): void {
   inMachine(program.command("serve")).action(async (flags) => done(await (await import("./machines/serve.js")).serve(flags)));
   addTokens(program.command("token"), out, done);
   choosesCluster(program.command("remove <machine>"))
-    .option("--force", "also if its pods cannot be moved elsewhere")
+    .option("--force", "also if its pods or volumes cannot be moved elsewhere")
     .action(async (name, flags) => done(await (await import("./machines/remove.js")).remove(name, flags, out)));
   describesMachine(program.command("recover"), "that of the default route")
     .option("--from <backup>", "go on from this backup, not from this master's data")

@@ -198,7 +198,7 @@ function addNodes(program: Command, out: Out, done: Done): void {
   choosesCluster(node.command("token"))
     .option("--ttl <duration>", "how long machines may join with it", "24h")
     .option("--command", "the command for a machine without a kubelet, instead of a file")
-    .action(async (flags) => done(await (await import("./verbs/node-token.js")).nodeToken(flags, out)));
+    .action(async (flags) => done(await (await import("./machines/token.js")).nodeToken(flags, out)));
   addRuntime(node, out, done);
 }
 
@@ -246,7 +246,7 @@ function addLife(program: Command, out: Out, done: Done): void {
     .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
   choosesCluster(program.command("restart [names...]"))
     .option("--rolling", "one at a time, the leader last: the quorum holds")
-    .action(async (names, flags) => done(await (await life()).restart(names, flags, out)));
+    .action(async (names, flags) => done(await (await import("./verbs/restart.js")).restart(names, flags, out)));
   withConnection(program.command("rejoin <master>"))
     .option("--config <file>", "the cluster configuration, if the data directory does not have it or has an older one")
     .action(async (name, flags) => done(await (await import("./verbs/rejoin.js")).rejoin(name, flags, out)));

@@ -41,7 +41,11 @@ export function chosenDataDir(flag: string | undefined, env: Env): string | unde
 }
 
 /** "leader" or a master's name; a wrong one names the nearest. `nodes`: names that would do too. */
-export function masterName(spec: ClusterSpec, name: string, nodes: readonly string[] = []): string {
+export function masterName(
+  spec: { readonly masters: readonly { readonly name: string }[] },
+  name: string,
+  nodes: readonly string[] = [],
+): string {
   const masters = spec.masters.map((m) => m.name);
   if (masters.includes(name)) return name;
   const names = [...masters, ...nodes];

@@ -1,5 +1,6 @@
 import {
   type ClusterFile,
+  findUnfinishedSetup,
   givenName,
   isMachineDirectory,
   namedDirectories,
@@ -31,7 +32,9 @@ const NAME_LETTERS_MIN = 4;
 const withoutMaster = (dataDir: string): CliError =>
   readMachineFile(dataDir)?.role === "worker"
     ? new CliError("TE1001", "this machine is a worker", { fix: fixFor("noApi") })
-    : new CliError("TE1001", `the master of ${dataDir} has not started yet`, { fix: "repeat trimast init or join, or start the service" });
+    : new CliError("TE1001", `the master of ${dataDir} has not started yet`, {
+        fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("stopped"),
+      });
 
 export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
 

@@ -58,7 +58,12 @@ export interface MasterStatus {
   readonly front?: FrontStatus;
   /** Why no leader can be elected, and the voters that do not answer. Missing before 0.5.0. */
   readonly deadlock?: { readonly why: string; readonly waitsFor: readonly string[] };
+  /** An unfinished rotation of keys, as far as this member has applied the log. Missing before 0.5.0. */
+  readonly rotation?: { readonly kind: string; readonly phase: string };
 }
+
+export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>
+  status !== undefined && status.leader !== "" && (status.sickness ?? status.repairing ?? status.outOfService) === undefined;
 
 /** A master of a second cluster: one that force or `recover` made of this one, or the one that this one was made of. */
 export interface RivalStatus {

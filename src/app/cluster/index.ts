@@ -65,6 +65,7 @@ export {
   type FaultRequest,
   type FaultRequests,
   type FrontStatus,
+  isHealthy,
   type LinkState,
   type MasterFailure,
   type MasterMessage,
@@ -97,6 +98,7 @@ export * as CLUSTER_LIMITS from "./limits.js";
 export { type Links, linksOf, mastersDown } from "./links.js";
 export { isLoopback } from "./loopback.js";
 export {
+  findUnfinishedSetup,
   isMachineDirectory,
   JOIN_PATH,
   MACHINE_DIRECTORY,
@@ -128,6 +130,7 @@ export { hostsOf, isElsewhere, isOnNetwork, isSpread } from "./machines.js";
 export { claimName, clustersFolder, givenName, namedDirectories, releaseName } from "./names.js";
 export { type NodeGroup, type NodeRange, rangeText, readStages, type StagesFile } from "./node-groups.js";
 export { killNode, type NodeState, type NodeView, restartNode, startNode, stopNode, viewOfNode } from "./node-life.js";
+export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
 export {

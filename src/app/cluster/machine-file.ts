@@ -82,6 +82,19 @@ export function readMachineFile(dataDir: string): MachineFile | undefined {
 }
 export class MachineFileBroken extends ClusterFileBroken {}
 
+const VERB_OF_PHASE = { founding: "init", joining: "join", recovering: "recover", uninstalling: "uninstall" } as const;
+
+/** Returns the command that was interrupted on this machine, or still runs. The service does not start until it has ended. */
+export function findUnfinishedSetup(dataDir: string): { readonly what: string; readonly fix: string } | undefined {
+  const machine = readMachineFile(dataDir);
+  if (machine === undefined || machine.phase.kind === "ready") return undefined;
+  const phase = machine.phase.kind === "founding" && machine.recovery !== undefined ? "recovering" : machine.phase.kind;
+  return {
+    what: `${machine.name} is ${phase}`,
+    fix: `wait for that command; if it was interrupted, repeat trimast ${VERB_OF_PHASE[phase]}`,
+  };
+}
+
 function parse(text: string): Partial<MachineFile> | null {
   try {
     return JSON.parse(text) as Partial<MachineFile> | null;

@@ -4,7 +4,7 @@ import { MASTERS_MAX } from "./limits.js";
 
 export interface Candidate {
   readonly name: string;
-  readonly peerUrl: string;
+  readonly peerUrls: readonly string[];
   readonly memberId?: string;
 }
 
@@ -14,20 +14,22 @@ export type Admission =
   | { readonly kind: "add"; readonly replaced: readonly Member[] }
   | { readonly kind: "refuse"; readonly why: string };
 
+export const isAt = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
+
 /** What becomes of a machine that asks to be a master. `isSilent`: the deciding master has no connection to the one of that name. */
 export function admit(candidate: Candidate, members: readonly Member[], isSilent: (name: string) => boolean): Admission {
-  const { name, peerUrl, memberId } = candidate;
+  const { name, peerUrls, memberId } = candidate;
   const same = members.find((m) => hexId(m.id) === memberId);
   if (same !== undefined) return { kind: "member", member: same };
   const namesake = members.find((m) => m.name === name);
   if (namesake !== undefined && !isSilent(name))
     return { kind: "refuse", why: `a master named ${name} is running at ${namesake.peerUrls.join()}: choose another --name` };
   // An entry without a name is from a join that was interrupted.
-  const holder = members.find((m) => m !== namesake && m.peerUrls.includes(peerUrl));
+  const holder = members.find((m) => m !== namesake && isAt(m, peerUrls));
   if (holder !== undefined && holder.name !== "")
     return {
       kind: "refuse",
-      why: `${holder.name} has the address ${peerUrl}: join with --name ${holder.name}, or trimast remove ${holder.name} first`,
+      why: `${holder.name} has the address ${holder.peerUrls.join()}: join with --name ${holder.name}, or trimast remove ${holder.name} first`,
     };
   const replaced = [namesake, holder].filter((m) => m !== undefined);
   if (members.length - replaced.length >= MASTERS_MAX)

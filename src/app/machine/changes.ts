@@ -1,18 +1,60 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type CallContext, type EtcdCode, EtcdError, isUnavailable } from "../../store/etcd/api/index.js";
+import type { ClusterId } from "../../lib/base/index.js";
+import { type CallContext, type EtcdApi, type EtcdCode, EtcdError, isUnavailable, type Member } from "../../store/etcd/api/index.js";
+import { admit, type Candidate } from "./admission.js";
 import { CHANGE_MS_MAX, CHANGE_RETRY_MS } from "./limits.js";
 
 /** Refusals that end by themselves. A new id is made of the address and the second, so it may be that of a member which was just removed. */
 const PASSING: ReadonlySet<EtcdCode> = new Set(["unhealthy", "learnerNotReady", "notForLearner", "memberNotFound", "peerUrlExists"]);
 
 /** Repeats a change of the members until it is accepted. `change` reads the list again each time: an attempt that timed out may have been applied. */
-export async function untilAccepted<T>(change: (context: CallContext) => Promise<T>): Promise<T> {
+export async function untilAccepted<T>(change: (context: CallContext) => Promise<T>, attemptMs = CHANGE_MS_MAX / 2): Promise<T> {
   for (const deadlineMs = performance.now() + CHANGE_MS_MAX; ; await sleep(CHANGE_RETRY_MS)) {
     try {
-      return await change({ deadlineMonotonicMs: performance.now() + CHANGE_MS_MAX / 2 });
+      return await change({ deadlineMonotonicMs: performance.now() + attemptMs });
     } catch (error) {
       const isPassing = isUnavailable(error) || (error instanceof EtcdError && PASSING.has(error.code));
       if (!isPassing || performance.now() > deadlineMs) throw error;
     }
   }
+}
+
+export class AdmissionRefused extends Error {}
+
+interface AdmitOptions {
+  readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
+  readonly isSilent: (name: string) => boolean;
+  /** Runs before each attempt changes anything, and may refuse by throwing. */
+  readonly approve?: (hasNewName: boolean) => Promise<void>;
+  readonly attemptMs?: number;
+}
+interface Admitted {
+  readonly id: Member["id"];
+  readonly clusterId: ClusterId;
+  /** The list before the change. */
+  readonly members: readonly Member[];
+  /** The earlier member of the candidate's name, which is removed. */
+  readonly replaced: Member | undefined;
+}
+
+/** The admission of `join` and `rejoin`. A learner costs the quorum nothing if it never starts. Rejects with AdmissionRefused. */
+export async function admitMember(candidate: Candidate, { etcd, isSilent, approve, attemptMs }: AdmitOptions): Promise<Admitted> {
+  const { name, peerUrls } = candidate;
+  let replaced: Member | undefined;
+  return untilAccepted(async (context) => {
+    const { header, members } = await etcd.memberList(context, { linearizable: true });
+    const admission = admit(candidate, members, isSilent);
+    if (admission.kind === "refuse") throw new AdmissionRefused(admission.why);
+    if (admission.kind === "add") replaced ??= admission.replaced.find((m) => m.name === name);
+    await approve?.(admission.kind === "add" && replaced === undefined);
+    const cluster = { clusterId: header.clusterId, members, replaced };
+    if (admission.kind === "member") return { ...cluster, id: admission.member.id };
+    for (const { id } of admission.replaced) await etcd.memberRemove(context, id);
+    const { member } = await etcd.memberAdd(context, { peerUrls, isLearner: true }).catch((error: unknown) => {
+      // maxLearners limits clients of the store, such as `rejoin`. It must not keep a cluster from getting a voter back.
+      if (!(error instanceof EtcdError && error.code === "tooManyLearners")) throw error;
+      return etcd.memberAdd(context, { peerUrls, isLearner: false });
+    });
+    return { ...cluster, id: member.id };
+  }, attemptMs);
 }

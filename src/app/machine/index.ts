@@ -1,9 +1,10 @@
 export { type LinkAddress, movedAddress, ownAddresses, urlAt, usualAddress } from "./address.js";
-export { untilAccepted } from "./changes.js";
+export { isAt } from "./admission.js";
+export { AdmissionRefused, admitMember, untilAccepted } from "./changes.js";
 export { isDiskFull, waitForRoom } from "./disk-room.js";
 export { type JoinRequest, type MasterAnswer, refuseName, type WorkerAnswer } from "./join-protocol.js";
 export { answerJoin, type JoinParts } from "./join-route.js";
-export { isHealthy, MembershipKeeper } from "./keeper.js";
+export { MembershipKeeper } from "./keeper.js";
 export * as MACHINE_LIMITS from "./limits.js";
 export { joinKubeconfigPath, keepNode, nodeArguments, nodeRoot } from "./node-child.js";
 export { freeName, isNameBound } from "./node-names.js";

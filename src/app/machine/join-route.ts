@@ -7,8 +7,7 @@ import type { Log } from "../../lib/host/index.js";
 import { type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import { CLUSTER_LIMITS, type Links, type MasterSettings, readClusterFile, readMachineFile, sharedKeys } from "../cluster/index.js";
 import { urlAt } from "./address.js";
-import { admit } from "./admission.js";
-import { untilAccepted } from "./changes.js";
+import { AdmissionRefused, admitMember } from "./changes.js";
 import { type JoinRequest, type MasterAnswer, type MasterRequest, readJoinRequest, type WorkerAnswer } from "./join-protocol.js";
 import { isNameBound, unlessMissing } from "./node-names.js";
 import { settingsOf, settingsText } from "./settings.js";
@@ -126,26 +125,21 @@ type Entry = Pick<MasterAnswer, "isMember" | "hasReplaced" | "memberId" | "clust
 async function enter(parts: JoinParts, { request, secret, peerUrl }: Entering): Promise<Entry> {
   const { etcd, links, log } = parts;
   let isUsed = false;
-  let hasReplaced = false;
-  const entry = untilAccepted(async (context): Promise<Entry> => {
-    const { header, members } = await etcd.memberList(context, { linearizable: true });
-    const admission = admit({ ...request, peerUrl }, members, (name) => links.isDown(name));
-    if (admission.kind === "refuse") throw failure("Conflict", admission.why);
-    hasReplaced ||= admission.kind === "add" && admission.replaced.some(({ name }) => name === request.name);
-    if (admission.kind === "add" && !hasReplaced) await refuseWorkersName(parts, request);
+  const approve = async (hasNewName: boolean): Promise<void> => {
+    if (hasNewName) await refuseWorkersName(parts, request);
     if (!isUsed) await useToken(parts, secret, request);
     isUsed = true;
-    const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));
-    const cluster = { clusterId: hexId(header.clusterId), masters, hasReplaced };
-    if (admission.kind === "member") return { ...cluster, isMember: true, memberId: hexId(admission.member.id) };
-    for (const { id } of admission.replaced) await etcd.memberRemove(context, id);
-    const { member } = await etcd.memberAdd(context, { peerUrls: [peerUrl], isLearner: true });
-    log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(member.id), replaces: hasReplaced });
-    return { ...cluster, isMember: false, memberId: hexId(member.id) };
-  });
-  return entry.catch((error: unknown) => {
+  };
+  const admitting = admitMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isSilent: (name) => links.isDown(name) });
+  const { id, clusterId, members, replaced } = await admitting.catch((error: unknown) => {
+    if (error instanceof AdmissionRefused) throw failure("Conflict", error.message);
     if (!(error instanceof EtcdError)) throw error;
     const why = error.code === "unhealthy" ? "a voting master is down: start it, or trimast remove NAME first" : error.message;
     throw failure("Conflict", `the cluster cannot add a master now: ${why}`);
   });
+  const isMember = hexId(id) === request.memberId;
+  const hasReplaced = replaced !== undefined;
+  if (!isMember) log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(id), replaces: hasReplaced });
+  const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));
+  return { isMember, hasReplaced, masters, memberId: hexId(id), clusterId: hexId(clusterId) };
 }

@@ -2,7 +2,7 @@ import { placeOfUrl } from "../../lib/base/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
 import type { Member } from "../../store/etcd/api/index.js";
 import { changeMembers, MemberApi, type StoreMember } from "../../store/etcd/member/index.js";
-import type { MasterStatus } from "../cluster/index.js";
+import { isHealthy, type MasterStatus } from "../cluster/index.js";
 import { urlAt } from "./address.js";
 import { BEHIND_ENTRIES_MAX, FIND_EVERY_MS, KEEP_EVERY_MS, MASTERS_MAX } from "./limits.js";
 import { nextPeerUrls } from "./moves.js";
@@ -123,6 +123,3 @@ export class MembershipKeeper {
 }
 
 const seatsText = (members: readonly Member[]): string => members.map(({ id, isLearner }) => `${id} ${isLearner}`).join();
-
-export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>
-  status !== undefined && status.leader !== "" && (status.sickness ?? status.repairing ?? status.outOfService) === undefined;

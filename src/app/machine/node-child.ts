@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Log } from "../../lib/host/index.js";
 import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import { bundled, type ClusterSpec, kubeconfigPath, type MachineFile } from "../cluster/index.js";
+import { bundled, type ClusterSpec, kubeconfigPath, type MachineFile, readMachineFile, WORKER_VARIABLE } from "../cluster/index.js";
 import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "./limits.js";
 import { recordProcess, serviceProcesses } from "./processes.js";
 
@@ -48,9 +48,15 @@ export function keepNode(dataDir: string, args: () => readonly string[], log: Lo
 async function restartNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
   // The node of the service's last run may still be ending.
   while (serviceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
+  // A master is restarted only through the store's port: the right to patch Nodes must not reach the quorum.
+  const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
   for (let pauseMs = NODE_RESTART_MS_MIN; ; ) {
     const beganMs = performance.now();
-    const child = startChild(process.execPath, [bundled("trimast.js"), ...args()], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    const child = startChild(process.execPath, [bundled("trimast.js"), ...args()], { env, stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    child.once("message", () => {
+      log.info("ending for a restart: the service starts what is installed", {});
+      process.kill(process.pid, "SIGTERM");
+    });
     if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
     await waitForEnd(child);
     pauseMs = performance.now() - beganMs > NODE_RESTART_MS_MAX ? NODE_RESTART_MS_MIN : Math.min(2 * pauseMs, NODE_RESTART_MS_MAX);

@@ -1,6 +1,7 @@
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
 import type { InjectorRequest } from "../../faults/injector/index.js";
-import { check, filled, hexId, type MemberId, memberId } from "../../lib/base/index.js";
+import { check, filled, hexId, type MemberId, memberId, utf8 } from "../../lib/base/index.js";
+import { rangeRequest } from "../../store/etcd/api/index.js";
 import { describeDeadlock, PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
 import {
   type BackupStatus,
@@ -20,6 +21,7 @@ import {
   serveControl,
   VERSION,
 } from "../cluster/index.js";
+import { peekRotation } from "../rotation/index.js";
 import type { MasterFaults } from "./faults/index.js";
 import type { LinkWatch } from "./link-watch.js";
 import type { Metrics } from "./metrics.js";
@@ -99,6 +101,8 @@ export function statusOf({
   const status = member.status;
   const { syncMs } = metrics;
   const { deadlock } = member.quorum;
+  const valueAt = (key: string) => member.mvcc.peek(rangeRequest({ key: utf8(key) })).kvs[0]?.value;
+  const rotation = member.hasState ? peekRotation(valueAt, hexId(member.header().clusterId)) : undefined;
   const cpu = process.cpuUsage();
   return {
     name,
@@ -126,7 +130,7 @@ export function statusOf({
     members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
     alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
     ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
-    ...filled({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service }),
+    ...filled({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
     ...filled({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
     isStarting: !links.isSettled,
     ...(member.hasState ? { versions: member.versions } : {}),

@@ -12,21 +12,24 @@ export interface Ids {
 export interface StoredIds extends Ids {
   /** Of a restored member: the cluster id that its configuration gives a new cluster. */
   readonly founders?: ClusterId;
+  /** Set by `rejoin`: the learner promotes itself when it has caught up. */
+  readonly wantsVote?: boolean;
 }
 
 export async function readIdentityFile(disk: Disk): Promise<StoredIds | "absent" | "damaged"> {
   const bytes = await disk.readFile(IDENTITY_FILE);
   if (bytes === undefined) return "absent";
   try {
-    const value = JSON.parse(utf8Text(bytes)) as { id: string; clusterId: string; founders?: string };
+    const value = JSON.parse(utf8Text(bytes)) as { id: string; clusterId: string; founders?: string; wantsVote?: boolean };
     const founders = value.founders === undefined ? {} : { founders: clusterId(BigInt(`0x${value.founders}`)) };
-    return { id: memberId(BigInt(`0x${value.id}`)), clusterId: clusterId(BigInt(`0x${value.clusterId}`)), ...founders };
+    const vote = value.wantsVote ? { wantsVote: true } : {};
+    return { id: memberId(BigInt(`0x${value.id}`)), clusterId: clusterId(BigInt(`0x${value.clusterId}`)), ...founders, ...vote };
   } catch {
     return "damaged";
   }
 }
 
-export function writeIdentity(disk: Disk, { id, clusterId: cluster, founders }: StoredIds): Promise<void> {
-  const value = { id: hexId(id), clusterId: hexId(cluster), founders: founders === undefined ? undefined : hexId(founders) };
+export function writeIdentity(disk: Disk, { id, clusterId: cluster, founders, wantsVote }: StoredIds): Promise<void> {
+  const value = { id: hexId(id), clusterId: hexId(cluster), founders: founders === undefined ? undefined : hexId(founders), wantsVote };
   return disk.replaceFile(IDENTITY_FILE, utf8(JSON.stringify(value)));
 }

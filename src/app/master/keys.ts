@@ -2,6 +2,7 @@ import { hexId, utf8 } from "../../lib/base/index.js";
 import type { Disposers, Host } from "../../lib/host/index.js";
 import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
+import type { BackupKeeper } from "../backups/index.js";
 import { type ClusterSpec, keepCertificates, prepareOwnCertificates } from "../cluster/index.js";
 import { KEYS_PREFIX, KeyFollower } from "../rotation/index.js";
 import type { ApiThread } from "./api-thread-host.js";
@@ -14,6 +15,7 @@ export interface KeepKeys {
   readonly api: EtcdApi;
   readonly thread: ApiThread | undefined;
   readonly security: Security;
+  readonly backups: BackupKeeper | undefined;
   readonly host: Pick<Host, "clock" | "log">;
 }
 
@@ -27,7 +29,7 @@ const recordStampOf = ({ hasState, mvcc }: StoreMember): string =>
     : "";
 
 /** Renews this master's certificates before they expire, and takes part in rotations. */
-export function keepKeys({ dataDir, cluster, member, api, thread, security, host }: KeepKeys, disposers: Disposers): void {
+export function keepKeys({ dataDir, cluster, member, api, thread, security, backups, host }: KeepKeys, disposers: Disposers): void {
   const { clock, log } = host;
   disposers.use(keepCertificates({ dataDir, cluster, clock, log }));
   disposers.use(
@@ -39,6 +41,8 @@ export function keepKeys({ dataDir, cluster, member, api, thread, security, host
       reissue: () => prepareOwnCertificates(dataDir, cluster),
       reload: async () => thread?.reloadKeys(),
       dropped: () => security.closeUntrusted?.(),
+      // All earlier backups have the old keys. A failure is in the log and the status.
+      finished: () => void backups?.save("scheduled").catch(() => {}),
     }),
   );
 }

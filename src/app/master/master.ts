@@ -216,7 +216,7 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
   const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() });
   if (start.clusterDir !== undefined)
-    keepKeys({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, host }, disposers);
+    keepKeys({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, backups, host }, disposers);
   backups?.start();
   if (kube !== undefined) front?.start(kube.ready);
   return {

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Log } from "../../lib/host/index.js";
 import { EtcdError, isUnavailable } from "../../store/etcd/api/index.js";
-import { PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
+import { MemberApi, PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
 import { CLUSTER_LIMITS, type ClusterSpec, type MasterSpec, requestLimitWarning, type StoreSettings } from "../cluster/index.js";
+import { readIdentityFile } from "./identity-file.js";
 
 /** Name and addresses are in every checkpoint and every list of members. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;
@@ -34,17 +35,29 @@ export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
   return { ...cluster, store: { ...cluster.store, requestBytesMax: CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX } };
 }
 
-/** Tells the cluster the member's name and client addresses: once per start, as soon as there is a leader. */
+/** Tells the cluster the member's name and client addresses: once per start, as soon as there is a leader. A learner of `rejoin` has
+ *  caught up when it has applied that entry, and then takes its vote. */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
   const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_SPEAKS };
+  await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
+  if (!member.isLearner) return;
+  // A learner serves only its own master.
+  const inside = new MemberApi(member, member.parts.config);
+  await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
+    const identity = await readIdentityFile(member.parts.host.disk);
+    if (typeof identity === "object" && identity.wantsVote && member.isLearner) await inside.memberPromote({ user: "root" }, member.id);
+  });
+}
+
+async function retryWhileRunning(member: StoreMember, warning: string, attempt: () => Promise<unknown>): Promise<void> {
   let isReported = false;
   while (!member.stopped) {
     try {
-      await member.propose({ kind: "publish", publish }, {});
+      await attempt();
       return;
     } catch (error) {
       const isExpected = error instanceof EtcdError && isUnavailable(error);
-      if (!isExpected && !isReported) member.parts.host.log.warn("cannot publish name and client URLs, retrying", { why: String(error) });
+      if (!isExpected && !isReported) member.parts.host.log.warn(warning, { why: String(error) });
       isReported ||= !isExpected;
       if (!member.stopped) await sleep(RETRY_MS);
     }

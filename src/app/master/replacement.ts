@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, renameSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { clusterId, hexId, memberId } from "../../lib/base/index.js";
 import { type Log, NO_NET } from "../../lib/host/index.js";
@@ -9,6 +9,7 @@ import {
   CLUSTER_LIMITS,
   type ClusterSpec,
   IDENTITY_FILE,
+  isIgnoredFile,
   type MasterSpec,
   MEMBER_FOLDER,
   masterDirectory,
@@ -22,7 +23,6 @@ import { successorClusterId } from "./ids.js";
 import { memberConfig, openMember } from "./master.js";
 import { Metrics } from "./metrics.js";
 import { type Restored, whileLocked } from "./new-member.js";
-import { setAside } from "./rejoin.js";
 import { restoreBackup } from "./restore.js";
 
 /** A stopped master whose member `join` or `recover` replaces. Its data is set aside, never deleted. */
@@ -32,6 +32,23 @@ export interface StoppedMaster {
   readonly cluster: ClusterSpec;
   readonly master: MasterSpec;
   readonly log: Log;
+}
+
+/** These files do not belong to one member id. */
+const STAYS = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
+
+/** Moves a member's data into a folder inside the directory, which may be a mount point. */
+export function setAside(dataDir: string): string | undefined {
+  const names = readdirSync(dataDir).filter((name) => !STAYS.test(name) && !isIgnoredFile(name));
+  if (names.length === 0) return undefined;
+  let number = 1;
+  while (existsSync(join(dataDir, `before-rejoin-${number}`))) number++;
+  const folder = join(dataDir, `before-rejoin-${number}`);
+  mkdirSync(folder, { mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  for (const name of names) renameSync(join(dataDir, name), join(folder, name));
+  syncDirectory(folder);
+  syncDirectory(dataDir);
+  return folder;
 }
 
 /** From the log; or from identity.json, which a joiner has before its first start. */

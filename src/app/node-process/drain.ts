@@ -1,4 +1,4 @@
-import { type Node, type Pod, RESOURCES } from "../../kube/api/index.js";
+import { type Node, type PersistentVolume, type Pod, RESOURCES } from "../../kube/api/index.js";
 import {
   type HttpsOptions,
   isConflict,
@@ -63,4 +63,17 @@ async function evict(client: RestClient, { metadata: { name, namespace, uid, del
     if (isTooManyRequests(error) || outcomeOf(error) === "unknown") return `${name}: ${(error as Error).message}`;
     throw error;
   }
+}
+
+/** Returns the PVCs, as NAMESPACE/NAME, whose volumes no other node can reach. CSI drivers tie a volume to a node by labels of their own. */
+export function findStrandedClaims(name: string, nodes: readonly Node[], volumes: readonly PersistentVolume[]): readonly string[] {
+  const nodesWith = (key: string, values: readonly string[]): readonly string[] =>
+    nodes.filter(({ metadata }) => values.some((value) => value === metadata.labels?.[key])).map(({ metadata }) => metadata.name);
+  return volumes.flatMap(({ spec: { claimRef, nodeAffinity }, status }) => {
+    const terms = nodeAffinity?.required?.nodeSelectorTerms ?? [];
+    const isPinned = terms.every(({ matchExpressions = [] }) =>
+      matchExpressions.some(({ key, operator, values = [] }) => operator === "In" && nodesWith(key, values).join() === name),
+    );
+    return claimRef && status?.phase !== "Released" && terms.length > 0 && isPinned ? [`${claimRef.namespace}/${claimRef.name}`] : [];
+  });
 }

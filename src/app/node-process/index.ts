@@ -16,7 +16,7 @@ import {
   type StoredStages,
   serveNode,
 } from "../../node/kubelet/index.js";
-import type { NodeGroup, NodesArguments } from "../cluster/index.js";
+import { type NodeGroup, type NodesArguments, VERSION } from "../cluster/index.js";
 import { followKubeconfig } from "./credentials.js";
 import { Masters } from "./masters.js";
 import { type Surroundings, surroundHollow } from "./surroundings.js";
@@ -65,6 +65,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
     nodes: Array.from({ length: args.count }, (_, i) => hollowNode(`node-${args.first + i}`, args.first + i - 1)),
     stages,
     version: KUBERNETES_VERSION,
+    release: VERSION,
     port: endpoint?.port ?? 0,
     host: at.name,
   });
@@ -117,15 +118,15 @@ async function serveEndpoint(
 
 export { untilReachable } from "./api-wait.js";
 export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./credentials.js";
-export { drainNode } from "./drain.js";
+export { drainNode, findStrandedClaims } from "./drain.js";
 export { enrollNode } from "./enroll.js";
 export { deleteFormerNodes } from "./former-nodes.js";
 export { findPlace, type Place } from "./join.js";
 export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.js";
 export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.js";
 export { answeringAddresses, type ServiceAddress } from "./service-address.js";
-export { isPinned, joinCommand, kubeconfigFor, pinOf } from "./short-token.js";
-export { createBootstrapToken, joinKubeconfig } from "./token.js";
+export { isPinned, kubeconfigFor, pinOf } from "./short-token.js";
+export { createBootstrapToken, kubeconfigText } from "./token.js";
 export { withClient } from "./with-client.js";
 
 /**

@@ -20,6 +20,7 @@ import {
   USUAL_ROOT,
   unmountBelow,
 } from "../../node/kubelet/index.js";
+import { VERSION } from "../cluster/index.js";
 import { NodeAddons } from "./addons.js";
 import { untilApiIsReady, untilReachable } from "./api-wait.js";
 import { CertificateMetrics } from "./certificate-metrics.js";
@@ -29,6 +30,7 @@ import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
 import { Masters } from "./masters.js";
 import { takeNodeFolder } from "./node-folder.js";
 import { mastersPorts } from "./reserved-ports.js";
+import { reportRun } from "./run-report.js";
 import { ServingCertificate } from "./serving.js";
 import type { Traffic, TrafficOptions } from "./traffic/index.js";
 import { NodeTrust } from "./trust.js";
@@ -133,6 +135,7 @@ async function openRuntime(
   const hasRun = existsSync(join(options.directory, "images/images.json"));
   const runtime = await ContainerRuntime.open({
     ...options,
+    release: VERSION,
     ...(choice.nodeNetwork === undefined ? {} : { nodeNetwork: choice.nodeNetwork }),
   });
   for (const archive of choice.archives)
@@ -147,7 +150,7 @@ async function openRuntime(
 
 /** Makes this machine a node of the cluster. */
 export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet> {
-  const { address = machineAddress(), name = hostname().toLowerCase() } = args;
+  const { runtime, address = machineAddress(), name = hostname().toLowerCase() } = args;
   const root = resolve(args.root, name);
   takeNodeFolder(root);
   const masters = new Masters(readKubeconfig(args.kubeconfig).server, root);
@@ -158,15 +161,14 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const credentials = await untilReachable(wait, () =>
     nodeCredentials({ kubeconfig: args.kubeconfig, name, directory: root, servers: masters.servers }),
   ).catch(refuse);
-  if (credentials.ca === undefined) throw new Error(`${args.kubeconfig} names no authority, which the node's clients need`);
+  const { ca } = credentials;
+  if (ca === undefined) throw new Error(`${args.kubeconfig} names no authority, which the node's clients need`);
   const transport = httpsTransport(credentials);
   const requests = new ClientMetrics(new URL(credentials.server).host);
   const client = new RestClient({ transport, clock, userAgent: "kubelet", metrics: requests });
-  const { ca } = credentials;
   const certificates = new CertificateMetrics(clock);
   const identity = { kubeconfig: args.kubeconfig, name, directory: root, clock, log };
   const serving = new ServingCertificate({ ...identity, client, address, ca, failed: () => certificates.serverFailures++ });
-  const { runtime } = args;
   const pull = { mirrors: clusterMirrors(credentials) };
   const own = { directory: join(root, "runtime"), clock, log, pull, reservedPorts: mastersPorts(args) };
   const cri = await openCri(runtime, untilApiIsReady({ ...wait, client }).catch(refuse), own);
@@ -203,6 +205,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const stopNetwork = runtime.kind === "socket" ? ensureEngineNetwork({ ...parts, nodeName: name, directory: runtime.networks }) : () => {};
   const server = runtime.kind === "own" ? await serveRuntime(cri, join(root, "runtime/cri.sock")) : undefined;
   const renewal = keepRenewed(credentials, { ...identity, failed: () => certificates.clientFailures++ });
+  const report = reportRun(place, runtime.kind === "own");
   return {
     name,
     port: kubelet.port,
@@ -214,7 +217,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
       const critical = kubelet.criticalPods();
       await kubelet.stop();
       if (removesPods) await removeAllPods(cri, { log, critical, kubelet, root });
-      await Promise.all([informers.stop(), following.stop(), trust.stop()]);
+      await Promise.all([informers.stop(), following.stop(), trust.stop(), report.stop()]);
       await traffic?.close({ removesRules: removesPods });
       await server?.close();
       cri.close();

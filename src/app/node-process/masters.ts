@@ -2,12 +2,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type EndpointSlice, RESOURCES } from "../../kube/api/index.js";
 import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } from "../../kube/client/index.js";
+import { FRONT_ANNOTATION } from "../../kube/meta/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
 import { isLoopback, replaceFile } from "../cluster/index.js";
 
 const FILE = "masters.json";
 
-/** The addresses of the API for one node: that of its kubeconfig, and those of the living masters. */
+/** The addresses of the API for one node: that of its kubeconfig, those of the living masters, and the front, which outlasts them. */
 export class Masters {
   readonly servers: ApiServers;
   readonly #server: string;
@@ -26,7 +27,7 @@ export class Masters {
     if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
     const learn = (slice: EndpointSlice): void => {
       try {
-        this.#learn(serversOf(slice));
+        this.#learn([...serversOf(slice), slice.metadata.annotations?.[FRONT_ANNOTATION]]);
       } catch (error) {
         parts.log.warn("cannot save the masters' addresses", { why: (error as Error).message });
       }
@@ -38,7 +39,7 @@ export class Masters {
     return informers;
   }
 
-  #learn(listed: readonly string[]): void {
+  #learn(listed: readonly (string | undefined)[]): void {
     const before = this.servers.others.join();
     this.servers.learn(listed.filter(isUrl));
     const { others } = this.servers;

@@ -2,7 +2,6 @@ import { createHash, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { fromKubeconfig } from "../../kube/client/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
 import { presentedChain, publicKeyHash, verifyChain } from "../../lib/pki/index.js";
 import { replaceFile } from "../cluster/index.js";
@@ -17,12 +16,6 @@ export const pinOf = (bundle: string): string => publicKeyHash(new X509Certifica
 /** Earlier releases pinned the whole certificate. */
 export const isPinned = (authority: X509Certificate, pin: string): boolean =>
   publicKeyHash(authority) === pin || createHash("sha256").update(authority.raw).digest("hex") === pin;
-
-/** What a kubeconfig with a token says, as one command. Behind its token stands which authority the server must have. */
-export function joinCommand(kubeconfig: string): string {
-  const { server, ca = "", token } = fromKubeconfig(kubeconfig, { directory: "." });
-  return `trimast node --server ${server} --token ${token?.()}:${pinOf(ca)}`;
-}
 
 /**
  * A kubeconfig for a server and a short token. The server sends its authority's certificate along, and the token says whether that is the right one;

@@ -1,6 +1,5 @@
 import { randomInt } from "node:crypto";
-import { createOnce, type HttpsOptions, type RestClient, readKubeconfig, repeatIfUnknown } from "../../kube/client/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
+import { createOnce, type HttpsOptions, type RestClient, repeatIfUnknown } from "../../kube/client/index.js";
 import { JOIN_PATH } from "../cluster/index.js";
 import { withClient } from "./with-client.js";
 
@@ -37,13 +36,6 @@ const TRAFFIC_RULES = [
 const JOIN_RULES = [{ nonResourceURLs: [JOIN_PATH], verbs: ["post"] }];
 
 const random = (length: number): string => Array.from({ length }, () => ALPHABET[randomInt(ALPHABET.length)]).join("");
-
-/** Makes a token with which machines join until it ends, and returns a kubelet's first kubeconfig. */
-export async function joinKubeconfig(kubeconfig: string, ttlMs: number): Promise<string> {
-  const access = readKubeconfig(kubeconfig);
-  const expiration = new Date(createNodeClock().wallMs() + ttlMs).toISOString();
-  return kubeconfigText(access.server, access.ca ?? "", await createBootstrapToken(access, { expiration }));
-}
 
 /** Resolves with `ID.SECRET`. `fields` go into its Secret. */
 export async function createBootstrapToken(access: HttpsOptions, fields: Readonly<Record<string, string>>): Promise<string> {

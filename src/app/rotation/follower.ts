@@ -24,6 +24,8 @@ export interface FollowerOptions {
   readonly reload: () => Promise<void>;
   /** The former CAs were dropped. */
   readonly dropped: () => void;
+  /** A rotation in which this process took part has ended. */
+  readonly finished: () => void;
 }
 
 /** A master's part: it brings its files to the phase that the store names, uses them, and confirms. Idle, it costs one stat and one lookup. */
@@ -60,11 +62,12 @@ export class KeyFollower {
     const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
     const stamps = { files, record: recordStamp() };
     if (stamps.files === this.#handled.files && stamps.record === this.#handled.record) return;
-    if (stamps.record === "" && !hasRenewedAuthority(dataDir)) await reload();
-    else {
-      const seen = await this.#record.read();
-      if (await exchangeRenewed(dataDir, this.#record, seen)) reissue();
-      await (seen.rotation === undefined ? reload() : this.#answer(seen, seen.rotation));
+    const seen = stamps.record === "" && !hasRenewedAuthority(dataDir) ? undefined : await this.#record.read();
+    if (seen !== undefined && (await exchangeRenewed(dataDir, this.#record, seen))) reissue();
+    await (seen?.rotation === undefined ? reload() : this.#answer(seen, seen.rotation));
+    if (seen?.rotation === undefined && this.#applied !== "") {
+      this.#applied = "";
+      this.#o.finished();
     }
     this.#handled = stamps;
     this.#lastFailure = "";

@@ -47,6 +47,21 @@ const below = (prefix: string) => ({ key: utf8(prefix), rangeEnd: prefixEnd(utf8
 const put = (key: string, value: unknown) => putRequest({ key: utf8(key), value: utf8(JSON.stringify(value)) });
 const remove = (prefix: string): RequestOp => ({ kind: "deleteRange", ...below(prefix), prevKv: false });
 
+/** Reads a member's own copy, which needs no quorum and may be behind. */
+export function peekRotation(
+  valueAt: (key: string) => Uint8Array | undefined,
+  cluster: string,
+): Pick<Rotation, "kind" | "phase"> | undefined {
+  try {
+    const value = valueAt(ROTATION);
+    const rotation = value && (JSON.parse(utf8Text(value)) as Rotation);
+    return rotation?.cluster === cluster ? { kind: rotation.kind, phase: rotation.phase } : undefined;
+  } catch {
+    // Any client of the store can write the key.
+    return undefined;
+  }
+}
+
 /** What masters and the command share through the store. A write that names `seen` is dropped if the rotation has changed since. */
 export class KeyRecord {
   readonly #etcd: Pick<EtcdApi, "range" | "txn" | "put">;

@@ -62,6 +62,8 @@ export interface ContainerRuntimeOptions {
   readonly directory: string;
   readonly clock: Clock;
   readonly log?: Log;
+  /** The version that it reports. */
+  readonly release?: string;
   /** `runc` or `crun`. Default: the one on the path that can work here. */
   readonly program?: string;
   /** File of a network namespace that counts as the machine's. Default: the one of this process. */
@@ -200,7 +202,7 @@ export class ContainerRuntime implements CriApi {
     const recursiveReadOnlyMounts = await this.#readOnlyBelow;
     return {
       name: "trimast",
-      version: "0.1.0",
+      version: this.#options.release ?? "0.1.0",
       conditions: [
         { type: "RuntimeReady", isOk: true, reason: "", message: "" },
         { type: "NetworkReady", ...network },

@@ -79,12 +79,12 @@ describe("admission", () => {
     ["the address of an interrupted join", { name: "n", peerUrl: "at3" }, "add 3"],
     ["both", { name: "silent", peerUrl: "at3" }, "add 2 3"],
   ])("%s", (_, candidate, expected) => {
-    const admission = admit(candidate, MEMBERS, (name) => name === "silent");
+    const admission = admit({ ...candidate, peerUrls: [candidate.peerUrl] }, MEMBERS, (name) => name === "silent");
     expect([admission.kind, ...(admission.kind === "add" ? admission.replaced.map(({ id }) => id) : [])].join(" ")).toBe(expected);
   });
   test("a full cluster takes only replacements", () => {
     const nine = Array.from({ length: 9 }, (_, at) => member(at + 1, `m${at + 1}`));
-    expect(["new", "m9"].map((name) => admit({ name, peerUrl: "at0" }, nine, () => true).kind)).toEqual(["refuse", "add"]);
+    expect(["new", "m9"].map((name) => admit({ name, peerUrls: ["at0"] }, nine, () => true).kind)).toEqual(["refuse", "add"]);
   });
   test.each(["", "A", "a/b", "..", "a..b", "-a", "pki", "node", "localhost", "x".repeat(64)])("%j is no name", (name) => {
     expect(refuseName(name)).toBeDefined();

@@ -14,11 +14,11 @@ import { machineNetwork } from "../../../src/networking/network/index.js";
 import { openSecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";
 
-const [GIVEN, LISTED] = ["https://192.0.2.100:6443", "https://192.0.2.1:6443"];
+const [FRONT, GIVEN, LISTED] = ["https://192.0.2.50:6443", "https://192.0.2.100:6443", "https://192.0.2.1:6443"];
 
-test("a node learns the masters' addresses, and knows them at its next start", async () => {
+test("a node learns the masters' addresses and their front, and knows them at its next start", async () => {
   const directory = mkdtempSync(join(tmpdir(), "trimast-masters-"));
-  const api = await openSecureApi({ advertise: { ip: "192.0.2.1", port: 6443, scope: "own" } });
+  const api = await openSecureApi({ advertise: { ip: "192.0.2.50", port: 6443, scope: "shared", own: { ip: "192.0.2.1", port: 6443 } } });
   // The client is in this process: none of these addresses is dialed.
   const parts = { client: api.as("admin", ["system:masters"]), clock: createNodeClock(), random: seededRandom(1), log: SILENT };
   const [masters, local] = [new Masters(GIVEN, directory), new Masters("https://127.0.0.1:6443")];
@@ -30,7 +30,7 @@ test("a node learns the masters' addresses, and knows them at its next start", a
   });
   await until("it has learned", () => masters.servers.all.includes(LISTED));
   expect(local.servers.others).toEqual([]);
-  expect(new Masters(GIVEN, directory).servers.all).toEqual([GIVEN, LISTED]);
+  expect(new Masters(GIVEN, directory).servers.all).toEqual([GIVEN, LISTED, FRONT]);
   expect(new Masters("https://192.0.2.200:6443", directory).servers.others).toEqual([]);
   writeFileSync(join(directory, "masters.json"), "{");
   expect(new Masters(GIVEN, directory).servers.all).toEqual([GIVEN]);

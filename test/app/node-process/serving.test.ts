@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { SILENT } from "../../../src/app/master/memory/index.js";
-import { joinKubeconfig } from "../../../src/app/node-process/index.js";
+import { createBootstrapToken } from "../../../src/app/node-process/index.js";
 import { ServingCertificate } from "../../../src/app/node-process/serving.js";
 import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { type Node, RESOURCES } from "../../../src/kube/api/index.js";
@@ -22,7 +22,7 @@ beforeAll(async () => {
   writeFileSync(kubeconfig, (await cluster.https()).kubeconfig);
   ca = readKubeconfig(kubeconfig).ca ?? "";
   // What lets the cluster approve it.
-  await joinKubeconfig(kubeconfig, DAY_MS);
+  await createBootstrapToken(readKubeconfig(kubeconfig), {});
   await cluster.client.resource(RESOURCES.nodes).create({ metadata: { name: "n1" } });
 });
 afterAll(async () => {

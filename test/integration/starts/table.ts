@@ -18,7 +18,13 @@ export const PROMISES = {
   "a failed start leaves nothing open": {},
 
   // rolling-restart.test.ts
-  "a rolling restart keeps the quorum": {},
+  "a rolling restart keeps the quorum": {
+    etcd: "it has a member's directory alone, which `restart` does not take: its operator restarts it, as with etcd",
+    "kube-apiserver": "it is no member of a quorum",
+    apiserver: "it is no member of a quorum",
+    kv: "its members run inside other programs, which no command restarts",
+    startCluster: "it has no rolling restart: a test kills and starts masters as it likes",
+  },
 
   // advice.test.ts
   "each fix, run as printed, does no harm": {

@@ -1,8 +1,8 @@
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
+import { placeOfUrl } from "../../../lib/base/index.js";
 import { apiAddress, type ClusterSpec, kubeconfigPath } from "../../cluster/index.js";
 import type { MemberView } from "../../cluster/members/index.js";
-import { hostOf, urlAt } from "../../machine/index.js";
-import { CliError } from "../errors.js";
+import { CliError, fixFor } from "../errors.js";
 import { clusterIn, observeEverywhere } from "../view.js";
 
 /** A master that has joined is in no configuration, and has the port of the others. Undefined if the cluster serves no API. */
@@ -10,16 +10,20 @@ export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberVi
   const own = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
   if (own !== undefined) return apiAddress({}, own);
   const other = masters[0]?.apiUrl;
-  return other === undefined || clientUrl === "" ? undefined : urlAt(hostOf(clientUrl), Number(new URL(other).port));
+  return other === undefined || clientUrl === "" ? undefined : `https://${new URL(clientUrl).hostname}:${placeOfUrl(other).port}`;
+}
+
+export function readAdmin(dataDir: string): HttpsOptions {
+  if (clusterIn(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
+    throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+  return readKubeconfig(kubeconfigPath(dataDir));
 }
 
 /** The administrator's access through one of these masters that is ready: this machine's if it is. Default: any master. */
 export async function adminOf(dataDir: string, among?: readonly MemberView[]): Promise<HttpsOptions> {
   const { spec } = clusterIn(dataDir);
-  if (spec.masters.every((m) => m.apiUrl === undefined))
-    throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: "trimast status" });
+  const access = readAdmin(dataDir);
   const members = (among ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
-  const access = readKubeconfig(kubeconfigPath(dataDir));
   const urlsOf = (isHere: boolean): readonly string[] =>
     members.flatMap((m) => ((m.state === "running") === isHere ? (apiUrlOf(spec, m) ?? []) : []));
   const server = (await findReady(urlsOf(true), access)).ready ?? (await findReady(urlsOf(false), access)).ready;

@@ -112,7 +112,7 @@ function tokenOf(flags: JoinFlags): JoinToken {
   return token;
 }
 
-/** A first join that was refused or interrupted binds the next one to nothing but its claim. */
+/** After a failed first join, only the token claim is kept; all flags may change. */
 function establishedMachine(dataDir: string, flags: JoinFlags): MachineFile | undefined {
   const machine = readMachineFile(dataDir);
   if (machine === undefined || (machine.phase.kind === "joining" && machine.settings === undefined)) return undefined;

@@ -4,6 +4,7 @@ import { hexId } from "../../../lib/base/index.js";
 import { SILENT } from "../../../lib/host/index.js";
 import {
   controlSocketPath,
+  isHealthy,
   kubeconfigPath,
   MACHINE_DIRECTORY,
   type MachineFile,
@@ -12,10 +13,11 @@ import {
   writeMachineFile,
 } from "../../cluster/index.js";
 import { pollUntil, statusOf } from "../../cluster/members/index.js";
-import { changeRecovery, hasSystemd, installUnit, isHealthy, serviceProcesses, UNIT, untilAccepted } from "../../machine/index.js";
+import { changeRecovery, hasSystemd, installUnit, serviceProcesses, UNIT, untilAccepted } from "../../machine/index.js";
 import { withClient } from "../../node-process/index.js";
 import { CliError, EXIT } from "../errors.js";
 import { asTyped, quoted } from "../hints.js";
+import { isReady } from "../node-releases.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ok, warn } from "../style.js";
@@ -140,8 +142,5 @@ async function waitFor(dataDir: string, what: string, isReady: () => Promise<boo
 const POLL_MS = 200;
 
 export function isNodeReady(access: HttpsOptions, name: string): Promise<boolean> {
-  return withClient(access, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).then(
-    ({ status }) => status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") === true,
-    () => false,
-  );
+  return withClient(access, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).then(isReady, () => false);
 }

@@ -1,14 +1,14 @@
-import { type Node, RESOURCES } from "../../../kube/api/index.js";
+import { type Node, type PersistentVolume, RESOURCES } from "../../../kube/api/index.js";
 import { deleteByName, type HttpsOptions } from "../../../kube/client/index.js";
 import { filled, nearest } from "../../../lib/base/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import type { CallContext, Member } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../../store/etcd/rpc/client/index.js";
-import { containerNodes, isOnNetwork, nodeGroupsOf, readMachineFile } from "../../cluster/index.js";
+import { containerNodes, isHealthy, isOnNetwork, nodeGroupsOf, readMachineFile } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cluster/members/index.js";
-import { forgetOldMaster, freeName, hostOf, isHealthy, isNameBound, untilAccepted } from "../../machine/index.js";
+import { forgetOldMaster, freeName, hostOf, isNameBound, untilAccepted } from "../../machine/index.js";
 import { releaseLeases } from "../../master/loops/index.js";
-import { drainNode, withClient } from "../../node-process/index.js";
+import { drainNode, findStrandedClaims, withClient } from "../../node-process/index.js";
 import { Catalog } from "../../registry/catalog/index.js";
 import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -39,7 +39,8 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
     dataDir,
     view.members.filter((m) => m !== master),
   );
-  const nodes = await nodeNames(admin);
+  const { items } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
+  const nodes = items.map(({ metadata }) => metadata.name);
   const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
   const wasOld = master === undefined && (await endNotices(dataDir, view, name));
   if (wasOld) out.print(ok(out.style, `the old master ${name} is no longer told of the recovery: make sure that it never starts again`));
@@ -47,6 +48,8 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
     if (wasOld) return EXIT.done;
     throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
   }
+  const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
+  refuseStranding(name, findStrandedClaims(name, items, volumes.items), flags, out);
   const isRunning = master?.status !== undefined || (master === undefined && (await isNodeReady(admin, name)));
   if (isRunning && nodes.includes(name)) await drain(admin, name, flags, out);
   await withStoreOf(dataDir, view, async (clientOf) => {
@@ -99,10 +102,13 @@ function refuseLoss({ members, quorum }: ClusterView, leaving: MemberView): void
   });
 }
 
-const nodeNames = (admin: HttpsOptions): Promise<readonly string[]> =>
-  withClient(admin, "trimast", async (client) =>
-    (await client.resource<Node>(RESOURCES.nodes).listAll()).items.map((n) => n.metadata.name ?? ""),
-  );
+function refuseStranding(name: string, claims: readonly string[], { force }: RemoveFlags, out: Out): void {
+  if (claims.length === 0) return;
+  const what = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
+  if (!force)
+    throw new CliError("TE1003", what, { fix: "copy the data and delete the PVCs, or add --force: the data stays on that machine" });
+  out.complain(warn(out.errorStyle, what));
+}
 
 function unknownMachine(name: string, known: readonly string[]): CliError {
   const near = nearest(name, known);

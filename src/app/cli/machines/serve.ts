@@ -3,6 +3,7 @@ import { createNodeClock, createNodeLog } from "../../../lib/host/node/index.js"
 import {
   advise,
   controlSocketPath,
+  findUnfinishedSetup,
   holdsMemberData,
   isRemovedMaster,
   lostDataRefusal,
@@ -33,12 +34,6 @@ import { startError } from "../verbs/master.js";
 import { clusterIn } from "../view.js";
 import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "./place.js";
 
-const REPEAT = {
-  founding: "trimast init",
-  joining: "repeat trimast join",
-  recovering: "trimast recover",
-  uninstalling: "trimast uninstall",
-} as const;
 /** Another start would end the same way, so systemd does not try it. */
 const FOR_AN_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
 
@@ -101,12 +96,10 @@ async function outlastFullDisk(dataDir: string, stored: MachineFile, log: Log, a
 function readyMachine(dataDir: string): MachineFile {
   const machine = readMachineFile(dataDir);
   if (machine?.phase.kind === "ready") return machine;
-  const what =
-    machine === undefined ? `${dataDir} is not the data directory of trimast init or join` : `${machine.name} is ${machine.phase.kind}`;
-  const fix =
-    machine === undefined
-      ? `trimast init, or ${advise("memberLost", "init")}`
-      : `wait for that command; if it was interrupted: ${REPEAT[machine.phase.kind]}`;
+  const { what, fix } = findUnfinishedSetup(dataDir) ?? {
+    what: `${dataDir} is not the data directory of trimast init or join`,
+    fix: `trimast init, or ${advise("memberLost", "init")}`,
+  };
   throw new CliError("TE1001", what, { fix, exit: EXIT.stayDown });
 }
 

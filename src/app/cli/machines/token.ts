@@ -1,6 +1,6 @@
 import { RESOURCES } from "../../../kube/api/index.js";
 import { deleteByName, type HttpsOptions } from "../../../kube/client/index.js";
-import { isLoopback, parseDuration } from "../../cluster/index.js";
+import { advise, clusterKindOf, isLoopback, parseDuration } from "../../cluster/index.js";
 import {
   hostOf,
   MACHINE_LIMITS,
@@ -11,14 +11,15 @@ import {
   type TokenSecret,
   tokenField,
 } from "../../machine/index.js";
-import { createBootstrapToken, pinOf, withClient } from "../../node-process/index.js";
+import { createBootstrapToken, kubeconfigText, pinOf, withClient } from "../../node-process/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { age } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, table } from "../style.js";
 import { clusterIn } from "../view.js";
-import { adminOf } from "./admin.js";
+import { adminOf, readAdmin } from "./admin.js";
 
 export interface TokenFlags {
   readonly dataDir?: string;
@@ -50,9 +51,7 @@ export async function invite(dataDir: string, access: HttpsOptions, role: Invita
 
 /** Only the line goes to standard output, so that a script can run it on the other machine. */
 export async function tokenCreate(flags: TokenFlags, out: Out): Promise<ExitCode> {
-  const ttlMs = flags.ttl === undefined ? undefined : parseDuration(flags.ttl);
-  if (flags.ttl !== undefined && (ttlMs === undefined || ttlMs <= 0))
-    throw new CliError("TE0002", `--ttl ${flags.ttl}: it is a duration such as 30m or 24h`, { fix: "trimast token create --ttl 30m" });
+  const ttlMs = parseTtl(flags);
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { spec } = clusterIn(dataDir);
   if (!flags.worker) refuseMasters(dataDir, settingsOf(spec));
@@ -61,8 +60,37 @@ export async function tokenCreate(flags: TokenFlags, out: Out): Promise<ExitCode
   const server = (isLocal(access.server) ? spec.front : undefined) ?? access.server;
   const invitation = await invite(dataDir, { ...access, server }, flags.worker ? "worker" : "master", ttlMs);
   out.print(flags.output === "json" ? JSON.stringify(invitation) : invitation.command);
-  if (isLocal(server)) out.complain("other machines do not reach this address: trimast down, then trimast up --listen ADDRESS");
+  warnIfLocal(dataDir, server, out);
   return EXIT.done;
+}
+
+/** Prints a worker's token as a kubelet's first kubeconfig, or as a command. A kubelet knows one address, so it gets the kubeconfig's. */
+export async function nodeToken(flags: TokenFlags & { readonly command?: boolean }, out: Out): Promise<ExitCode> {
+  const ttlMs = parseTtl(flags);
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const access = readAdmin(dataDir);
+  const { server, ca = "" } = access;
+  const { token } = await invite(dataDir, access, "worker", ttlMs).catch((error: Error) => {
+    throw new CliError("TE0113", `the API does not answer at ${server}: ${error.message}`, { fix: "trimast status" });
+  });
+  const [bearer = ""] = token.split(":");
+  const seccomp = clusterIn(dataDir).spec.seccompDefault ? " --seccomp-default" : "";
+  if (flags.command) out.print(`trimast node --server ${server} --token ${token} --runtime containers${seccomp}`);
+  else out.print(kubeconfigText(server, ca, bearer).trimEnd());
+  warnIfLocal(dataDir, server, out);
+  return EXIT.done;
+}
+
+function parseTtl({ ttl }: TokenFlags): number | undefined {
+  if (ttl === undefined) return undefined;
+  const ms = parseDuration(ttl);
+  if (ms !== undefined && ms > 0) return ms;
+  throw new CliError("TE0002", `--ttl ${ttl}: it is a duration such as 30m or 24h`, { fix: "repeat the command with --ttl 30m" });
+}
+
+function warnIfLocal(dataDir: string, server: string, out: Out): void {
+  if (isLocal(server))
+    out.complain(inDirectory(`other machines do not reach this address: ${advise("loopbackOnly", clusterKindOf(dataDir))}`, dataDir));
 }
 const isLocal = (server: string): boolean => isLoopback(hostOf(server));
 

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import {
+  isHealthy,
   listVolumes,
   localVolumes,
   type MachineFile,
@@ -11,7 +12,7 @@ import {
   writeMachineFile,
 } from "../../cluster/index.js";
 import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
-import { isHealthy, nodeRoot, removeUnit, stopService, UNIT } from "../../machine/index.js";
+import { nodeRoot, removeUnit, stopService, UNIT } from "../../machine/index.js";
 import { confirmOrRefuse } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";

@@ -3,21 +3,17 @@ import { join } from "node:path";
 import { escapeControls } from "../../../lib/base/index.js";
 import {
   advise,
-  argumentsPath,
   type ClusterFile,
   ClusterFileBroken,
   clusterFolder,
   clusterKindOf,
   controlPost,
   controlSocketPath,
-  endForSuccessors,
   findMasters,
   foreignFiles,
   hasLostData,
   isDoubtful,
   isElsewhere,
-  isMachineDirectory,
-  isOnNetwork,
   isRemovedMaster,
   type LocalVolume,
   listVolumes,
@@ -39,7 +35,6 @@ import {
   startProcess,
   stopProcesses,
   updateIfRoom,
-  VERSION,
   withoutSupervisor,
 } from "../../cluster/index.js";
 import {
@@ -50,7 +45,6 @@ import {
   MasterStuck,
   pause,
   pollUntil,
-  restartMasters,
   startMasters,
 } from "../../cluster/members/index.js";
 import { isConfirmed } from "../confirm.js";
@@ -59,14 +53,14 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
-import { dataDirOf, masterNames, ownDataDirOf } from "../resolve.js";
+import { masterNames, ownDataDirOf } from "../resolve.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
 import { discardVolumes } from "../staged-volumes.js";
 import { Started } from "../started.js";
 import { warnOfStored } from "../stored-warnings.js";
 import { ok, warn } from "../style.js";
 import { clusterIn, observe } from "../view.js";
-import { apart, restartThese, startThese } from "./container-nodes.js";
+import { apart, startThese } from "./container-nodes.js";
 
 export interface LifeFlags {
   readonly dataDir?: string;
@@ -127,7 +121,7 @@ async function hasQuorumOnceConnected(dataDir: string, out: Out): Promise<boolea
 }
 
 /** Without masters that were removed from the cluster, or run on other machines; with `named`, such a master is an error. */
-function membersAmong(
+export function membersAmong(
   dataDir: string,
   { spec }: ClusterFile,
   names: readonly string[],
@@ -143,7 +137,7 @@ function membersAmong(
 }
 
 /** Components with processes of their own, after `down` or when these were killed. `up` starts its own while it is attached. */
-async function startWhatIsDown(dataDir: string, started: Started, out: Out): Promise<void> {
+export async function startWhatIsDown(dataDir: string, started: Started, out: Out): Promise<void> {
   const file = clusterIn(dataDir);
   if (livingSupervisor(file) !== undefined) return;
   const running = new Set(livingProcesses(file).map(({ name }) => name));
@@ -172,11 +166,11 @@ function explained(dataDir: string, error: unknown): unknown {
     ? new CliError("TE0204", error.message)
     : new CliError("TE0402", error.message, { fix: `see ${dataDir}/logs` });
 }
-const explaining = (dataDir: string, work: Promise<void>): Promise<void> =>
+export const explaining = (dataDir: string, work: Promise<void>): Promise<void> =>
   work.catch((error: unknown) => {
     throw explained(dataDir, error);
   });
-const withConfig = async (dataDir: string, file: ClusterFile) => ({ file, spec: await keepSchedulerConfig(dataDir, file.spec) });
+export const withConfig = async (dataDir: string, file: ClusterFile) => ({ file, spec: await keepSchedulerConfig(dataDir, file.spec) });
 
 // ---------------------------------------------------------------- stop
 
@@ -310,75 +304,4 @@ async function confirmed(dataDir: string, volumes: readonly LocalVolume[]): Prom
   const what = volumes.length === 0 ? dataDir : `${dataDir}, with ${listVolumes(volumes)}`;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `reset deletes everything in ${what}`, { fix: "trimast reset --yes" });
   return isConfirmed(`delete everything in ${escapeControls(what)}?`);
-}
-
-// ---------------------------------------------------------------- restart
-
-/**
- * With --rolling (or one name) the quorum never breaks: one at a time, each back and led before the next. Without names, everything that runs here
- * is this program afterwards: that is how a cluster gets another release.
- */
-export async function restart(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
-  const dataDir = dataDirOf(flags.dataDir, process.env);
-  refuseUnfinishedRestore(dataDir);
-  const file = clusterIn(dataDir);
-  if (await isRunByServices(dataDir, file)) return (await import("../machines/restart.js")).restartServices(dataDir, names, flags, out);
-  const { nodes, masters } = apart(dataDir, file, names);
-  const chosen = names.length > 0 ? masterNames(file.spec, masters) : file.spec.masters.map((m) => m.name);
-  const wanted = membersAmong(dataDir, file, chosen, { named: names.length > 0 });
-  const groups = flags.rolling ? rollingOrder(wanted, (await observe(dataDir)).quorum.leader) : [wanted];
-  await warnOfStored({ ...file, spec: (await withConfig(dataDir, file)).spec }, out);
-  const started = new Started(dataDir);
-  for (const group of groups.filter(({ length }) => length > 0)) {
-    await restartTogether(dataDir, group, out);
-    started.add(...group);
-    // Before the next one stops: with one that has ended, that could be the majority.
-    started.check();
-  }
-  started.add(...(await restartThese(dataDir, nodes, out)));
-  if (names.length === 0) await restartProcesses(dataDir, started, out);
-  for (const line of quorumLines(out.style, await observe(dataDir))) out.print(line);
-  started.check();
-  return EXIT.done;
-}
-
-/** A master that this command started would run beside the one of the service. */
-async function isRunByServices(dataDir: string, { spec }: ClusterFile): Promise<boolean> {
-  if (isMachineDirectory(dataDir)) return true;
-  if (!isOnNetwork(spec)) return false;
-  // Releases before 0.4.0 do not say what runs them, but only masters that a command has started have a file of arguments.
-  const { members } = await observe(dataDir);
-  return members.some(({ name, status }) => status && (status.service !== undefined || !existsSync(argumentsPath(dataDir, name))));
-}
-
-/** The leader last: one election instead of one a master. */
-function rollingOrder(names: readonly string[], leader: string | null): readonly (readonly string[])[] {
-  return [...names.filter((n) => n !== leader), ...names.filter((n) => n === leader)].map((n) => [n]);
-}
-
-async function restartTogether(dataDir: string, names: readonly string[], out: Out): Promise<void> {
-  const began = performance.now();
-  const file = clusterIn(dataDir);
-  await explaining(dataDir, restartMasters(dataDir, await withConfig(dataDir, file), names));
-  out.print(ok(out.style, `${names.join(",")} restarted   ${Math.round(performance.now() - began)} ms`));
-  const supervisor = livingSupervisor(clusterIn(dataDir));
-  if (supervisor !== undefined) await refuseOtherRelease(dataDir, names, supervisor.pid);
-}
-
-/** `up` starts masters from the package that it was started from, which is not always the one of this command. */
-async function refuseOtherRelease(dataDir: string, names: readonly string[], up: number): Promise<void> {
-  const { members } = await observe(dataDir);
-  const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
-  if (other === undefined) return;
-  const version = other.status?.version;
-  const release = version === undefined ? "an older release" : `release ${version}`;
-  throw new CliError("TE0207", `${other.name} runs ${release} again: trimast up (pid ${up}) started it. This is release ${VERSION}`);
-}
-
-/** Containers go on. Processes of an attached `up` are its own. */
-async function restartProcesses(dataDir: string, started: Started, out: Out): Promise<void> {
-  const file = clusterIn(dataDir);
-  if (livingSupervisor(file) !== undefined) return;
-  await endForSuccessors(file);
-  await startWhatIsDown(dataDir, started, out);
 }

@@ -19,6 +19,7 @@ import {
   refuseUnfinishedRestore,
 } from "../../cluster/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
+import { AdmissionRefused } from "../../machine/index.js";
 import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
@@ -174,7 +175,7 @@ async function chooseMember(target: Target, clients: readonly Client[]): Promise
 async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
   if (error instanceof DirectoryLocked)
     return new CliError("TE0301", error.message, { fix: `stop ${master.name}, then again`, cause: error });
-  if (error instanceof Error && error.name === "NameTaken")
+  if (error instanceof AdmissionRefused)
     return new CliError("TE0203", error.message, {
       fix: "if that one is gone for good: etcdctl member remove ID, then again",
       cause: error,

@@ -109,5 +109,8 @@ function listDuties(rotated: readonly RingName[], dataDir: string): readonly str
     "front-proxy-ca": [],
     "etcd-ca": ["Delete the output of trimast certs, and run it again here: the store's clients need new certificates."],
   };
-  return [...rotated.flatMap((name) => duties[name]), "Save a backup: earlier ones contain the old keys."];
+  return [
+    ...rotated.flatMap((name) => duties[name]),
+    "Save a backup: earlier ones contain the old keys. Masters with automatic backups save one now.",
+  ];
 }

@@ -1,9 +1,9 @@
 import { filled } from "../../../lib/base/index.js";
 import { firstExpiry, futureBeginning } from "../../cluster/index.js";
-import { type ClusterView, hasQuorum } from "../../cluster/members/index.js";
+import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { statusJson, statusText, statusWide } from "../printers.js";
+import { type StatusView, statusJson, statusText, statusWide } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { observeEverywhere } from "../view.js";
 
@@ -17,11 +17,17 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureBeginning(dataDir)?.toISOString() };
   const view = { ...(await observeEverywhere(dataDir)), ...filled(dates) };
-  out.print(await statusIn(flags.output ?? "text", view, out));
+  const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
+  out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));
   return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;
 }
 
-async function statusIn(format: NonNullable<StatusFlags["output"]>, view: ClusterView, out: Out): Promise<string> {
+async function listNodes(dataDir: string, view: ClusterView): Promise<StatusView["clusterNodes"]> {
+  if (verdictOf(view) === "stopped" || view.file.spec.masters.every((m) => m.apiUrl === undefined)) return undefined;
+  return (await import("../node-releases.js")).listNodeReleases(dataDir, view).catch(() => null);
+}
+
+async function statusIn(format: NonNullable<StatusFlags["output"]>, view: StatusView, out: Out): Promise<string> {
   switch (format) {
     case "json":
       return JSON.stringify(statusJson(view), undefined, 2);

@@ -21,5 +21,5 @@ export {
   statusOf,
 } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
-export { clusterMembers, hasQuorum, isUnknown, majority, type Quorum, quorumOf, verdictOf } from "./quorum.js";
+export { clusterMembers, hasQuorum, isUnknown, judgeStop, majority, type Quorum, quorumOf, verdictOf } from "./quorum.js";
 export { lagOf } from "./store-faults.js";

@@ -7,6 +7,7 @@ import {
   clusterKindOf,
   containerNodes,
   controlGet,
+  findUnfinishedSetup,
   hasLostData,
   isElsewhere,
   isRemovedMaster,
@@ -146,6 +147,14 @@ function downMaster({ dataDir, certificatesBegin }: ClusterView, kind: ClusterKi
   return { what: `${name} is down`, fix: certificatesBegin === undefined ? advise("down", kind, { name }) : "set the clock first" };
 }
 
+function rotationFaults({ members }: ClusterView): readonly Broken[] {
+  const [newest] = members.flatMap(({ status }) => status ?? []).sort((a, b) => b.appliedIndex - a.appliedIndex);
+  if (newest?.rotation === undefined) return [];
+  const { kind, phase } = newest.rotation;
+  const what = `a rotation of the ${kind} is unfinished, in phase ${phase}: the old keys may still be trusted`;
+  return [{ what, fix: `unless that command still runs: trimast rotate ${kind}` }];
+}
+
 const MEGABYTE = 1024 * 1024;
 /** Every fault, each with its fix. */
 export function brokenNow(view: ClusterView): readonly { readonly what: string; readonly fix: string }[] {
@@ -158,11 +167,13 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
     broken.push({ what, fix: `free some space there; then ${advise("mastersDown", kind)}` });
   }
-  broken.push(...clockFaults(view), ...deadlockFaults(view, kind));
+  const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
+  if (unfinished !== undefined) broken.push(unfinished);
+  broken.push(...rotationFaults(view), ...clockFaults(view), ...deadlockFaults(view, kind));
   // Without a leader in sight, the fault may be this machine's, and no member can be removed.
   const mayRemove = (m: MemberView): boolean => isService && view.quorum.leader !== null && !view.untimelyUrls?.includes(m.clientUrl);
   for (const m of view.members) {
-    if (m.state === "down") broken.push(downMaster(view, kind, m.name));
+    if (m.state === "down" && unfinished === undefined) broken.push(downMaster(view, kind, m.name));
     // After --force-new-cluster its directory may have the only copy of some writes.
     if (m.state === "removed")
       broken.push({

@@ -42,8 +42,6 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
   const voters = votersOf(members, reported);
   const up = voters.filter((v) => v.isUp);
   const needed = majority(voters.length);
-  const groupOf = (one: Voter, among: readonly Voter[]): number => among.filter((other) => other === one || reaches(one, other)).length;
-  const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((one) => groupOf(one, among)));
   const statuses = members.flatMap((m) => (isUp(m) && m.status !== undefined ? [m.status] : []));
   // A leader without a quorum may still report itself as leader.
   const leading = up
@@ -60,6 +58,20 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
     leader: (leading ?? elsewhere)?.name ?? null,
     term: Math.max(0, ...statuses.map((s) => s.term)),
   };
+}
+
+const groupOf = (one: Voter, among: readonly Voter[]): number => among.filter((other) => other === one || reaches(one, other)).length;
+const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((one) => groupOf(one, among)));
+
+/** What stopping this master does to the quorum. `notYet`: enough others may run, but are not known to be healthy and connected. */
+export function judgeStop(members: readonly MemberView[], name: string): "safe" | "onlyVoter" | "notYet" | "losesQuorum" {
+  const voters = votersOf(members, clusterMembers(members));
+  const running = voters.filter(({ view }) => view?.state !== "down" && view?.state !== "paused");
+  const others = running.filter((voter) => voter.name !== name);
+  if (others.length === running.length) return "safe";
+  if (voters.length === 1) return "onlyVoter";
+  if (others.length < majority(voters.length)) return "losesQuorum";
+  return largest(others.filter((voter) => voter.isUp && isWhole(voter))) >= majority(voters.length) ? "safe" : "notYet";
 }
 
 /** The cluster's members, from the master that has applied the most entries; undefined while none answers. */

@@ -1,4 +1,5 @@
 import type { EndpointSlice, Endpoints } from "../../../kube/api/index.js";
+import { FRONT_ANNOTATION } from "../../../kube/meta/index.js";
 import { NO_LEASE, utf8 } from "../../../lib/base/index.js";
 import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
 import { type ApiRequest, type ApiResponse, systemRequest } from "../chain/index.js";
@@ -54,13 +55,15 @@ export class ApiAddresses {
   readonly #x: ApiAddressesParts;
   readonly #writing: DelayedTask;
   readonly #renewing: DelayedTask;
+  readonly #front: string | undefined;
   #lease = NO_LEASE;
   #isAside = false;
   #isStarted = false;
   #unsubscribe: readonly (() => void)[] = [];
 
   constructor(parts: ApiAddressesParts) {
-    const { own } = parts.advertise;
+    const { own, scope, ip, port } = parts.advertise;
+    this.#front = own !== undefined && scope === "shared" ? `https://${ip.includes(":") ? `[${ip}]` : ip}:${port}` : undefined;
     this.#x = own === undefined ? parts : { ...parts, advertise: { ...own, scope: "own" } };
     const failed = (error: Error): void => parts.log.warn("cannot update the API's endpoints", { why: error.message });
     this.#writing = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#write() });
@@ -156,6 +159,7 @@ export class ApiAddresses {
         subsets: [{ addresses: ips.map((ip) => ({ ip })), ports: [port] }],
       });
     if (
+      (this.#front !== undefined && slice?.metadata.annotations?.[FRONT_ANNOTATION] !== this.#front) ||
       !isRight(
         (slice?.endpoints ?? []).flatMap((e) => e.addresses),
         slice?.ports?.[0]?.port,
@@ -164,15 +168,16 @@ export class ApiAddresses {
       await this.#apply("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes", {
         apiVersion: "discovery.k8s.io/v1",
         kind: "EndpointSlice",
+        metadata: this.#front === undefined ? {} : { annotations: { [FRONT_ANNOTATION]: this.#front } },
         addressType: "IPv4",
         endpoints: ips.map((ip) => ({ addresses: [ip], conditions: { ready: true } })),
         ports: [port],
       });
     return true;
   }
-  async #apply(path: string, object: object): Promise<void> {
+  async #apply(path: string, object: { readonly metadata?: object; readonly [key: string]: unknown }): Promise<void> {
     const url = `${path}?fieldManager=kube-apiserver&force=true`;
-    const body = { ...object, metadata: { name: "kubernetes", namespace: "default" } };
+    const body = { ...object, metadata: { ...object.metadata, name: "kubernetes", namespace: "default" } };
     const { code } = await this.#x.send(systemRequest({ method: "PATCH", url, type: "application/apply-patch+yaml", body }));
     if (code >= FAILURE_MIN) throw new Error(`${path} answered ${code}`);
   }

@@ -14,6 +14,7 @@ export interface NodeFacts {
   /** The name or address that leads masters there. */
   readonly host: string;
   readonly version: string;
+  readonly release?: string | undefined;
 }
 
 const ZONES = ["a", "b", "c"] as const;
@@ -53,7 +54,7 @@ export function nodeObject(spec: HollowNodeSpec, facts: NodeFacts, since: string
     status: nodeStatus(spec, facts, since),
   };
 }
-export function nodeStatus(spec: HollowNodeSpec, { now, port, host, version }: NodeFacts, since: string) {
+export function nodeStatus(spec: HollowNodeSpec, { now, port, host, version, release = "1" }: NodeFacts, since: string) {
   return {
     capacity: spec.capacity,
     allocatable: spec.capacity,
@@ -79,7 +80,7 @@ export function nodeStatus(spec: HollowNodeSpec, { now, port, host, version }: N
       bootID: "",
       kernelVersion: "hollow",
       osImage: "hollow",
-      containerRuntimeVersion: "hollow://1",
+      containerRuntimeVersion: `hollow://${release}`,
       kubeletVersion: version,
       kubeProxyVersion: "",
       operatingSystem: "linux",

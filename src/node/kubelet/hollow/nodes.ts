@@ -32,6 +32,8 @@ export interface HollowOptions {
   /** Default: localhost, for masters of the same machine. */
   readonly host?: string;
   readonly version: string;
+  /** Trimast's release, which they report as the version of their runtime. */
+  readonly release?: string;
 }
 
 /** The pods of these nodes as this process sees them. */
@@ -142,8 +144,8 @@ export class HollowNodes {
   // ---------------------------------------------------------------- nodes
 
   #facts(): NodeFacts {
-    const { clock, port = 0, host = "localhost", version } = this.#o;
-    return { now: timeText(clock.wallMs()), port, host, version };
+    const { clock, port = 0, host = "localhost", version, release } = this.#o;
+    return { now: timeText(clock.wallMs()), port, host, version, release };
   }
   /** Registers a node, which is then ready. Its Lease may follow later, when the other nodes have joined. */
   async #join(name: string): Promise<void> {

@@ -1,0 +1,141 @@
+import { once } from "node:events";
+import { cpSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { readMachineFile, VERSION, writeMachineFile } from "../../../src/app/cluster/index.js";
+import { serviceProcesses } from "../../../src/app/machine/index.js";
+import { present } from "../../../src/lib/base/index.js";
+import { Workshop } from "../../kit/command-line.js";
+import { Fleet } from "../../kit/fleet.js";
+import { missingForMachines } from "../../kit/machines.js";
+import { lacks } from "../../kit/needs.js";
+import { missingForNodeCluster } from "../../kit/node-cluster.js";
+import { until } from "../../kit/until.js";
+import { violation } from "../../kit/violation.js";
+import { prove } from "./table.js";
+
+const restarted = (text: string): readonly string[] =>
+  text.split("\n").flatMap((line) => / (\w+) restarted, and runs /.exec(line)?.[1] ?? []);
+const MASTERS = { a: "10.86.0.1", b: "10.86.0.2", c: "10.86.0.3" };
+
+function up(): void {
+  test("a master that is down comes first, and no other stops before it is back", async () => {
+    const at = new Workshop();
+    onTestFinished(() => at.close());
+    const done = (...args: readonly string[]) => at.done(...args, "--data-dir", "d");
+    const pids = () => at.clusterFile("d").masters.map(({ pid }) => pid);
+    await done("up", "--detach", "--masters", "3", "--roles", "store", "--ports", "auto");
+    await until("it takes a write", () => done("kv", "put", "a", "1"));
+    await done("kill", "m3");
+    const before = pids();
+    await expect(done("restart", "--rolling", "m1")).rejects.toThrow("TE1003 m1 was not restarted: the quorum would be lost");
+    expect(pids()).toEqual(before);
+    const text = await done("restart", "--rolling");
+    expect(restarted(text)[0]).toBe("m3");
+    expect(text).toContain("3 of 3 up");
+    expect(pids().filter((pid) => before.includes(pid))).toEqual([]);
+    expect(await until("it is read", () => done("kv", "get", "a", "-o", "value")), violation("a write is lost")).toBe("1\n");
+  });
+}
+
+function master(): void {
+  test.skipIf(lacks(missingForMachines()))("each ends in turn, and none while one is missing", async () => {
+    const fleet = new Fleet(MASTERS);
+    const stops = new Map<string, () => Promise<unknown>>();
+    onTestFinished(async () => {
+      await Promise.all([...stops.values()].map((stop) => stop()));
+      await fleet.close();
+    });
+    const keepRunning = (name: string): void => {
+      const child = fleet.spawn(name, fleet.command("master", "--name", name, "--config", "c.yaml"));
+      for (const stream of [child.stdout, child.stderr]) stream?.resume();
+      child.once("exit", (code) => code === 0 && !child.killed && keepRunning(name));
+      stops.set(name, async () => child.kill("SIGKILL") && once(child, "exit"));
+    };
+    const masters = Object.entries(MASTERS).map(([name, ip]) => ({ name, client: `${ip}:2379`, peer: `${ip}:2380` }));
+    const config = { apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec: { tls: { cluster: true }, masters } };
+    writeFileSync(join(fleet.directory, "c.yaml"), JSON.stringify(config));
+    await fleet.trimast("a", "certs", "--config", "c.yaml", "--out", "certs");
+    for (const { name } of masters) {
+      cpSync(join(fleet.directory, "certs", name), fleet.dataDir(name), { recursive: true });
+      keepRunning(name);
+    }
+    await fleet.expectMembers("a", 3);
+    expect(restarted(await fleet.trimast("a", "restart", "--rolling")).toSorted()).toEqual(["a", "b", "c"]);
+    await stops.get("c")?.();
+    expect(await fleet.refusal("a", "restart", "--rolling")).toContain("nothing was restarted");
+  });
+}
+
+/** Each test goes on from the one before. */
+function init(): void {
+  let fleet: Fleet;
+  const status = async (...flags: readonly string[]) => (await fleet.exec("a", fleet.command("status", ...flags))).stdout;
+  const create = (object: object) =>
+    fleet.run("a", ["kubectl", "create", "--validate=false", "-f", "-"], JSON.stringify({ apiVersion: "v1", ...object }));
+
+  beforeAll(async () => {
+    fleet = new Fleet({ ...MASTERS, w: "10.86.0.4" });
+    const [forB = [], forC = []] = await fleet.init("a");
+    const forWorker = await fleet.invite("a", "--worker");
+    await fleet.trimast("w", ...forWorker, "--name", "w", "--no-service");
+    fleet.powerOn("w");
+    await fleet.join("b", forB);
+    await fleet.join("c", forC);
+    await fleet.expectMembers("a", 3);
+  });
+  afterAll(() => fleet.close());
+
+  test("status shows the nodes' releases", async () => {
+    await create({ kind: "Node", metadata: { name: "old" }, status: { nodeInfo: { containerRuntimeVersion: "trimast://0.1.0" } } });
+    const hollow = { kind: "Node", status: { nodeInfo: { containerRuntimeVersion: "hollow://9.0.0" } } };
+    for (const name of ["h1", "h2"]) await create({ ...hollow, metadata: { name, labels: { "trimast.dev/hollow": "true" } } });
+    await until("w is ready", async () => /old +not ready +- +unknown\s+w +ready .*\s+2 hollow/.test(await status()));
+    expect(await until("the API responds", async () => JSON.parse(await status("-o", "json")).clusterNodes ?? undefined)).toEqual({
+      real: [
+        { name: "old", ready: false, release: null },
+        { name: "w", ready: true, release: VERSION },
+      ],
+      hollow: [{ count: 2, release: "9.0.0" }],
+    });
+  });
+
+  test("masters restart, then the worker's service; a node that is off is named", async () => {
+    const before = serviceProcesses(fleet.dataDir("w")).service?.pid;
+    const { code, text } = await fleet.exec("c", fleet.command("restart", "--rolling"));
+    expect([code, restarted(text).toSorted(), restarted(text).at(-1)], text).toEqual([0, ["a", "b", "c", "w"], "w"]);
+    expect(text).toContain("node old is not restarted: it is off");
+    expect(serviceProcesses(fleet.dataDir("w")).service?.pid).not.toBe(before);
+  });
+
+  test("remove strands a worker's volume only with --force", async () => {
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["w"] }] }];
+    const place = { local: { path: "/data" }, nodeAffinity: { required: { nodeSelectorTerms } } };
+    const spec = { ...place, capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], claimRef: { namespace: "default", name: "db" } };
+    await create({ kind: "PersistentVolume", metadata: { name: "v" }, spec });
+    expect(await fleet.refusal("a", "remove", "w")).toMatch(/TE1003 .*default\/db.*--force/s);
+    expect(await fleet.trimast("a", "remove", "w", "--force")).toContain("node w is deleted");
+  });
+
+  test("none restarts while a master is missing", async () => {
+    await fleet.stop("b");
+    expect(await fleet.refusal("c", "restart", "--rolling")).toContain("nothing was restarted");
+  });
+
+  test("status lists nodes without a quorum, and names an interrupted recovery", async () => {
+    await fleet.stop("c", "SIGKILL");
+    await until("a reads its cache", async () => /old +unknown/.test(await status()));
+    await fleet.stop("a", "SIGKILL");
+    const machine = present(readMachineFile(fleet.dataDir("a")), "machine.json");
+    writeMachineFile(fleet.dataDir("a"), { ...machine, phase: { kind: "recovering" } });
+    const text = await status();
+    expect(text).toMatch(/a is recovering .*trimast recover/);
+    expect(text).not.toContain("systemctl start");
+  });
+}
+
+prove("a rolling restart keeps the quorum", {
+  up,
+  master,
+  init: () => describe.skipIf(lacks(missingForNodeCluster()))("with a worker", init),
+});
