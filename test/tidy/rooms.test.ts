@@ -88,9 +88,14 @@ describe("rooms", () => {
     expect(wrong).toEqual([]);
   });
 
-  test("no import cycle at run time", () => {
+  test("no import cycle at run time, late imports included", () => {
     const graph = new Map(FILES.map((f) => [f, runtimeImports(f)]));
     expect(findCycle(graph)).toEqual([]);
+  });
+
+  test("no import cycle in app, not even of types", () => {
+    const filesOf = (file: string): string[] => importsOf(file).flatMap((spec) => (spec.startsWith(".") ? [target(file, spec)] : []));
+    expect(findCycle(new Map(FILES.filter((f) => f.startsWith("app/")).map((f) => [f, filesOf(f)])))).toEqual([]);
   });
 
   test("every room has a README of under 40 lines", () => {
@@ -117,7 +122,7 @@ describe("rooms", () => {
 
 function runtimeImports(file: string): string[] {
   const text = readFileSync(join(SRC, file), "utf8").replace(/^(?:import|export) type [^;]*;/gm, "");
-  return [...text.matchAll(IMPORT)]
+  return [...text.matchAll(IMPORT), ...text.matchAll(LATE_IMPORT)]
     .map((m) => m[1] as string)
     .filter((s) => s.startsWith("."))
     .map((s) => target(file, s));

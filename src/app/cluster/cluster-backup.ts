@@ -1,7 +1,8 @@
 import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, readClusterFile } from "./cluster-file.js";
+import { readClusterFile } from "./cluster-file.js";
 import { replaceFile } from "./durable-file.js";
+import type { ClusterFile } from "./formats.js";
 import { DIRECTORY_MODE } from "./limits.js";
 import type { NodeGroup } from "./node-groups.js";
 import { pkiDirectory } from "./paths.js";

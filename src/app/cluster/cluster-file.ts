@@ -1,48 +1,14 @@
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { errnoName } from "../../lib/host/folders/index.js";
-import { formatRef, type ProcessRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
-import type { Provenance } from "./config/layers.js";
+import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
 import { replaceFile } from "./durable-file.js";
-import { type ClusterFormat, formatFor, refuseLaterFormat } from "./formats.js";
+import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "./limits.js";
-import type { NodeGroup, NodeRange } from "./node-groups.js";
+import type { NodeRange } from "./node-groups.js";
 import { clusterFilePath } from "./paths.js";
-import { type ClusterProcess, isAlive } from "./process-state.js";
+import { isAlive } from "./process-state.js";
 import { rebuildClusterFile } from "./rebuild.js";
-import type { ClusterSpec } from "./spec.js";
-
-export interface MasterProcess extends ProcessRef {
-  readonly name: string;
-  readonly socket: string;
-}
-
-/** What runs in a data directory, and with which ports: written by each command that starts or ends processes there. */
-export interface ClusterFile {
-  readonly formatVersion: ClusterFormat;
-  readonly spec: ClusterSpec;
-  /** Where the specification came from, as text for messages. */
-  readonly origin: string;
-  /** The command that runs the masters. Files of releases before 0.5.0 lack it. */
-  readonly startedBy?: "up" | "master";
-  /** Absent in files of releases before 0.5.0. */
-  readonly provenance?: Provenance | undefined;
-  /** The recording that this cluster replays. */
-  readonly recording?: string;
-  /** Where the dashboard was put at the last start. */
-  readonly dashboard?: string;
-  /** `up` while it is attached to its masters. */
-  readonly supervisor?: ProcessRef & { readonly socket: string; readonly restart: boolean };
-  readonly masters: readonly MasterProcess[];
-  /** Processes of components that do not run in masters. The name is from when hollow nodes were the only ones. */
-  readonly nodes?: readonly ComponentProcess[];
-  /** Nodes that start beside those of the specification: `node add` puts them here. */
-  readonly addedNodes?: readonly NodeGroup[];
-}
-/** The range: of the hollow nodes that it carries. */
-export interface ComponentProcess extends ClusterProcess, Partial<NodeRange> {
-  readonly name: string;
-}
 
 /** cluster.json is there and cannot be read, and its contents cannot be restored from the rest of the directory. */
 export class ClusterFileBroken extends Error {

@@ -1,5 +1,3 @@
-import type { ClusterSpec } from "./spec.js";
-
 export interface Component {
   readonly name: string;
   /** In the process of each master, or in a process of its own that `up` starts. */
@@ -82,13 +80,3 @@ export function refuseRoles(roles: readonly string[]): string | undefined {
   const lacking = ofMaster.find(({ name, needs }) => roles.includes(name) && needs.some((need) => !roles.includes(need)));
   return lacking && `${lacking.name} needs ${lacking.needs.join(", ")}`;
 }
-
-/** The settings of all components except the store and the apiserver. A cluster that is restored elsewhere keeps them. */
-export function componentSettings(spec: ClusterSpec): Partial<ClusterSpec> {
-  const keys: readonly string[] = COMPONENTS.filter(({ name }) => name !== "store" && name !== "apiserver").flatMap((c) => c.config);
-  return Object.fromEntries(Object.entries(spec).filter(([key]) => keys.includes(key)));
-}
-
-/** The roles that a cluster's masters have. */
-export const rolesIn = ({ masters, loops = [] }: ClusterSpec): readonly Role[] =>
-  masters.every((m) => m.apiUrl !== undefined) ? ["store", "apiserver", ...loops] : ["store"];

@@ -1,5 +1,5 @@
 import type { FaultView } from "../../faults/table/index.js";
-import type { ClusterSpec } from "./spec.js";
+import type { ClusterSpec, ServiceCommand } from "./spec.js";
 
 /** The control channel: HTTP with JSON bodies over a Unix socket. Access to the socket is full control of the master. */
 export interface MasterStatus {
@@ -92,7 +92,6 @@ export interface BackupStatus {
   /** Why its data is not backed up now. */
   readonly doubt?: string;
 }
-export type ServiceCommand = "serve" | "master";
 
 /** What a master has measured of its link to a peer. */
 export interface LinkState {

@@ -1,5 +1,9 @@
+import type { ProcessRef } from "../../lib/host/process/index.js";
 import { CLUSTER_WIDE, STORE } from "./config/keys.js";
+import type { Provenance } from "./config/layers.js";
 import { REQUEST_BYTES_SETTING_MAX } from "./limits.js";
+import type { NodeGroup, NodeRange } from "./node-groups.js";
+import type { ClusterProcess } from "./process-state.js";
 import type { ClusterSpec } from "./spec.js";
 
 /** The formats of cluster.json that this release reads. */
@@ -39,4 +43,37 @@ export function refuseLaterFormat({
 export function requestLimitWarning({ requestBytesMax }: ClusterSpec["store"]): string | undefined {
   if (requestBytesMax <= REQUEST_BYTES_SETTING_MAX) return undefined;
   return `maxRequest is ${requestBytesMax}, but the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes: that limit applies`;
+}
+
+export interface MasterProcess extends ProcessRef {
+  readonly name: string;
+  readonly socket: string;
+}
+
+/** What runs in a data directory, and with which ports: written by each command that starts or ends processes there. */
+export interface ClusterFile {
+  readonly formatVersion: ClusterFormat;
+  readonly spec: ClusterSpec;
+  /** Where the specification came from, as text for messages. */
+  readonly origin: string;
+  /** The command that runs the masters. Files of releases before 0.5.0 lack it. */
+  readonly startedBy?: "up" | "master";
+  /** Absent in files of releases before 0.5.0. */
+  readonly provenance?: Provenance | undefined;
+  /** The recording that this cluster replays. */
+  readonly recording?: string;
+  /** Where the dashboard was put at the last start. */
+  readonly dashboard?: string;
+  /** `up` while it is attached to its masters. */
+  readonly supervisor?: ProcessRef & { readonly socket: string; readonly restart: boolean };
+  readonly masters: readonly MasterProcess[];
+  /** Processes of components that do not run in masters. The name is from when hollow nodes were the only ones. */
+  readonly nodes?: readonly ComponentProcess[];
+  /** Nodes that start beside those of the specification: `node add` puts them here. */
+  readonly addedNodes?: readonly NodeGroup[];
+}
+
+/** The range: of the hollow nodes that it carries. */
+export interface ComponentProcess extends ClusterProcess, Partial<NodeRange> {
+  readonly name: string;
 }

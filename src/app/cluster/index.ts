@@ -17,21 +17,19 @@ export {
   volumesBackupPath,
 } from "./cluster-backup.js";
 export {
-  type ClusterFile,
   ClusterFileBroken,
   ClusterFileTooNew,
   isForeignClusterFile,
   livingMasters,
   livingProcesses,
   livingSupervisor,
-  type MasterProcess,
   readClusterFile,
   updateClusterFile,
   updateIfRoom,
   withMaster,
   withoutSupervisor,
 } from "./cluster-file.js";
-export { COMPONENTS, componentSettings, LOOPS, type Loop, type OwnProcess, ROLES, type Role, refuseRoles, rolesIn } from "./components.js";
+export { COMPONENTS, LOOPS, type Loop, type OwnProcess, ROLES, type Role, refuseRoles } from "./components.js";
 export { peersOf } from "./config/addresses.js";
 export type { AuditWebhookSettings } from "./config/audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./config/backups.js";
@@ -78,7 +76,6 @@ export {
   type ProbeAnswer,
   type RivalStatus,
   SERVE,
-  type ServiceCommand,
   type StartOthersAnswer,
   type StartOthersRequest,
   type StartRefusal,
@@ -89,7 +86,7 @@ export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
 export { whenDirectoryIsGone } from "./directory-gone.js";
 export { replaceFile, syncDirectory } from "./durable-file.js";
 export { parseDuration, parseGoDuration } from "./duration.js";
-export { requestLimitWarning } from "./formats.js";
+export { type ClusterFile, type MasterProcess, requestLimitWarning } from "./formats.js";
 export { FRONT_PROXY_NAME, type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
 export { KeyRing, type RingKey, type RingName } from "./key-ring.js";
 export { clusterKindOf } from "./kind.js";
@@ -133,17 +130,7 @@ export { killNode, type NodeState, type NodeView, restartNode, startNode, stopNo
 export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
 export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
 export { keepOwnLogShort } from "./own-log.js";
-export {
-  endForSuccessors,
-  type ProcessArguments,
-  ProcessLate,
-  type ProcessMessage,
-  type ProcessPlan,
-  processPlans,
-  type StartedProcess,
-  startProcess,
-  stopProcesses,
-} from "./own-processes.js";
+export { endForSuccessors, ProcessLate, processPlans, type StartedProcess, startProcess, stopProcesses } from "./own-processes.js";
 export {
   BACKUP_FILE,
   clusterFolder,
@@ -189,6 +176,7 @@ export {
   withoutApi,
   withoutTakenPorts,
 } from "./ports.js";
+export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
 export { type ClusterProcess, isAlive, isDoubtful, processState, signal } from "./process-state.js";
 export { quoted } from "./quoted.js";
 export { findMasters } from "./rebuild.js";
@@ -199,11 +187,14 @@ export { isMastersCount, type MastersCount, readClusterConfig, readSettingsFile,
 export { bundled, ENGINE_FLAGS, MASTER_ENVIRONMENT, masterProgram, ownProgram, type SpawnedMaster, spawnMaster } from "./spawn.js";
 export {
   type ClusterSpec,
+  componentSettings,
   GRPC_ADAPTERS,
   type GrpcAdapter,
   isOpenToAll,
   type MasterArguments,
   type MasterSpec,
+  rolesIn,
+  type ServiceCommand,
   type ServingSettings,
 } from "./spec.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";

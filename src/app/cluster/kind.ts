@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import type { ClusterKind } from "./advice.js";
-import { type ClusterFile, readClusterFile } from "./cluster-file.js";
+import { readClusterFile } from "./cluster-file.js";
+import type { ClusterFile } from "./formats.js";
 import { isMachineDirectory, readMachineFile } from "./machine-file.js";
 import { isOnNetwork } from "./machines.js";
 import { holdsOurLog } from "./owned.js";

@@ -1,6 +1,8 @@
-import { type ClusterFile, livingProcesses, livingSupervisor } from "./cluster-file.js";
+import { livingProcesses, livingSupervisor } from "./cluster-file.js";
 import type { ContainerNode } from "./container-nodes.js";
-import { endForSuccessors, endPods, endProcesses, type ProcessPlan, processPlans, startProcess } from "./own-processes.js";
+import type { ClusterFile } from "./formats.js";
+import { endForSuccessors, endPods, endProcesses, processPlans, startProcess } from "./own-processes.js";
+import type { ProcessPlan } from "./process-plan.js";
 
 export type NodeState = "running" | "down";
 export interface NodeView {

@@ -1,7 +1,8 @@
-import { type ClusterFile, livingNodes, readClusterFile, updateClusterFile } from "./cluster-file.js";
+import { livingNodes, readClusterFile, updateClusterFile } from "./cluster-file.js";
+import type { ClusterFile } from "./formats.js";
 import { REGISTER_MS_PER_NODE, REGISTER_TIMEOUT_MS } from "./limits.js";
 import { lowestFree, type NodeGroup, type NodeRange, nextFirst, rangeText } from "./node-groups.js";
-import type { ProcessArguments, ProcessPlan } from "./own-processes.js";
+import type { ProcessArguments, ProcessPlan } from "./process-plan.js";
 
 /** What a process of hollow nodes is started with. */
 export interface NodesArguments extends NodeGroup, Pick<ProcessArguments, "kubeconfig" | "attached"> {

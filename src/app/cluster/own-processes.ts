@@ -2,43 +2,17 @@ import { closeSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { refOf } from "../../lib/host/process/index.js";
 import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import { type ClusterFile, type ComponentProcess, livingProcesses, updateClusterFile, updateIfRoom } from "./cluster-file.js";
+import { livingProcesses, updateClusterFile, updateIfRoom } from "./cluster-file.js";
 import { COMPONENTS, type Component, OWN_PROCESSES, type OwnProcess, processName } from "./components.js";
 import { containerNodeProcess } from "./container-nodes.js";
+import type { ClusterFile, ComponentProcess } from "./formats.js";
 import { kubeconfigPath } from "./kubeconfig.js";
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "./limits.js";
-import type { NodeRange } from "./node-groups.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import { argumentsPath, controlSocketPath, logPath } from "./paths.js";
+import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
 import { isAlive, killGroup, signal } from "./process-state.js";
 import { bundled, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog } from "./spawn.js";
-
-/** What the process of a component is started with, as JSON in a file, beside its own arguments. */
-export interface ProcessArguments {
-  readonly component: OwnProcess;
-  readonly kubeconfig: string;
-  /** It ends with the process that started it. */
-  readonly attached: boolean;
-  /** Where it answers, so that it can be told from a later process with its pid; missing where the system tells. */
-  readonly socket?: string;
-}
-/** What it reports to the process that started it. */
-export type ProcessMessage = { readonly kind: "ready" } | { readonly kind: "failed"; readonly message: string };
-
-/** One process of a component, before it is started. */
-export interface ProcessPlan {
-  readonly component: OwnProcess;
-  /** Unique in the cluster. Its log and its arguments are named after it. */
-  readonly name: string;
-  readonly args: object;
-  /** The hollow nodes that it carries. */
-  readonly nodes?: NodeRange;
-  /** Printed when it is ready. */
-  readonly ready: string;
-  readonly readyMs: number;
-  /** It waits for the API by itself, and has much to do before. */
-  readonly isEarly: boolean;
-}
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 /** Components that do not have exactly one process. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseRef } from "../../lib/host/process/index.js";
-import type { ClusterFile, MasterProcess } from "./cluster-file.js";
+import type { ClusterFile, MasterProcess } from "./formats.js";
 import { holdsOurLog } from "./owned.js";
 import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { isAlive } from "./process-state.js";

@@ -1,9 +1,8 @@
 import { isSecure, isUnix, type TlsSettings } from "../../lib/host/index.js";
 import type { ClusterKind } from "./advice.js";
-import type { Loop } from "./components.js";
+import { COMPONENTS, type Loop, type Role } from "./components.js";
 import type { Settings } from "./config/key.js";
 import type { CLUSTER_WIDE, SERVING, StoreSettings } from "./config/keys.js";
-import type { ServiceCommand } from "./control-protocol.js";
 
 /** One master, ready to run: what the configuration file, flags and environment came to. Plain JSON: it is handed to the process. */
 export interface MasterSpec {
@@ -95,3 +94,15 @@ export interface MasterArguments {
   readonly logFormat?: "json" | "text";
   readonly logLevel?: "debug" | "info" | "warn" | "error";
 }
+
+export type ServiceCommand = "serve" | "master";
+
+/** The settings of all components except the store and the apiserver. A cluster that is restored elsewhere keeps them. */
+export function componentSettings(spec: ClusterSpec): Partial<ClusterSpec> {
+  const keys: readonly string[] = COMPONENTS.filter(({ name }) => name !== "store" && name !== "apiserver").flatMap((c) => c.config);
+  return Object.fromEntries(Object.entries(spec).filter(([key]) => keys.includes(key)));
+}
+
+/** The roles that a cluster's masters have. */
+export const rolesIn = ({ masters, loops = [] }: ClusterSpec): readonly Role[] =>
+  masters.every((m) => m.apiUrl !== undefined) ? ["store", "apiserver", ...loops] : ["store"];

@@ -1,19 +1,11 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { refOf } from "../../lib/host/process/index.js";
-import {
-  type ClusterFile,
-  livingMasters,
-  type MasterProcess,
-  readClusterFile,
-  updateClusterFile,
-  updateIfRoom,
-  withMaster,
-  withoutSupervisor,
-} from "./cluster-file.js";
+import { livingMasters, readClusterFile, updateClusterFile, updateIfRoom, withMaster, withoutSupervisor } from "./cluster-file.js";
 import { controlPost } from "./control-client.js";
 import type { MasterFailure, MasterMessage, MasterProgram, NamesRequest, StopRequest } from "./control-protocol.js";
 import { type ControlServer, serveControl } from "./control-server.js";
 import { type DashboardAt, openDashboard } from "./dashboard.js";
+import type { ClusterFile, MasterProcess } from "./formats.js";
 import { type FrontSocket, openApis, openFront } from "./front.js";
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, LOG_TAIL_LINES, RESTART_MS_MAX, RESTART_MS_MIN, STOP_MS_MAX } from "./limits.js";
 import { prepareCertificates } from "./machine-pki.js";

@@ -63,3 +63,6 @@ export const PAGES: readonly Page[] = [
     load: () => import("./doctor/page.jsx"),
   },
 ];
+
+/** An unknown path opens the first page. */
+export const pageAt = (path: string): Page => PAGES.find((page) => page.path === path) ?? (PAGES[0] as Page);

@@ -1,5 +1,4 @@
 import { computed, signal } from "@preact/signals";
-import { PAGES } from "./pages.js";
 
 const address = signal(location.hash);
 addEventListener("hashchange", () => {
@@ -9,7 +8,7 @@ addEventListener("hashchange", () => {
 /** The address is the state: a page can be reloaded, sent to a colleague, and left with the browser's own keys. */
 export const route = computed(() => {
   const [path = "", ...rest] = address.value.replace(/^#\/?/, "").split("?")[0]?.split("/").map(decoded) ?? [];
-  return { page: PAGES.find((p) => p.path === path) ?? (PAGES[0] as (typeof PAGES)[number]), rest };
+  return { path, rest };
 });
 /** What stands behind ? in it: filters, a revision. */
 export const query = computed(() => new URLSearchParams(address.value.split("?")[1] ?? ""));

@@ -19,7 +19,6 @@ import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
 import { clusterIn } from "../view.js";
-import type { KillFlags } from "./kill.js";
 
 /** Names of people's commands, with those of nodes that run containers apart. What is no node's name is taken for a master's. */
 export function apart(
@@ -33,7 +32,7 @@ export function apart(
   return { nodes, masters: all.filter((name) => !nodes.some((node) => node.name === name)) };
 }
 
-export async function killOne(dataDir: string, node: ContainerNode, flags: KillFlags, out: Out): Promise<ExitCode> {
+export async function killOne(dataDir: string, node: ContainerNode, flags: { readonly output?: string }, out: Out): Promise<ExitCode> {
   const { name } = node;
   const file = clusterIn(dataDir);
   const { pid } = viewOfNode(file, node);

@@ -2,27 +2,16 @@ import { FAULT_MS_MAX } from "../../../faults/table/index.js";
 import { filled } from "../../../lib/base/index.js";
 import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type FaultRequests, parseDuration } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
-import { inDirectory } from "../hints.js";
+import { CliError, type ExitCode, fixFor } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
-import { quorumLines } from "../printers.js";
 import { dataDirOf, masterNames } from "../resolve.js";
-import { ok } from "../style.js";
 import { observe, refOfMember } from "../view.js";
-import { chosen, resolveName } from "./kill.js";
+import { chosen, reportFault, resolveName } from "./kill.js";
 
 export interface FaultFlags {
   readonly dataDir?: string;
   readonly for?: string;
-}
-
-/** What was done, what is broken now, what to type next. */
-export function said(what: string, undo: string, view: ClusterView, out: Out): ExitCode {
-  out.print(ok(out.style, what));
-  for (const line of quorumLines(out.style, view)) out.print(line);
-  out.print(`    next: ${inDirectory(undo, view.dataDir)}`);
-  return EXIT.done;
 }
 
 /** A black hole between the named masters and the others: connections stay open, nothing passes. */
@@ -36,7 +25,7 @@ export async function partition(names: readonly string[], flags: FaultFlags, out
   const ends = forMs === undefined ? {} : { forMs };
   await Promise.all([...tell(view, cut, { peers: rest, drop: true, ...ends }), ...tell(view, rest, { peers: cut, drop: true, ...ends })]);
   const until = forMs === undefined ? "" : `, for ${flags.for}`;
-  return said(
+  return reportFault(
     `cut ${cut.join(",")} off from ${rest.join(",")}${until}: connections stay open, nothing passes`,
     "trimast heal",
     await observe(dataDir),
@@ -53,7 +42,7 @@ export async function slow(names: readonly string[], delay: string, flags: Fault
   await Promise.all(
     tell(view, slowed, { peers: "all", ...(delayMs === undefined ? {} : { delayMs }), ...(forMs === undefined ? {} : { forMs }) }),
   );
-  return said(`${slowed.join(",")} hears and says everything ${delayMs} ms late`, "trimast heal", await observe(dataDir), out);
+  return reportFault(`${slowed.join(",")} hears and says everything ${delayMs} ms late`, "trimast heal", await observe(dataDir), out);
 }
 
 /** One link. Both masters still reach all others. */
@@ -70,7 +59,7 @@ export async function cut(ends: readonly [string, string], flags: FaultFlags & {
     await Promise.all(told);
   }
   const what = flags.oneWay ? `what ${from} sends to ${to} is lost` : `nothing passes between ${from} and ${to}`;
-  return said(`${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
+  return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
 }
 
 export interface DiskFlags extends FaultFlags {
@@ -88,7 +77,7 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
   const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
   await inject(member, "/faults/disk", { fault, ...endOf(flags) });
   const what = delayMs === undefined ? "hangs" : `takes ${delayMs} ms longer for each sync`;
-  return said(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
+  return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
 }
 
 /** A master's wall clock jumps to so far from the machine's. */
@@ -102,7 +91,7 @@ export async function clock(who: string, offset: string, flags: FaultFlags, out:
   const member = chosen(view, who);
   await inject(member, "/faults/clock", { offsetMs: Math.round(isBack ? -ms : ms), ...endOf(flags) });
   const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
-  return said(what, "trimast heal", await observe(dataDir), out);
+  return reportFault(what, "trimast heal", await observe(dataDir), out);
 }
 
 const endOf = (flags: FaultFlags): { readonly forMs?: number } => filled({ forMs: timerOf(flags.for, "--for") });
@@ -137,7 +126,7 @@ export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
     const now = await observe(dataDir);
     return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
   });
-  return said("no injected faults any more", "trimast status", recovered ?? (await observe(dataDir)), out);
+  return reportFault("no injected faults any more", "trimast status", recovered ?? (await observe(dataDir)), out);
 }
 
 export async function running(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {

@@ -9,10 +9,12 @@ import {
 } from "../../cluster/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumOf, statusOf } from "../../cluster/members/index.js";
 import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { inDirectory } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { type KillFacts, killText } from "../printers.js";
+import { type KillFacts, killText, quorumLines } from "../printers.js";
 import { dataDirOf, masterName } from "../resolve.js";
+import { ok } from "../style.js";
 import { clusterIn, observe, refOfMember } from "../view.js";
 import { apart, killOne } from "./container-nodes.js";
 
@@ -133,6 +135,13 @@ async function signalMaster(who: string, flags: KillFlags, out: Out, move: Move)
     return v.members.find((m) => m.name === member.name)?.state === move.to ? v : undefined;
   });
   if (!now) throw new CliError("TE0204", `${member.name} is not ${move.to}`);
-  const { said } = await import("./faults.js");
-  return said(`${member.name} is ${move.to} (${move.signal})`, `trimast ${move.undo} ${member.name}`, now, out);
+  return reportFault(`${member.name} is ${move.to} (${move.signal})`, `trimast ${move.undo} ${member.name}`, now, out);
+}
+
+/** What was done, what is broken now, what to type next. */
+export function reportFault(what: string, undo: string, view: ClusterView, out: Out): ExitCode {
+  out.print(ok(out.style, what));
+  for (const line of quorumLines(out.style, view)) out.print(line);
+  out.print(`    next: ${inDirectory(undo, view.dataDir)}`);
+  return EXIT.done;
 }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TlsSettings, TlsSide } from "../../../lib/host/index.js";
-import { rolesIn } from "../components.js";
 import type { ClusterSpec, MasterSpec } from "../spec.js";
+import { rolesIn } from "../spec.js";
 import type { Keys } from "./key.js";
 import { DEFAULT_STORE, MASTER, SPEC } from "./keys.js";
 import { duration } from "./values.js";

@@ -1,4 +1,4 @@
-import type { MemberView } from "./observe.js";
+import type { MemberView } from "./view.js";
 
 /** A backup of this master that failed or is overdue, with its fix. */
 export function backupFaults({ name, status }: MemberView): readonly { readonly what: string; readonly fix: string }[] {

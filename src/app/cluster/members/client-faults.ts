@@ -2,7 +2,7 @@ import { type ClientsView, mergeFaults, viewOfClients } from "../../../faults/co
 import type { InjectorAnswer, InjectorRequest } from "../../../faults/injector/index.js";
 import { type ClientFault, type FaultView, faultText, isFaultKind, problemOf, rowOf, timesOf } from "../../../faults/table/index.js";
 import { ControlRefused, controlPost } from "../index.js";
-import type { ClusterView, MemberView } from "./observe.js";
+import type { ClusterView, MemberView } from "./view.js";
 
 /** The fault is not set on any master. */
 export class ClientFaultRefused extends Error {

@@ -1,6 +1,5 @@
 import { SET_CLOCK } from "../index.js";
-import type { ClusterView, MemberView } from "./observe.js";
-import type { Broken } from "./store-faults.js";
+import type { Broken, ClusterView, MemberView } from "./view.js";
 
 const COMPARE = `compare the dates of both machines, and ${SET_CLOCK}`;
 

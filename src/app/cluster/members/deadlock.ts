@@ -1,7 +1,6 @@
 import { advise, type ClusterKind } from "../index.js";
-import type { ClusterView } from "./observe.js";
 import { isUnknown } from "./quorum.js";
-import type { Broken } from "./store-faults.js";
+import type { Broken, ClusterView } from "./view.js";
 
 /** As the member that hears the most others reports it. */
 function deadlockOf({ quorum, members }: ClusterView) {

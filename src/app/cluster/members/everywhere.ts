@@ -1,6 +1,6 @@
 import type { ClusterMember, MasterStatus } from "../index.js";
-import type { ClusterView, MemberView } from "./observe.js";
 import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
+import type { ClusterView, MemberView } from "./view.js";
 
 /** A member's status from its client port; undefined without an answer. Never rejects. */
 export type AskMember = (clientUrl: string) => Promise<MasterStatus | undefined>;

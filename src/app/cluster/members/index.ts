@@ -10,16 +10,8 @@ export { type AskMember, askEverywhere } from "./everywhere.js";
 export { endMasters, MasterStuck, restartMasters, startHere, startMasters } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { linkTroubles } from "./links.js";
-export {
-  brokenNow,
-  type ClusterView,
-  type Fault,
-  faultsIn,
-  type MemberState,
-  type MemberView,
-  observeMembers,
-  statusOf,
-} from "./observe.js";
+export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";
 export { pause, pollUntil } from "./poll.js";
-export { clusterMembers, hasQuorum, isUnknown, judgeStop, majority, type Quorum, quorumOf, verdictOf } from "./quorum.js";
+export { clusterMembers, hasQuorum, isUnknown, judgeStop, majority, quorumOf, verdictOf } from "./quorum.js";
 export { lagOf } from "./store-faults.js";
+export type { ClusterView, MemberState, MemberView, Quorum } from "./view.js";

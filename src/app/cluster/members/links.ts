@@ -1,5 +1,5 @@
 import { isLoopback } from "../index.js";
-import type { MemberView } from "./observe.js";
+import type { MemberView } from "./view.js";
 
 export interface LinkTrouble {
   readonly from: string;

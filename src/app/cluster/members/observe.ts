@@ -14,9 +14,7 @@ import {
   livingMasters,
   livingProcesses,
   livingSupervisor,
-  type MasterProcess,
   type MasterStatus,
-  type NodeView,
   type ProcessPlan,
   processPlans,
   processState,
@@ -29,41 +27,10 @@ import { clockFaults } from "./clock-faults.js";
 import { deadlockFaults } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { linkFaults, linkTroubles } from "./links.js";
-import { clusterMembers, isSame, isUnknown, type Quorum, quorumOf } from "./quorum.js";
+import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
 import { rivalFaults } from "./rival-faults.js";
-import { type Broken, storeFaults } from "./store-faults.js";
-
-/** `unreachable`: the process is there and does not answer; `removed`: no member of the cluster any more; `connected`: it runs on
- *  another machine, and it answered or another member has a connection to it; `unreachable` when not. */
-export type MemberState = "running" | "paused" | "unreachable" | "down" | "removed" | "connected";
-
-export interface MemberView {
-  readonly name: string;
-  readonly process: MasterProcess | undefined;
-  readonly state: MemberState;
-  readonly status: MasterStatus | undefined;
-  readonly clientUrl: string;
-  readonly peerUrl: string;
-  readonly rssBytes: number;
-}
-
-export interface ClusterView {
-  /** As it was named: commands that are printed name it too. */
-  readonly dataDir?: string;
-  readonly file: ClusterFile;
-  readonly members: readonly MemberView[];
-  readonly quorum: Quorum;
-  /** Those that run containers beside the masters of this machine. */
-  readonly nodes?: readonly NodeView[];
-  /** On the disk of the data directory; missing where the system does not tell. */
-  readonly freeBytes?: number;
-  /** When the first of this machine's certificates ends, as an ISO time. Only `status` reads it. */
-  readonly certificatesExpire?: string;
-  /** When the last of them begins, if that is in the future. */
-  readonly certificatesBegin?: string;
-  /** Client URLs whose certificate has expired or is not valid yet, by this machine's clock. */
-  readonly untimelyUrls?: readonly string[];
-}
+import { storeFaults } from "./store-faults.js";
+import type { Broken, ClusterView, MemberView } from "./view.js";
 
 /** Asks all masters of this machine how they are. */
 export async function observeMembers(dataDir: string, file: ClusterFile): Promise<ClusterView> {

@@ -1,18 +1,6 @@
 import type { ClusterMember } from "../index.js";
 import { brokenLink } from "./links.js";
-import type { MemberView } from "./observe.js";
-
-export interface Quorum {
-  /** Voting members as the cluster reports them, not the number of configured masters. */
-  readonly members: number;
-  /** The most of them that run and reach one that could lead. */
-  readonly up: number;
-  /** How many of those up may still be lost, whichever they are; 0 also when there is no quorum. Those that are sick, repair
-   *  themselves or are out of service do not count. */
-  readonly canLose: number;
-  readonly leader: string | null;
-  readonly term: number;
-}
+import type { MemberView, Quorum } from "./view.js";
 
 export const majority = (members: number): number => Math.floor(members / 2) + 1;
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);

@@ -1,5 +1,5 @@
 import type { RivalStatus } from "../index.js";
-import type { MemberView } from "./observe.js";
+import type { MemberView } from "./view.js";
 
 const CHOOSE = "unless this is a drill, stop the masters of one cluster, and add them to the other";
 

@@ -1,11 +1,6 @@
 import { advise, clusterKindOf } from "../index.js";
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
-import type { ClusterView, MemberView } from "./observe.js";
-
-export interface Broken {
-  readonly what: string;
-  readonly fix: string;
-}
+import type { Broken, ClusterView, MemberView } from "./view.js";
 
 /** What a master that answers reports of its store, each with its fix. */
 export function storeFaults(

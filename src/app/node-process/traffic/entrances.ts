@@ -2,7 +2,7 @@ import { NodeBalancers } from "../../../control-plane/cloud/local/index.js";
 import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.js";
 import { IngressController } from "../../../networking/ingress/index.js";
 import { untilReachable } from "../api-wait.js";
-import type { TrafficOptions } from "./traffic.js";
+import type { TrafficOptions } from "./options.js";
 
 export interface EntrancePlace {
   /** The machine's address as pods can answer it. */

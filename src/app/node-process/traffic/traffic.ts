@@ -1,16 +1,9 @@
 import { type LocalCloudOptions, localCloud } from "../../../control-plane/cloud/local/index.js";
 import { type EndpointSlice, type NetworkPolicy, type Node, RESOURCES, type Service, type ServiceCIDR } from "../../../kube/api/index.js";
-import {
-  type ApiServers,
-  CoreEventRecorder,
-  type InformerFactory,
-  pause,
-  type RestClient,
-  referenceTo,
-} from "../../../kube/client/index.js";
+import { CoreEventRecorder, type InformerFactory, pause, referenceTo } from "../../../kube/client/index.js";
 import { isHollowNode } from "../../../kube/meta/index.js";
-import type { Family, Random } from "../../../lib/base/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
+import type { Family } from "../../../lib/base/index.js";
+import type { Timer } from "../../../lib/host/index.js";
 import { clusterNames, type DnsPlaces, DnsServer, otherServers } from "../../../networking/dns/index.js";
 import {
   type KeptTable,
@@ -32,9 +25,7 @@ import {
   ServiceProxy,
   UserspacePlane,
 } from "../../../networking/proxy/index.js";
-import type { ContainerRuntime } from "../../../node/containers/index.js";
 import { secondMachineAddress } from "../../../node/kubelet/index.js";
-import type { NodeAddons } from "../addons.js";
 import { API_SERVICE, openApiRelay } from "./api-relay.js";
 import { DNS_SERVICE, dnsServiceBeside, publishDns } from "./dns-service.js";
 import { type EntrancePlace, openEntrances } from "./entrances.js";
@@ -44,37 +35,10 @@ import { recordGateways } from "./leftovers.js";
 import { LinkMarks } from "./link-marks.js";
 import { machineServers } from "./machine-servers.js";
 import { findNodeRange, type NodeRange, podRangesOf, rangeTest } from "./node-range.js";
+import type { TrafficOptions } from "./options.js";
 import { PodRoutes } from "./pod-routes.js";
 import { policiesTableName, tableName } from "./table-name.js";
 
-/** Where pods' links end, whichever runtime made them. */
-export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
-  /** An engine made the links: they lack their group. */
-  readonly lacksGroups?: true;
-}
-export interface TrafficOptions {
-  readonly client: RestClient;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
-  /** Stopped by their owner before `close`. */
-  readonly informers: InformerFactory;
-  readonly runtime: PodsNetwork;
-  readonly nodeName: string;
-  /** The node's folder. */
-  readonly folder: string;
-  readonly addons: Pick<NodeAddons, "has" | "report" | "complete">;
-  /** The machine's address. */
-  readonly address: string;
-  /** Where this process reaches the API. */
-  readonly servers: ApiServers;
-  /** Path of the socket by which masters reach pods; undefined where they are in the same network. */
-  readonly door: string | undefined;
-  /** The search path of this node's pod with an address. */
-  searches(address: string): readonly string[];
-  /** The local cloud of nodes beside the masters. Of the nodes with the same key, one opens the machine's ports and runs it. */
-  readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
-}
 const DOMAIN = "cluster.local";
 /** A node without a range for pods, or without the right to read services, still joins. */
 const STARTED_MS_MAX = 5_000;

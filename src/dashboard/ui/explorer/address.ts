@@ -49,7 +49,7 @@ export function linkToSelected(kind: string, namespace: string, labels: string):
 }
 
 function kept(names: readonly string[]): string {
-  if (route.value.page.path !== "objects") return "";
+  if (route.value.path !== "objects") return "";
   const next = new URLSearchParams([...query.value].filter(([name]) => names.includes(name)));
   return next.size === 0 ? "" : `?${next}`;
 }

@@ -3,7 +3,7 @@ import type { ComponentType } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { feed } from "../feed.js";
 import mark from "../icon.svg?no-inline";
-import { PAGES, type PageProps } from "../pages.js";
+import { PAGES, type PageProps, pageAt } from "../pages.js";
 import { Icon } from "../parts/icon.jsx";
 import { Notices } from "../parts/notices.jsx";
 import { linkTo, route } from "../route.js";
@@ -24,7 +24,8 @@ function Frame() {
   useEffect(() => feed.start(), []);
   useEffect(readAbout, []);
   useKeys();
-  const { page, rest } = route.value;
+  const { rest } = route.value;
+  const page = pageAt(route.value.path);
   // On a phone the pages scroll sideways.
   useEffect(() => void document.querySelector("header [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }), [page]);
   return (
@@ -67,10 +68,10 @@ function Loaded({ rest }: PageProps) {
   const [shown, show] = useState<{ readonly path: string; readonly Page: ComponentType<PageProps> }>();
   const [broken, setBroken] = useState("");
   useSignalEffect(() => {
-    const { path, title, load } = route.value.page;
+    const { path, title, load } = pageAt(route.value.path);
     document.title = `${title} · Trimast`;
     load().then(
-      ({ Page }) => route.value.page.path === path && show({ path, Page }),
+      ({ Page }) => pageAt(route.value.path).path === path && show({ path, Page }),
       () => setBroken("This part of the page could not be loaded: reload it when a master answers."),
     );
   });

@@ -35,7 +35,3 @@ export const DEFAULT_KEEP_ALIVE: KeepAlive = {
   intervalMs: KEEPALIVE_INTERVAL_MS,
   timeoutMs: KEEPALIVE_TIMEOUT_MS,
 };
-
-/** Over @grpc/grpc-js, which is loaded only if it is configured. */
-export const grpcJsServer = async (options: GrpcServerOptions): Promise<GrpcServer> =>
-  (await import("./grpc-js-server.js")).grpcJsServer(options);

@@ -3,7 +3,8 @@ export { type ClientPort, type ClientPortOptions, openClientPort, type Secure } 
 export { createGateway, type GatewayRequest, type GatewayResponse } from "./gateway.js";
 export { gatewayExchange, gatewayListener } from "./gateway-http.js";
 export { gatewayUpgrades } from "./gateway-socket.js";
-export { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, grpcJsServer, type KeepAlive } from "./grpc-server.js";
+export { grpcJsServer } from "./grpc-js-loader.js";
+export { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, type KeepAlive } from "./grpc-server.js";
 export { GRPC_OVERHEAD_BYTES } from "./limits.js";
 export type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "./method.js";
 export { guardExchange, guardListener } from "./pages.js";
