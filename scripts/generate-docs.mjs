@@ -44,6 +44,16 @@ const SHARED_FLAGS = [
   ["connection flags", flagsOf("kv", "lease", "list").filter(([name]) => !name.includes("--output"))],
   ["cluster flags", CLUSTER_FLAGS],
 ];
+const pick = (path, names) => flagsOf(...path).filter(([flag]) => names.some((name) => flag.split(" ").includes(name)));
+/** Single flags that several commands describe in the same words. */
+const COMMON_FLAGS = [
+  ...pick(["up"], ["--roles", "--scheduler-config", "--grpc-server"]),
+  ...pick(["init"], ["--data-dir", "--images", "--no-service", "--no-node"]),
+  ...pick(["image", "ls"], ["--root-dir", "--cluster"]),
+  ...pick(["partition"], ["--for"]),
+  ...pick(["reset"], ["--yes"]),
+];
+const isPlainOutput = ([flag, text]) => flag.startsWith("-o, --output") && /^(output format|text or json) \(choices: [^:]*\)$/.test(text);
 const link = (title) => `[${title}](#${title.replaceAll(" ", "-")})`;
 
 function commandPages(path, about) {
@@ -60,7 +70,14 @@ function commandPages(path, about) {
   // A command that describes a shared flag in its own way, such as with another default, keeps that row.
   const [name, shared = []] = SHARED_FLAGS.find(([, set]) => set.every(([flag]) => flags.some(([own]) => own === flag))) ?? [];
   const takes = name === undefined ? "" : `, with the ${link(name)}`;
-  const body = `Usage: ${code(usage)}${takes}.\n\n\`\`\`sh\n${examples.join("\n")}\n\`\`\`\n${flagTable(flags.filter((flag) => !has(shared, flag)))}`;
+  const own = flags.filter((flag) => !has(shared, flag));
+  const common = own.filter((flag) => has(COMMON_FLAGS, flag)).map(([flag]) => code(/--[\w-]+/.exec(flag)[0]));
+  const [, output = ""] = own.find(isPlainOutput) ?? [];
+  const formats = [...output.matchAll(/"(\w+)"/g)].map(([, format]) => format).join("|");
+  const brief = [...common.map((flag) => `[${flag}](#common-flags)`), ...(formats === "" ? [] : [code(`-o ${formats}`)])];
+  const also = brief.length === 0 ? "" : ` Takes ${brief.join(", ")}.`;
+  const rows = own.filter((flag) => !has(COMMON_FLAGS, flag) && !isPlainOutput(flag));
+  const body = `Usage: ${code(usage)}${takes}.${also}\n\n\`\`\`sh\n${examples.join("\n")}\n\`\`\`\n${flagTable(rows)}`;
   return [examples.length === 0 ? title : `${title}\n${body}`, ...nested];
 }
 
@@ -107,6 +124,10 @@ ${table(["group", "commands"], GROUPS.map(indexRow))}
 ${flagTable(CLUSTER_FLAGS)}
 ## Connection flags
 ${flagTable(SHARED_FLAGS[0][1])}
+## Common flags
+
+A command that takes one of these links here. \`-o\` is short for \`--output\`.
+${flagTable(COMMON_FLAGS)}
 ${GROUPS.map(groupPage).join("\n")}
 ## Environment variables
 
@@ -139,9 +160,21 @@ const keyRow = ({ path, about, schema, byDefault, etcd }) => [
   code(path),
   typeOf(schema),
   byDefault,
-  cell(about),
+  cell(about.replace(/[;,] relative to this file(, \{name\} stands for the master's name|,)?/, "")),
   etcd === "" ? "" : code(etcd),
 ];
+/** The peer port's keys that mean the same as the client port's share their rows. */
+function keyRows() {
+  const rows = referenceRows();
+  const twinOf = (row) =>
+    rows.find((other) => other !== row && other.path === row.path.replace(".tls.client.", ".tls.peer.") && other.about === row.about);
+  const twins = rows.map(twinOf);
+  return rows.flatMap((row, i) => {
+    if (twins.includes(row)) return [];
+    const other = keyRow(twins[i] ?? row);
+    return [keyRow(row).map((text, column) => (text === other[column] ? text : `${text}, ${other[column]}`))];
+  });
+}
 const componentRow = ({ name, runsOn, needs, config }) => [
   name,
   runsOn === "master" ? "each master, as a role" : "a process of its own",
@@ -151,11 +184,34 @@ const componentRow = ({ name, runsOn, needs, config }) => [
 
 const configuration = () => `# Configuration
 
-A cluster's file lists its masters and their settings: [cluster-configs](../cluster-configs/README.md) has examples and the order of precedence.
+A cluster's file lists its masters and their settings: [cluster-configs](../cluster-configs/README.md) has examples.
 \`npx trimast up --config FILE\` takes it, and \`npx trimast config print --show-origin\` shows the effective values. Editors complete the keys by
-\`cluster-configs/cluster.schema.json\`. An empty default means that the key is unset.
+\`cluster-configs/cluster.schema.json\`.
+
+## Precedence
+
+A flag (\`--roles\`) overrides the environment (\`TRIMAST_ROLES\`), which overrides the file. Next come the settings recorded in the data directory, and
+last the defaults. The masters' names and peer addresses are part of a cluster's identity, so a data directory that was created with different ones is refused.
+
+\`trimast up\` remembers where each setting came from. Without \`--config\` it changes only what flags say. With a file:
+
+| A key that the file lacks | At the next start |
+|---|---|
+| was set by an earlier file | It returns to its default, and the start says so. \`dualStack\` stays. |
+| was set by a flag | It stays. So do automatic ports, which replace the file's addresses. |
+| is \`encryptionConfig\` or \`tls\` | The start is refused. |
+| was stored by a release before 0.5.0 | It stays, with a warning. \`store\` and the \`allowed...\` keys always follow the file. |
+
+\`spec.unset: [KEY]\` returns a key to its default in all these cases. \`trimast master\` remembers no flags and follows its file; it refuses the same two removals.
+
+On machines of \`init\`, the file is [\`settings.yaml\`](across-machines.md#change-settings), without \`masters\` and \`tls\`.
+A key that you take out is again as at the founding, or as in the backup after \`recover\`; \`unset: [KEY]\` gives it its default.
+
+## Keys
+
+An empty default means that the key is unset. Paths are relative to the cluster file; in \`spec.tls\`, \`{name}\` stands for the master's name.
 The last column has the flag of \`trimast etcd\` for the same setting; its units and defaults are etcd's.
-${table(["key", "type", "default", "description", "etcd flag"], referenceRows().map(keyRow))}
+${table(["key", "type", "default", "description", "etcd flag"], keyRows())}
 ## Components
 
 What a cluster consists of. \`spec.roles\` and \`--roles\` choose among those that run in masters.

@@ -13,7 +13,7 @@ import { lacks } from "../kit/needs.js";
  * would leave a laptop, a request for a name too, is in its set.
  */
 const ROOT = resolve(import.meta.dirname, "../..");
-const PAGES = ["README.md", "docs/getting-started.md"];
+const PAGES = ["README.md", "docs/getting-started.md", "docs/faults.md"];
 const MS_MAX = 300_000;
 const ADDRESS = "10.78.0.1";
 
@@ -26,6 +26,7 @@ const missing = missingForMachines() ?? missingProgram("kubectl", "nft", "npx");
 function commandsIn(page: string): readonly string[] {
   let isShell = false;
   return readFileSync(join(ROOT, page), "utf8")
+    .replace(/^## Faults for one client[\s\S]*/m, "")
     .split("\n")
     .flatMap((line) => {
       if (line.startsWith("```")) isShell = line === "```sh";

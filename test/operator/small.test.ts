@@ -13,7 +13,7 @@ import {
 import { startCluster, type TestCluster } from "../../src/app/testing/index.js";
 import { until } from "../kit/until.js";
 
-// The operator of docs/embedding.md.
+// The operator of docs/client.md.
 function operate(client: RestClient): () => Promise<void> {
   const common = { client, clock: createNodeClock(), random: createNodeRandom(), log: createNodeLog({}) };
   const informers = new InformerFactory(common);

@@ -32,10 +32,10 @@ const partOf = (file: string, begin: string): string => {
   return at < 0 ? "" : text.slice(at, text.indexOf("\n}", at));
 };
 test.each([
-  ['test("a deployment becomes ready"', "test/app/testing/examples.test.ts"],
-  ['test("a report is written at half past"', "test/app/testing/examples.test.ts"],
-  ["function operate(", "test/operator/small.test.ts"],
-])("docs/embedding.md shows %s word for word", (begin, file) => {
+  ['test("a deployment becomes ready"', "test/app/testing/examples.test.ts", "docs/testing.md"],
+  ['test("a report is written at half past"', "test/app/testing/examples.test.ts", "docs/testing.md"],
+  ["function operate(", "test/operator/small.test.ts", "docs/client.md"],
+])("the manual shows %s word for word", (begin, file, page) => {
   expect(partOf(file, begin)).not.toBe("");
-  expect(partOf("docs/embedding.md", begin)).toBe(partOf(file, begin));
+  expect(partOf(page, begin)).toBe(partOf(file, begin));
 });
