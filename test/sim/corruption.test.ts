@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { utf8 } from "../../src/lib/base/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
-import { findOtherData } from "../../src/store/etcd/member/corruption.js";
 import { MemberApi, type StoreMember } from "../../src/store/etcd/member/index.js";
+import { findOtherData } from "../../src/store/etcd/member/upkeep/corruption.js";
 import { World } from "./world.js";
 
 const START_MS = 3_000;

@@ -1,5 +1,5 @@
 import type { Random } from "../../src/lib/base/index.js";
-import { readPromise } from "../../src/store/etcd/member/promise.js";
+import { readPromise } from "../../src/store/etcd/member/start/promise.js";
 import type { Clients } from "./clients.js";
 import * as damage from "./damage.js";
 import type { BackendStep } from "./faulty-backend.js";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { fromLatin1, type LeaseId, NO_LEASE } from "../../src/lib/base/index.js";
 import { Later, type LeaseKeepAliveResult, type WithHeader } from "../../src/store/etcd/api/index.js";
-import { renewHere } from "../../src/store/etcd/member/renewals.js";
+import { renewHere } from "../../src/store/etcd/member/requests/renewals.js";
 import { type Node, World } from "./world.js";
 
 const START_MS = 3_000;

@@ -4,9 +4,9 @@ import type { ApplyOutcome, Mvcc } from "../../mvcc/types.js";
 import type { Entry, MembershipChange } from "../../raft/types.js";
 import type { EtcdCode } from "../api/index.js";
 import { type AuthCommand, type AuthState, simpleToken } from "../auth/index.js";
-import { applyFault } from "./auth-faults.js";
 import { type AlarmCommand, decodeBody, decodeEnvelope, headOf, type LogCommand, sequenceBehind } from "./commands.js";
-import type { ClusterMembers } from "./membership.js";
+import type { ClusterMembers } from "./membership/membership.js";
+import { applyFault } from "./requests/auth-faults.js";
 
 /** The outcome of a command, for the request that waits for it. */
 export type Applied =

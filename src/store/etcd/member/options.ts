@@ -6,9 +6,9 @@ import type { Raft, RaftConfig, RaftStart } from "../../raft/types.js";
 import type { CreateWal, OpenWal, WalOptions } from "../../wal/types.js";
 import type { Member, PasswordHash } from "../api/index.js";
 import type { Identity } from "../auth/index.js";
-import type { Sha256 } from "./backup.js";
 import type { Tuning } from "./limits.js";
 import type { OnRule } from "./rules.js";
+import type { Sha256 } from "./snapshots/backup.js";
 
 export type AutoCompaction =
   | { readonly kind: "off" }

@@ -2,13 +2,13 @@ import { leaseId, type MemberId, memberId, NO_BYTES, NO_MEMBER } from "../../../
 import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../../lib/wire/gen/trimast-peer.js";
 import { type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult } from "../api/index.js";
 import type { CallOutcome, Peers } from "../peer/index.js";
-import type { MemberHealth } from "./health.js";
 import { HASH_RECORDS } from "./limits.js";
 import type { MemberParts } from "./options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "./ports.js";
-import { type RenewalPort, renewHere } from "./renewals.js";
-import { majorityRoundTripMs, type RoundTripPort } from "./round-trips.js";
+import { type RenewalPort, renewHere } from "./requests/renewals.js";
 import { forClient } from "./state-store.js";
+import type { MemberHealth } from "./upkeep/health.js";
+import { majorityRoundTripMs, type RoundTripPort } from "./upkeep/round-trips.js";
 
 /* Questions that only the leader, or only one member, can answer; asked over the peer link. */
 

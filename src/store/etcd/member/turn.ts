@@ -2,17 +2,17 @@ import { check, type Index, type MemberId, NO_MEMBER } from "../../../lib/base/i
 import type { Effects, Entry, HardState, Raft, RaftEvent, RaftStatus } from "../../raft/types.js";
 import type { Peers } from "../peer/index.js";
 import type { Applied, Applier, State } from "./applier.js";
-import type { Checkpoints } from "./checkpoints.js";
 import type { MemberCounters } from "./counters.js";
 import type { Leadership } from "./leadership.js";
 import type { Lessor } from "./lessor.js";
 import type { LogWriter } from "./log-writer.js";
 import type { Loop } from "./loop.js";
-import type { Proposals } from "./proposals.js";
-import type { Reads } from "./reads.js";
+import type { Proposals } from "./requests/proposals.js";
+import type { Reads } from "./requests/reads.js";
+import type { Waiter } from "./requests/waiters.js";
+import type { WatchStreams } from "./requests/watch-streams.js";
+import type { Checkpoints } from "./snapshots/checkpoints.js";
 import { isDamage, type StateStore } from "./state-store.js";
-import type { Waiter } from "./waiters.js";
-import type { WatchStreams } from "./watch-streams.js";
 
 export interface TurnParts {
   readonly raft: Raft;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Clock } from "../../../../src/lib/host/index.js";
-import { Chores } from "../../../../src/store/etcd/member/chores.js";
+import { Chores } from "../../../../src/store/etcd/member/upkeep/chores.js";
 
 /** A clock that counts how often it woke anybody, and can stand still for a while. */
 class CountedClock implements Clock {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { memberId, seededRandom } from "../../../../src/lib/base/index.js";
 import { SimDisk } from "../../../../src/lib/host/sim/index.js";
-import { Incarnation } from "../../../../src/store/etcd/member/incarnation.js";
 import { timesOf } from "../../../../src/store/etcd/member/index.js";
-import { type Lineage, readLineage, writeLineage } from "../../../../src/store/etcd/member/lineage.js";
+import { Incarnation } from "../../../../src/store/etcd/member/membership/incarnation.js";
+import { type Lineage, readLineage, writeLineage } from "../../../../src/store/etcd/member/membership/lineage.js";
 import { SILENT } from "../../../sim/world.js";
 
 const [SELF, PEER] = [memberId(1n), memberId(2n)];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { index, memberId, NO_BYTES, NO_MEMBER, term } from "../../../../src/lib/base/index.js";
-import { type Findings, type FoundLog, type FoundState, planOpen } from "../../../../src/store/etcd/member/open.js";
-import type { PromiseRecord } from "../../../../src/store/etcd/member/promise.js";
+import { type Findings, type FoundLog, type FoundState, planOpen } from "../../../../src/store/etcd/member/start/open.js";
+import type { PromiseRecord } from "../../../../src/store/etcd/member/start/promise.js";
 import { UNKNOWN_INDEX } from "../../../../src/store/raft/index.js";
 
 // The usual member: its log starts after 10 and ends with 30, all of term 2; its state is at 20; it was killed in term 2.

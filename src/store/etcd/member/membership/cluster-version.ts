@@ -1,0 +1,122 @@
+import type { ClusterLimits } from "../../../mvcc/types.js";
+import { EtcdError, type Member } from "../../api/index.js";
+import type { Peers, PeerView } from "../../peer/index.js";
+import type { MemberConfig, MemberParts } from "../options.js";
+import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
+import { type ComparePort, compareAll } from "../upkeep/corruption.js";
+import { REPLICATED_LIMITS_VERSION, SPEAKS } from "../versions.js";
+
+/** What a member's own settings ask for. A lease must outlive an election. */
+export const ownLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
+  quotaBytes: Math.max(0, quotaBytes),
+  leaseTtlMinSeconds: Math.ceil((1.5 * electionMs) / 1_000),
+});
+
+/** The smallest quota, where 0 is none, and the longest minimum of a lease. */
+function strictest(all: readonly ClusterLimits[]): ClusterLimits {
+  const quotas = all.map((limits) => limits.quotaBytes).filter((bytes) => bytes > 0);
+  return {
+    quotaBytes: quotas.length === 0 ? 0 : Math.min(...quotas),
+    leaseTtlMinSeconds: Math.max(...all.map((limits) => limits.leaseTtlMinSeconds)),
+  };
+}
+
+export interface VersionPort extends StatePort, LeadershipPort {
+  readonly parts: Pick<MemberParts, "host" | "config">;
+  readonly peers: Pick<Peers, "views">;
+}
+
+interface Other {
+  readonly member: Member;
+  readonly view: PeerView | undefined;
+}
+function othersOf({ state, peers, id }: VersionPort): readonly Other[] {
+  const views = peers.views();
+  return state.members.list().flatMap((member) => (member.id === id ? [] : [{ member, view: views.find((v) => v.id === member.id) }]));
+}
+const runsThisRelease = ({ view }: Other): boolean => view?.up === true && view.speaks >= SPEAKS;
+const wantedLimits = (member: VersionPort, others: readonly Other[]): ClusterLimits =>
+  strictest([ownLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
+
+/** Settings never reach apply directly. Members tell them to each other when they connect, and the leader puts the strictest into the log. */
+export class LimitsKeeper {
+  readonly #member: VersionPort & DecidePort;
+  #isProposing = false;
+  /** The term and the links with which limits were last proposed. */
+  #proposedWith = "";
+  #warnedOf: number | undefined;
+
+  constructor(member: VersionPort & DecidePort) {
+    this.#member = member;
+  }
+
+  /** Called at an election, before any request can reach the new leader's log; when a link comes up; and periodically. */
+  check(): void {
+    const member = this.#member;
+    if (!member.isLeader || this.#isProposing) return;
+    const { version, limits: inForce } = member.state.members;
+    const others = othersOf(member);
+    const isMixable = version < REPLICATED_LIMITS_VERSION;
+    // An earlier release skips the limits in an entry and applies with its flags, so nothing may change while one could be running.
+    if (isMixable && !others.every(runsThisRelease)) return;
+    const limits = wantedLimits(member, others);
+    const links = `${member.status.term} ${others.map(({ view }) => view?.upSinceMs).join()}`;
+    // A member that has just been upgraded may have skipped the last such entry.
+    const mayHaveMissed = isMixable && others.length > 0 && links !== this.#proposedWith;
+    if (!mayHaveMissed && limits.quotaBytes === inForce?.quotaBytes && limits.leaseTtlMinSeconds === inForce.leaseTtlMinSeconds) return;
+    this.#isProposing = true;
+    const settle = (proposedWith: string): void => {
+      this.#isProposing = false;
+      this.#proposedWith = proposedWith;
+    };
+    member.proposeAsLeader({ kind: "clusterVersion", version, limits }).then(
+      () => settle(links),
+      () => settle(""),
+    );
+  }
+
+  /** A setting without effect is never silent. */
+  warnIfOverruled(): void {
+    const { parts, state } = this.#member;
+    const inForce = state.members.limits?.quotaBytes;
+    const own = ownLimits(parts.config).quotaBytes;
+    if (inForce === undefined || inForce === this.#warnedOf) return;
+    this.#warnedOf = inForce;
+    if (inForce === own) return;
+    const isMixable = state.members.version < REPLICATED_LIMITS_VERSION;
+    const until = isMixable ? "all members run this release with that quota" : "no member has a smaller one";
+    parts.host.log.warn(`the cluster's quota is in force instead of this member's, until ${until}`, { cluster: inForce, member: own });
+  }
+}
+
+/** The cluster's version cannot be raised now. The message says why. */
+export class UpgradeRefused extends Error {
+  override readonly name = "UpgradeRefused";
+}
+
+const nameOf = ({ name, peerUrls }: Member): string => name || peerUrls.join();
+
+/** Members that do not run this release, or are not connected to this member. */
+export const upgradeBlockers = (member: VersionPort): readonly string[] =>
+  othersOf(member).flatMap((other) => (runsThisRelease(other) ? [] : [nameOf(other.member)]));
+
+/** Raises the cluster's version to this release's, after which no earlier release can take part. False if it was there already. */
+export async function finishUpgrade(member: VersionPort & ComparePort & ProposePort & ReadPort): Promise<boolean> {
+  await member.readable({});
+  if (member.state.members.version >= SPEAKS) return false;
+  const refuseBlockers = (): void => {
+    const blockers = upgradeBlockers(member);
+    if (blockers.length > 0) throw new UpgradeRefused(`not running this release, or not reachable: ${blockers.join(", ")}`);
+  };
+  refuseBlockers();
+  const verdicts = await compareAll(member);
+  for (const { member: other } of othersOf(member)) {
+    const verdict = verdicts.get(other.id);
+    if (verdict === "different") throw new UpgradeRefused(`the data of ${nameOf(other)} differs from that of ${member.parts.config.name}`);
+    if (verdict !== "same") throw new UpgradeRefused(`the data of ${nameOf(other)} could not be compared: try again`);
+  }
+  refuseBlockers();
+  const applied = await member.propose({ kind: "clusterVersion", version: SPEAKS, limits: wantedLimits(member, othersOf(member)) }, {});
+  if (applied.kind === "refused") throw new EtcdError(applied.code);
+  return true;
+}

@@ -1,0 +1,62 @@
+import { utf8 } from "../../../../lib/base/index.js";
+import type { Disk } from "../../../../lib/host/index.js";
+import { listSetAside, removeScratch } from "../../../disposal/index.js";
+import type { HardState, LogPosition } from "../../../raft/types.js";
+import type { Wal } from "../../../wal/types.js";
+import type { State } from "../applier.js";
+import type { MemberParts } from "../options.js";
+import type { Resume } from "../start/open.js";
+import type { PromiseFile } from "../start/promise.js";
+import type { StateStore } from "../state-store.js";
+import { descendantOf, type Lineage, writeLineage } from "./lineage.js";
+import { beginIncarnation } from "./new-incarnation.js";
+
+/** In a member's directory from a start with --force-new-cluster until the first start without it. */
+export const FORCED_FILE = "forced";
+
+/** A flag that was left in a unit must not remove the members that were added since. */
+export const hasForceActed = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
+
+/** After a start without the flag, its next use is deliberate. */
+export async function recordForce(
+  disk: Disk,
+  { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
+): Promise<void> {
+  if (isAsked === hasActed) return;
+  if (isAsked) return disk.replaceFile(FORCED_FILE, utf8("--force-new-cluster has acted\n"));
+  await removeScratch(disk, FORCED_FILE);
+  await disk.syncDirectory(".");
+}
+
+export interface Survivor {
+  readonly wal: Wal;
+  readonly store: StateStore;
+  readonly promise: PromiseFile;
+  readonly state: State;
+  readonly lineage: Lineage;
+}
+
+export interface Alone {
+  readonly base: LogPosition;
+  readonly hardState: HardState;
+  readonly lineage: Lineage;
+}
+
+/** An interrupted call can be repeated. */
+export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Resume): Promise<Alone> {
+  const { host, config, walDirectory } = parts;
+  const { wal, store, promise, state } = survivor;
+  // No repair will replace the damaged files, so they get a name that nothing removes.
+  for (const directory of [".", walDirectory]) {
+    for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
+    await host.disk.syncDirectory(directory);
+  }
+  // Before the members change. After a crash in between, the survivor still lists the others, and they follow it into the new incarnation.
+  const lineage = descendantOf(survivor.lineage, config.id, host);
+  await writeLineage(host.disk, lineage);
+  const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;
+  const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });
+  await promise.update({ floor: undefined, hasPeers: false, isRetired: false, peers: new Map() });
+  parts.onRule?.("forced");
+  return { base, hardState, lineage };
+}

@@ -1,0 +1,96 @@
+import type { MemberId } from "../../../../lib/base/index.js";
+import type { LineageInit, Lineage as StatedLineage } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { IncarnationPort } from "../../peer/index.js";
+import type { MemberParts } from "../options.js";
+import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
+import type { Times } from "../times.js";
+import { incarnationsSince, type Lineage, writeLineage } from "./lineage.js";
+
+export interface LineagePort extends ClockPort, Pick<StatePort, "state">, Pick<LeadershipPort, "id"> {
+  readonly parts: Pick<MemberParts, "host" | "onRule">;
+  readonly times: Times;
+}
+
+/** A later incarnation of the cluster, which went on without this member. */
+export interface Successor {
+  readonly id: bigint;
+  /** The member of it that answered. */
+  readonly member: MemberId;
+  /** By that member's clock. */
+  readonly ageMs: number;
+}
+
+const survivedIn = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
+
+/**
+ * Keeps the incarnations of one cluster ID apart. Force removes all but the survivor, so any other member that the later incarnation lists
+ * has joined it since, and takes it over from the first hello.
+ */
+export class Incarnation implements IncarnationPort {
+  readonly #member: LineagePort;
+  readonly #fatal: (error: unknown) => void;
+  #lineage: Lineage;
+  #knownSinceMs: number;
+  #adoption: Promise<void> | undefined;
+  #successor: (Successor & { readonly heardMs: number }) | undefined;
+
+  constructor(member: LineagePort, lineage: Lineage, fatal: (error: unknown) => void) {
+    this.#member = member;
+    this.#lineage = lineage;
+    this.#knownSinceMs = member.nowMs();
+    this.#fatal = fatal;
+  }
+
+  /** Only while it answers: one that was stopped again replaces nothing. */
+  get successor(): Successor | undefined {
+    if (this.#successor === undefined) return undefined;
+    const { heardMs, ...successor } = this.#successor;
+    const silentMs = this.#member.nowMs() - heardMs;
+    return silentMs > this.#member.times.answerMs ? undefined : { ...successor, ageMs: successor.ageMs + silentMs };
+  }
+
+  describeTo(id: MemberId): LineageInit {
+    const member = this.#member;
+    // A clock that was set back cannot make the incarnation younger than this process's knowledge of it.
+    const earliestMs = Math.max(0, ...this.#lineage.map(({ beganWallMs }) => beganWallMs)) + member.nowMs() - this.#knownSinceMs;
+    const wallMs = Math.floor(Math.max(member.parts.host.clock.wallMs(), earliestMs));
+    return { incarnations: this.#lineage, wallMs, listsReceiver: this.#lists(id) };
+  }
+
+  /** A new member is refused too, until it has stored its cluster's incarnation: the next dial succeeds. */
+  admit(id: MemberId, stated: StatedLineage | undefined): boolean {
+    const later = incarnationsSince(stated?.incarnations ?? [], this.#lineage);
+    if (later?.length === 0) return true;
+    if (stated !== undefined && later !== undefined) this.#heardOfDescendant(id, stated, later);
+    else this.#member.parts.onRule?.("otherIncarnationRefused");
+    return false;
+  }
+
+  /** Resolves when nothing is being written. */
+  async idle(): Promise<void> {
+    await this.#adoption;
+  }
+
+  #heardOfDescendant(from: MemberId, { incarnations, listsReceiver, wallMs }: StatedLineage, later: Lineage): void {
+    const member = this.#member;
+    const [first] = later;
+    if (listsReceiver && !survivedIn(later, member.id)) this.#adoption ??= this.#adopt(incarnations).catch(this.#fatal);
+    // A member without a state may be a new one that this peer has not heard of yet.
+    else if (first !== undefined && this.#lists(member.id))
+      this.#successor = { id: first.id, member: from, ageMs: Math.max(0, wallMs - first.beganWallMs), heardMs: member.nowMs() };
+  }
+
+  async #adopt(lineage: Lineage): Promise<void> {
+    const { host, onRule } = this.#member.parts;
+    await writeLineage(host.disk, lineage);
+    onRule?.("incarnationAdopted");
+    host.log.info("joined a cluster that was once forced to go on alone", { incarnation: lineage.at(-1)?.id.toString(16) ?? "" });
+    this.#lineage = lineage;
+    this.#knownSinceMs = this.#member.nowMs();
+    this.#adoption = undefined;
+  }
+
+  #lists(id: MemberId): boolean {
+    return this.#member.state.members.get(id) !== undefined;
+  }
+}

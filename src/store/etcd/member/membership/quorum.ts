@@ -1,0 +1,125 @@
+import { hexId, type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
+import { type Answer, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Peers } from "../../peer/index.js";
+import type { MemberParts } from "../options.js";
+import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
+import type { Times } from "../times.js";
+
+/** Why no leader is elected. Both lists hold names of voters, and one of them is not empty. */
+export interface Deadlock {
+  /** Starting them is the way out. */
+  readonly silent: readonly string[];
+  /** They answer, but may lack entries or their state. If no voter is silent, only force or a backup helps. */
+  readonly incomplete: readonly string[];
+}
+
+export function describeDeadlock({ silent, incomplete }: Deadlock): string {
+  const lacking = `data may be missing on ${incomplete.join(", ")}`;
+  if (silent.length === 0) return `all members answer, but ${lacking}`;
+  return `waiting for ${silent.join(", ")}${incomplete.length === 0 ? "" : `, because ${lacking}`}`;
+}
+
+export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "state"> {
+  readonly parts: Pick<MemberParts, "host" | "config">;
+  readonly peers: Pick<Peers, "call" | "views">;
+  readonly times: Times;
+  readonly repairing: string | undefined;
+  readonly stopped: boolean;
+}
+
+/** Knows since when the cluster has had its quorum, or why it has none. Nothing of this is stored. */
+export class QuorumWatch {
+  readonly #member: QuorumPort;
+  /** When a leader was last known; at first, the start. */
+  #ledMs: number;
+  #sinceMs: number | undefined;
+  #nextAskMs = 0;
+  #deadlock: Deadlock | undefined;
+  /** Of the last leader under which the others were asked for the quorum's age. */
+  #askedInTerm = 0;
+
+  constructor(member: QuorumPort) {
+    this.#member = member;
+    this.#ledMs = member.nowMs();
+  }
+
+  get deadlock(): Deadlock | undefined {
+    return this.#isLed ? undefined : this.#deadlock;
+  }
+  /** For how long the cluster is known to have had leaders without a break; 0 without a quorum. An election is no break. */
+  get ageMs(): number {
+    const nowMs = this.#member.nowMs();
+    return this.#sinceMs === undefined || nowMs - this.#ledMs > this.#member.times.quorumBreakMs ? 0 : nowMs - this.#sinceMs;
+  }
+  get #isLed(): boolean {
+    return this.#member.status.leader !== NO_MEMBER;
+  }
+
+  /** Called periodically. */
+  check(): void {
+    const { times, status } = this.#member;
+    const nowMs = this.#member.nowMs();
+    if (nowMs - this.#ledMs > times.quorumBreakMs) this.#sinceMs = undefined;
+    if (!this.#isLed) {
+      if (nowMs - this.#ledMs >= times.sickMs && nowMs >= this.#nextAskMs) void this.#diagnose();
+      return;
+    }
+    const isNew = this.#sinceMs === undefined || this.#askedInTerm !== status.term;
+    this.#ledMs = nowMs;
+    this.#sinceMs ??= nowMs;
+    this.#deadlock = undefined;
+    this.#askedInTerm = status.term;
+    if (isNew) for (const id of this.#otherVoters()) void this.#inheritAge(id);
+  }
+
+  /** So the age outlives a rolling restart. */
+  async #inheritAge(from: MemberId): Promise<void> {
+    const ageMs = (await this.#ask(from))?.quorumAgeMs ?? 0;
+    if (this.#sinceMs !== undefined) this.#sinceMs = Math.min(this.#sinceMs, this.#member.nowMs() - ageMs);
+  }
+
+  async #diagnose(): Promise<void> {
+    const member = this.#member;
+    const ledMs = this.#ledMs;
+    this.#nextAskMs = Number.POSITIVE_INFINITY;
+    const others = await Promise.all(this.#otherVoters().map(async (id) => ({ name: this.#nameOf(id), answer: await this.#ask(id) })));
+    this.#nextAskMs = member.nowMs() + member.parts.config.electionMs;
+    if (member.stopped || this.#isLed || ledMs !== this.#ledMs) return;
+    // The others refuse a removed member, and are not waited for.
+    if (member.state.members.wasRemoved(member.id)) return;
+    const silent = others.flatMap(({ name, answer }) => (answer === undefined ? [name] : []));
+    const incomplete = others.flatMap(({ name, answer }) => (answer?.isRepairing ? [name] : []));
+    if (member.repairing !== undefined) incomplete.push(member.parts.config.name);
+    // If all answer and most are whole, the election is merely slow.
+    const isBlocked = silent.length > 0 || (others.length > 0 && 2 * incomplete.length >= others.length + 1);
+    this.#report(isBlocked ? { silent: silent.sort(), incomplete: incomplete.sort() } : undefined);
+  }
+
+  #report(deadlock: Deadlock | undefined): void {
+    const before = this.#deadlock && describeDeadlock(this.#deadlock);
+    this.#deadlock = deadlock;
+    if (deadlock === undefined || describeDeadlock(deadlock) === before) return;
+    const lastResort = "restore a backup or go on with one member (trimast explain TE0401), which loses the writes that it lacks";
+    const fix = deadlock.silent.length > 0 ? `start them, or repair the network. If they are lost for good, ${lastResort}` : lastResort;
+    const fields = { waitsFor: deadlock.silent.join(), fix };
+    this.#member.parts.host.log.warn(`no leader can be elected: ${describeDeadlock(deadlock)}`, fields);
+  }
+
+  /** A release before 0.5.0 answers with an error, and so with the defaults. */
+  async #ask(id: MemberId): Promise<Answer | undefined> {
+    const answer = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
+    return answer === "unreachable" ? undefined : answer;
+  }
+
+  /** A member without a state knows only whom it dials. */
+  #otherVoters(): readonly MemberId[] {
+    const { state, peers, id: self } = this.#member;
+    const { voters } = state.members.raftMembership();
+    return voters.length === 0 ? peers.views().map(({ id }) => id) : voters.filter((id) => id !== self);
+  }
+
+  #nameOf(id: MemberId): string {
+    const { state, parts } = this.#member;
+    return (state.members.get(id) ?? parts.config.seeds.find((seed) => seed.id === id))?.name || hexId(id);
+  }
+}

@@ -1,0 +1,25 @@
+import type { Clock, Log } from "../../../../lib/host/index.js";
+import { REMOVED_STOP_MS } from "../limits.js";
+
+/** What a member does when it learns that it was removed: from its own log, or from a peer that refuses it. It goes on for a moment, so that a
+ *  leader can tell the others of the change and hand over, and then asks its host to stop it. */
+export class Removal {
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #stop: (() => void) | undefined;
+  #isKnown = false;
+
+  constructor({ clock, log }: { readonly clock: Clock; readonly log: Log }, stop: (() => void) | undefined) {
+    this.#clock = clock;
+    this.#log = log;
+    this.#stop = stop;
+  }
+
+  learn(): void {
+    if (this.#isKnown) return;
+    this.#isKnown = true;
+    // The message is etcd's. Its advice to delete the directory is not repeated: one peer's word is no proof that another copy exists.
+    this.#log.warn("server error", { error: "the member has been permanently removed from the cluster" });
+    if (this.#stop !== undefined) this.#clock.after(REMOVED_STOP_MS, this.#stop);
+  }
+}

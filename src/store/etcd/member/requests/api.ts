@@ -1,0 +1,561 @@
+import { type LeaseId, leaseId, type MemberId, memberId, type Revision, runIfShort, type Steps } from "../../../../lib/base/index.js";
+import type { Soon } from "../../../../lib/host/index.js";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Backend } from "../../../backend/types.js";
+import {
+  hasDeferred,
+  readDeferred,
+  validateDelete,
+  validatePut,
+  validateRange,
+  validateRangeStream,
+  validateTxn,
+} from "../../../mvcc/index.js";
+import type { Mvcc } from "../../../mvcc/types.js";
+import type { Raft, RaftStatus } from "../../../raft/types.js";
+import {
+  type AlarmMember,
+  type AlarmRequest,
+  type CallContext,
+  type CompactRequest,
+  changed,
+  type DeleteRangeRequest,
+  type DeleteRangeResult,
+  type DowngradeAction,
+  type EtcdApi,
+  type EtcdCode,
+  EtcdError,
+  type HashKvResult,
+  Later,
+  type LeaseGrantRequest,
+  type LeaseGrantResult,
+  type LeaseKeepAliveResult,
+  type LeaseTimeToLiveResult,
+  type Member,
+  type MemberAddResult,
+  type MembersResult,
+  type OnlyHeader,
+  type PutRequest,
+  type PutResult,
+  type RangeRequest,
+  type RangeResult,
+  type RequestOp,
+  type ResponseHeader,
+  type SnapshotChunk,
+  type StatusResult,
+  type TxnRequest,
+  type TxnResult,
+  type WatchSink,
+  type WatchStream,
+  type WithHeader,
+} from "../../api/index.js";
+import { type Access, type AuthFault, type Identity, leaseFault, rangeFault, txnFault } from "../../auth/index.js";
+import type { Peers } from "../../peer/index.js";
+import type { Applied } from "../applier.js";
+import type { LogCommand } from "../commands.js";
+import { LEASE_TTL_MAX_SECONDS } from "../limits.js";
+import { changeMembers, type MembershipPort } from "../membership/cluster.js";
+import { ownLimits } from "../membership/cluster-version.js";
+import type { MemberParts } from "../options.js";
+import { type AskLeaderPort, askLeader, hashHere, remainingHere } from "../peer-calls.js";
+import type { HeaderPort, StatePort } from "../ports.js";
+import { backupChunks } from "../snapshots/backup.js";
+import { forClient } from "../state-store.js";
+import { CLUSTER_VERSION, ETCD_VERSION, STORAGE_VERSION } from "../versions.js";
+import { type AuthApiPort, MemberAuth } from "./auth-api.js";
+import { accessOf } from "./auth-faults.js";
+import { type Gate, refuse } from "./gate.js";
+import { LongReads } from "./long-reads.js";
+import { rangeChunks } from "./range-stream.js";
+import { type RenewalPort, renewHere, renewSoon } from "./renewals.js";
+import { type CallRow, LeaderRule, type RequireLeaderPort } from "./require-leader.js";
+
+/** What the API needs of a member, beside what its parts need. */
+export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, AuthApiPort, RequireLeaderPort, HeaderPort, StatePort {
+  readonly parts: MemberParts;
+  readonly gate: Gate;
+  readonly peers: Pick<Peers, "call" | "views">;
+  readonly raft: Pick<Raft, "status" | "floor">;
+  readonly backend: Pick<Backend, "defragment" | "snapshot">;
+  readonly hasState: boolean;
+  readonly outOfService: EtcdCode | undefined;
+  readonly quotaBytes: number;
+  header(revision?: Revision): ResponseHeader;
+  openWatch(sink: WatchSink, context: CallContext): WatchStream;
+  compacted(): Promise<void>;
+  checkpointNow(): Promise<void>;
+  transferLeadership(to: MemberId): void;
+  promoteHere(id: MemberId): Promise<void>;
+  finishUpgrade(): Promise<boolean>;
+  observe(run: (status: RaftStatus) => void): { stop(): void };
+}
+
+/** What leads to an older etcd. */
+const OLDER = "no older etcd reads this data directory: save a snapshot, and restore it there with etcdutl snapshot restore";
+
+const CALLS = {
+  range: { learner: "servesSerializable" },
+  status: { learner: "serves" },
+  snapshot: { shape: "stream", learner: "serves" },
+  rangeStream: { shape: "chunks", endsWith: "noLeader" },
+  watch: { shape: "stream" },
+  openKeepAlive: { shape: "stream" },
+  leaseKeepAlive: { endsWith: "noLeader" },
+} as const satisfies Partial<Record<keyof EtcdApi, CallRow>>;
+
+/** A member as the store's one interface: checks at the gate, a place in the log or a read round, then the state machine. */
+export class MemberApi implements EtcdApi {
+  readonly #member: ApiPort;
+  readonly #longReads: LongReads;
+  readonly #rule: LeaderRule;
+  readonly #learnersMax: number;
+  readonly auth: MemberAuth;
+
+  /** `inside`: for the master that this member is part of. A learner serves it too, and it has a limit of its own for learners. */
+  constructor(member: ApiPort, inside?: { readonly learnersMax: number }) {
+    this.#member = member;
+    this.#learnersMax = (inside ?? member.parts.config).learnersMax;
+    this.#longReads = new LongReads(member);
+    this.auth = new MemberAuth(member);
+    this.#rule = new LeaderRule(member, { servesAsLearner: inside !== undefined });
+    this.#rule.guard(this, MemberApi.prototype, CALLS);
+    this.#rule.guard(this.auth, MemberAuth.prototype);
+  }
+
+  // ---------------------------------------------------------------- key values
+
+  range(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
+    const fault = validateRange(request) ?? this.#readFault(request.serializable);
+    if (fault !== undefined) return Later.failed(new EtcdError(fault));
+    if (this.#gate.on || (!request.serializable && this.#mayRefuse())) return this.#checkedRange(context, request);
+    if (request.serializable) return this.#rangeNow(context, request);
+    return this.#member.readable(context).as(() => this.#unguarded(context, request));
+  }
+  #rangeNow(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
+    try {
+      const answer = this.#range(context, request, undefined);
+      return answer instanceof Promise ? answer : Later.of(answer);
+    } catch (error) {
+      return Later.failed(error);
+    }
+  }
+  async #checkedRange(context: CallContext, request: RangeRequest): Promise<WithHeader<RangeResult>> {
+    await this.#readGate(context, request.serializable);
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
+    return this.#range(context, request, identity);
+  }
+  #unguarded(context: CallContext, request: RangeRequest): Soon<WithHeader<RangeResult>> {
+    // Authentication was switched on while the read waited: at this error clients log in and repeat the request.
+    if (this.#gate.on) throw new EtcdError("authOldRevision");
+    return this.#range(context, request, undefined);
+  }
+  #range(context: CallContext, request: RangeRequest, identity: Identity | undefined): Soon<WithHeader<RangeResult>> {
+    const short = this.#read((mvcc) => mvcc.shortRange(request));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.rangeSteps(request));
+    const { kind, kvs, more, count } = short;
+    return { kind, kvs, more, count, header: this.#member.header() };
+  }
+  /** The result is withheld if permissions changed meanwhile: the read may have begun after that. */
+  async #longRead<T>(context: CallContext, identity: Identity | undefined, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+    const wasOn = this.#gate.on;
+    const result = await this.#longReads.run(context, begin);
+    if (this.#gate.on && !wasOn) throw new EtcdError("authOldRevision");
+    this.#gate.stillAt(identity);
+    return result;
+  }
+
+  async *rangeStream(context: CallContext, request: RangeRequest): AsyncGenerator<WithHeader<RangeResult> | RangeResult> {
+    refuse(validateRangeStream(request));
+    await this.#readGate(context, request.serializable);
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => rangeFault(access, request)) : undefined;
+    yield* rangeChunks(this.#member, request, (chunk) => this.#range(context, chunk, identity));
+    this.#gate.stillAt(identity);
+  }
+
+  put(context: CallContext, request: PutRequest): Promise<WithHeader<PutResult>> {
+    const fault = validatePut(request);
+    return fault === undefined ? this.#write<PutResult>(request, context) : Later.failed(new EtcdError(fault));
+  }
+
+  async deleteRange(context: CallContext, request: DeleteRangeRequest): Promise<WithHeader<DeleteRangeResult>> {
+    refuse(validateDelete(request));
+    return this.#write<DeleteRangeResult>(request, context);
+  }
+
+  txn(context: CallContext, request: TxnRequest): Promise<WithHeader<TxnResult>> {
+    const fault = validateTxn(request, this.#member.parts.config);
+    if (fault !== undefined) return Promise.reject(new EtcdError(fault));
+    return readsOnly(request) ? this.#readTxn(context, request) : this.#write<TxnResult>(request, context);
+  }
+  async #readTxn(context: CallContext, request: TxnRequest): Promise<WithHeader<TxnResult>> {
+    await this.#readGate(context, serializableOnly(request));
+    const identity = this.#gate.on ? await this.#checkRead(context, (access) => txnFault(access, request)) : undefined;
+    const short = this.#read((mvcc) => runIfShort(mvcc.readTxnSteps(request)));
+    if (short === undefined) return this.#longRead(context, identity, (mvcc) => mvcc.readTxnSteps(request));
+    return { ...short, header: this.#member.header() };
+  }
+
+  async compact(context: CallContext, request: CompactRequest): Promise<OnlyHeader> {
+    await this.#gate.admin(context);
+    const answer = await this.#write<{ readonly kind: "done" }>(request, context);
+    if (request.physical) await this.#member.compacted();
+    return { header: answer.header };
+  }
+
+  // ---------------------------------------------------------------- watch
+
+  watch(context: CallContext, sink: WatchSink): WatchStream {
+    refuse(this.#member.outOfService);
+    return this.#member.openWatch(sink, context);
+  }
+
+  // ---------------------------------------------------------------- leases
+
+  async leaseGrant(context: CallContext, request: LeaseGrantRequest): Promise<WithHeader<LeaseGrantResult>> {
+    if (request.ttl > LEASE_TTL_MAX_SECONDS) throw new EtcdError("leaseTtlTooLarge");
+    await this.#gate.somebody(context);
+    for (;;) {
+      const id = request.id === 0n ? this.#randomLease() : request.id;
+      const least = this.#member.state.members.limits?.leaseTtlMinSeconds ?? 0;
+      const ttl = Math.max(request.ttl, least, ownLimits(this.#member.parts.config).leaseTtlMinSeconds);
+      try {
+        const { header } = await this.#write({ kind: "leaseGrant", id, ttl }, context);
+        return { header, id, ttl };
+      } catch (error) {
+        // A random id that is taken is ours to replace; a chosen one is the client's mistake.
+        if (!(request.id === 0n && error instanceof EtcdError && error.code === "leaseExists")) throw error;
+      }
+    }
+  }
+
+  async leaseRevoke(context: CallContext, id: LeaseId): Promise<OnlyHeader> {
+    await this.#gate.somebody(context);
+    const { header } = await this.#write({ kind: "leaseRevoke", id }, context);
+    return { header };
+  }
+
+  openKeepAlive(context: CallContext, end: (error: EtcdError) => void): { stop(): void } | undefined {
+    return context.requireLeader ? this.#rule.monitor(() => end(new EtcdError("noLeader"))) : undefined;
+  }
+
+  leaseKeepAlive(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>> {
+    if (this.#gate.on || !this.#member.isLeader) return this.#renewAnywhere(context, id);
+    const header = this.#member.header();
+    const otherwise = async (): Promise<number> => (await this.#renewAnywhere(context, id)).ttl;
+    return renewSoon(this.#member, id, context, otherwise).as((ttl) => ({ header, id, ttl }));
+  }
+  async #renewAnywhere(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>> {
+    // etcd takes the header before the renewal.
+    const header = this.#member.header();
+    if (this.#gate.on) {
+      await this.#gate.somebody(context);
+      await this.#checkRead(context, (access) => leaseFault(access, id, "write"));
+    }
+    const ttl = await askLeader(
+      this.#member,
+      { kind: CallKind.LEASE_RENEW, id },
+      { deadlineMs: this.#deadline(context), here: () => renewHere(this.#member, id), read: (a) => a.ttl },
+    );
+    return { header, id, ttl };
+  }
+
+  async leaseTimeToLive(
+    context: CallContext,
+    request: { readonly id: LeaseId; readonly keys: boolean },
+  ): Promise<WithHeader<LeaseTimeToLiveResult>> {
+    await this.#readGate(context, false);
+    await this.#gate.somebody(context);
+    const { id } = request;
+    const hidden = this.#gate.on && request.keys;
+    const identity = hidden ? await this.#checkRead(context, (access) => leaseFault(access, id, "read")) : undefined;
+    const lease = this.#member.mvcc.lease(id);
+    if (!lease) return { header: this.#member.header(), id, ttl: -1, grantedTtl: 0, keys: [] };
+    const ttl = await askLeader(
+      this.#member,
+      { kind: CallKind.LEASE_TIME_TO_LIVE, id },
+      { deadlineMs: this.#deadline(context), here: () => remainingHere(this.#member, id), read: (a) => a.ttl },
+    );
+    this.#gate.stillAt(identity);
+    const keys = request.keys ? this.#member.mvcc.leaseKeys(id) : [];
+    return { header: this.#member.header(), id, ttl, grantedTtl: ttl < 0 ? 0 : lease.ttl, keys: ttl < 0 ? [] : keys };
+  }
+
+  async leaseLeases(context: CallContext): Promise<WithHeader<{ readonly leases: readonly LeaseId[] }>> {
+    // As in etcd, from this member's own state: it needs no quorum.
+    await this.#readGate(context, true);
+    await this.#gate.somebody(context);
+    const leases = this.#member.mvcc.leases();
+    if (this.#gate.on) await this.#checkRead(context, (access) => firstFault(leases, (l) => leaseFault(access, l.id, "read")));
+    return { header: this.#member.header(), leases: leases.map((l) => l.id) };
+  }
+
+  // ---------------------------------------------------------------- members
+
+  async memberList(context: CallContext, request: { readonly linearizable: boolean }): Promise<WithHeader<MembersResult>> {
+    if (request.linearizable) await this.#member.readable(context);
+    await this.#gate.somebody(context);
+    return this.#members();
+  }
+  async memberAdd(
+    context: CallContext,
+    request: { readonly peerUrls: readonly string[]; readonly isLearner: boolean },
+  ): Promise<WithHeader<MemberAddResult>> {
+    const change = { kind: "add", ...request, learnersMax: this.#learnersMax } as const;
+    const member = await changeMembers(this.#member, await this.#administrator(context), change);
+    return { ...this.#members(), member };
+  }
+  async memberRemove(context: CallContext, id: MemberId): Promise<WithHeader<MembersResult>> {
+    await changeMembers(this.#member, await this.#administrator(context), { kind: "remove", id });
+    return this.#members();
+  }
+  async memberUpdate(
+    context: CallContext,
+    request: { readonly id: MemberId; readonly peerUrls: readonly string[] },
+  ): Promise<WithHeader<MembersResult>> {
+    await changeMembers(this.#member, await this.#administrator(context), { kind: "update", ...request });
+    return this.#members();
+  }
+  async memberPromote(context: CallContext, id: MemberId): Promise<WithHeader<MembersResult>> {
+    await this.#administrator(context);
+    const isDone = (code: EtcdCode): boolean => code === "notLearner";
+    await askLeader(
+      this.#member,
+      { kind: CallKind.PROMOTE, id },
+      { deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id), read: () => undefined, isDone },
+    );
+    await this.#member.readable(context);
+    return this.#members();
+  }
+
+  // ---------------------------------------------------------------- maintenance
+
+  async alarm(context: CallContext, request: AlarmRequest): Promise<WithHeader<{ readonly alarms: readonly AlarmMember[] }>> {
+    await (request.action === "get" ? this.#gate.somebody(context) : this.#gate.admin(context));
+    const active = this.#member.mvcc.alarms().map((a): AlarmMember => ({ memberId: memberId(a.memberId), alarm: a.alarm }));
+    const { action, alarm, memberId: id } = request;
+    if (action === "get") {
+      return { header: this.#member.header(), alarms: alarm === "none" ? active : active.filter((a) => a.alarm === alarm) };
+    }
+    // One member's one alarm, exactly: clients that mean all of them ask which there are and disarm each.
+    const isActive = action === "activate" ? alarm !== "none" : active.some((a) => a.memberId === id && a.alarm === alarm);
+    const { header } = await this.#write({ kind: "alarm", action, memberId: id, alarm }, context);
+    return { header, alarms: isActive ? [{ memberId: id, alarm }] : [] };
+  }
+
+  async status(context: CallContext): Promise<WithHeader<StatusResult>> {
+    const m = this.#member;
+    await this.#gate.somebody(context);
+    const errors = m.mvcc.alarms().map((a) => `memberID:${a.memberId} alarm:${a.alarm.toUpperCase()} `);
+    if (m.outOfService === "unhealthy" || m.raft.floor() !== undefined) errors.push("the member is repairing itself from its peers");
+    if (m.status.leader === 0n) errors.push(new EtcdError("noLeader").message);
+    return {
+      header: m.header(),
+      version: ETCD_VERSION,
+      dbSize: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
+      // In etcd the difference is what a defragmentation frees. History is in use, and a compaction lowers `dbSize` by itself.
+      dbSizeInUse: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
+      dbSizeQuota: m.quotaBytes,
+      leader: m.status.leader,
+      raftIndex: m.raft.status().commit,
+      raftTerm: m.status.term,
+      raftAppliedIndex: m.state.appliedIndex,
+      errors,
+      isLearner: m.isLearner,
+      storageVersion: STORAGE_VERSION,
+      downgradeTarget: "",
+      downgradeEnabled: false,
+    };
+  }
+
+  async defragment(context: CallContext): Promise<void> {
+    await this.#administrator(context);
+    await this.#member.backend.defragment();
+  }
+
+  async hash(context: CallContext): Promise<WithHeader<{ readonly hash: number }>> {
+    await this.#administrator(context);
+    const { hash } = await hashHere(this.#member, 0);
+    return { header: this.#member.header(), hash };
+  }
+
+  async hashKv(context: CallContext, revision: number): Promise<WithHeader<HashKvResult>> {
+    await this.#administrator(context);
+    return { ...(await hashHere(this.#member, revision)), header: this.#member.header() };
+  }
+
+  async *snapshot(context: CallContext): AsyncGenerator<SnapshotChunk> {
+    await this.#gate.admin(context);
+    refuse(this.#member.hasState ? undefined : "unhealthy");
+    await this.#member.checkpointNow();
+    const pinned = await this.#member.backend.snapshot();
+    try {
+      yield* backupChunks(pinned, this.#member.parts.sha256());
+    } finally {
+      await pinned.release();
+    }
+  }
+
+  async moveLeader(context: CallContext, target: MemberId): Promise<void> {
+    const m = this.#member;
+    await this.#administrator(context);
+    if (!m.isLeader) throw new EtcdError("notLeader");
+    const heir = m.state.members.get(target);
+    if (!heir || heir.isLearner) throw new EtcdError("badLeaderTransferee");
+    if (target === m.id) return;
+    m.transferLeadership(target);
+    await this.#leaderIs(target);
+  }
+
+  async downgrade(
+    context: CallContext,
+    request: { readonly action: DowngradeAction; readonly version: string },
+  ): Promise<WithHeader<{ readonly version: string }>> {
+    await this.#administrator(context);
+    const cluster = CLUSTER_VERSION.split(".").slice(0, 2).join(".");
+    // There is none to cancel, which etcd answers like one that it cancelled.
+    if (request.action === "cancel") return { header: this.#member.header(), version: cluster };
+    const match = /^(\d+)\.(\d+)(?:\.\d+)?$/.exec(request.version);
+    if (!match) throw new EtcdError("wrongDowngradeVersion");
+    const [major = 0, minor = 0] = cluster.split(".").map(Number);
+    // The one version that etcd would take. Enabling would lead operators to replace the program, and the older one would find no data.
+    const isNext = Number(match[1]) === major && Number(match[2]) === minor - 1;
+    throw new EtcdError("invalidDowngradeTarget", isNext ? { more: OLDER } : {});
+  }
+
+  /** Not one of etcd's calls: raises the cluster's version to this release's. False if it was there already. */
+  async finishUpgrade(context: CallContext): Promise<boolean> {
+    await this.#administrator(context);
+    return this.#member.finishUpgrade();
+  }
+
+  // ---------------------------------------------------------------- shared
+
+  /** A linearizable read waits for an installation or for missing entries. A serializable one would see what is there now. */
+  #readFault(serializable: boolean): EtcdCode | undefined {
+    const { outOfService } = this.#member;
+    if (outOfService !== undefined || !serializable) return outOfService;
+    return this.#member.hasState && this.#member.raft.floor()?.isProven !== true ? undefined : "unhealthy";
+  }
+
+  #read<T>(read: (mvcc: Mvcc) => T): T {
+    if (!this.#member.hasState) throw new EtcdError("unhealthy");
+    try {
+      return read(this.#member.mvcc);
+    } catch (error) {
+      throw forClient(error);
+    }
+  }
+
+  async #readGate(context: CallContext, serializable: boolean): Promise<void> {
+    refuse(this.#readFault(serializable));
+    if (serializable) return;
+    await this.#member.readable(context);
+  }
+
+  #write<T>(command: LogCommand, context: CallContext): Promise<T & { readonly header: ResponseHeader }> {
+    const applied = this.#gate.on || this.#mayRefuse() ? this.#checkedWrite(command, context) : this.#member.propose(command, context);
+    return changed(applied, this.#written) as Promise<T & { readonly header: ResponseHeader }>;
+  }
+  /** Where the member does not answer every request. */
+  #mayRefuse(): boolean {
+    return this.#member.outOfService !== undefined;
+  }
+  async #checkedWrite(command: LogCommand, context: CallContext): Promise<Applied> {
+    // The alarm can be cleared through a member that it concerns.
+    if (command.kind !== "alarm" || !this.#member.hasState) refuse(this.#member.outOfService);
+    const proposer = this.#gate.on ? this.#gate.proposer(command, context) : context;
+    return this.#member.propose(command, proposer instanceof Promise ? await proposer : proposer);
+  }
+  readonly #written = (applied: Applied): unknown => {
+    if (applied.kind === "refused") throw new EtcdError(applied.code);
+    if (applied.kind !== "ok") throw new EtcdError("memberNotFound");
+    const { result } = applied;
+    const header = this.#member.header(applied.revision);
+    return result.kind === "txn" && hasDeferred(result) ? this.#withRanges(result, header) : withHeader(result, header);
+  };
+  async #withRanges(applied: TxnResult, header: ResponseHeader): Promise<WithHeader<TxnResult>> {
+    const appliedBy = this.#member.mvcc;
+    try {
+      const result = await this.#longReads.run({}, (mvcc) => {
+        if (mvcc !== appliedBy) throw new EtcdError("unhealthy");
+        return readDeferred(applied);
+      });
+      return { ...result, header };
+    } catch (error) {
+      // The transaction is committed. Only a timeout tells clients that it may have been.
+      throw error instanceof EtcdError ? new EtcdError("timeout", { cause: error }) : error;
+    }
+  }
+
+  #members(): WithHeader<MembersResult> {
+    const { clusterId, memberId: self, raftTerm } = this.#member.header();
+    // Cluster answers carry no revision.
+    return { header: { clusterId, memberId: self, raftTerm, revision: 0 as Revision }, members: this.#member.state.members.list() };
+  }
+
+  get #gate(): Gate {
+    return this.#member.gate;
+  }
+  /** Nothing may come between the check and the read that follows: callers read at once. */
+  async #checkRead(context: CallContext, fault: (access: Access) => AuthFault): Promise<Identity | undefined> {
+    const identity = await this.#gate.identify(context);
+    this.#gate.check(identity, (user) => fault(accessOf(this.#member.state, user)));
+    return identity;
+  }
+  async #administrator(context: CallContext): Promise<CallContext> {
+    await this.#gate.admin(context);
+    return context;
+  }
+  #deadline(context: CallContext): number {
+    return Math.min(context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY, this.#member.nowMs() + this.#member.times.requestMs);
+  }
+  #randomLease(): LeaseId {
+    const id = this.#member.parts.host.random.uint64() & 0x7fff_ffff_ffff_ffffn;
+    return leaseId(id === 0n ? 1n : id);
+  }
+
+  #leaderIs(target: MemberId): Promise<void> {
+    const m = this.#member;
+    return new Promise((resolve, reject) => {
+      const timer = m.parts.host.clock.after(m.parts.config.electionMs, () => done(new EtcdError("timeoutLeaderTransfer")));
+      const watch = m.observe((s) => {
+        if (s.leader === target) done(undefined);
+      });
+      const done = (error: Error | undefined): void => {
+        timer.cancel();
+        watch.stop();
+        if (error) reject(error);
+        else resolve();
+      };
+    });
+  }
+}
+
+/** Literals: a spread makes the shape of its copy anew each time, which cost a put more than its answer's bytes. */
+function withHeader(result: Extract<Applied, { kind: "ok" }>["result"], header: ResponseHeader) {
+  switch (result.kind) {
+    case "put":
+      return { kind: result.kind, prevKv: result.prevKv, header };
+    case "txn":
+      return { kind: result.kind, succeeded: result.succeeded, responses: result.responses, header };
+    default:
+      return { ...result, header };
+  }
+}
+
+/** What an empty store takes on disk: etcd's smallest file; some clients divide by it. */
+const MIN_DB_BYTES = 20_480;
+
+function firstFault<T>(items: readonly T[], fault: (item: T) => AuthFault): AuthFault {
+  for (const item of items) {
+    const first = fault(item);
+    if (first !== undefined) return first;
+  }
+  return undefined;
+}
+const isRead = (op: RequestOp): boolean => op.kind === "range" || (op.kind === "txn" && readsOnly(op));
+const readsOnly = (txn: TxnRequest): boolean => txn.success.every(isRead) && txn.failure.every(isRead);
+const serializable = (op: RequestOp): boolean => op.kind === "range" && op.serializable;
+const serializableOnly = (txn: TxnRequest): boolean => txn.success.every(serializable) && txn.failure.every(serializable);
+
+export type { Member };

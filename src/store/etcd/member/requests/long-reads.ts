@@ -1,0 +1,66 @@
+import type { Steps } from "../../../../lib/base/index.js";
+import { JobQueue } from "../../../../lib/host/index.js";
+import type { Mvcc } from "../../../mvcc/types.js";
+import { type CallContext, EtcdError, type WithHeader } from "../../api/index.js";
+import type { MemberParts } from "../options.js";
+import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
+import { forClient } from "../state-store.js";
+
+/** Long reads that run at a time, each of which collects its whole result in memory, and those that may wait for them. */
+const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
+/** How often a read begins, if a compaction overtakes it. etcd never refuses a read of the newest revision. */
+const ATTEMPTS_MAX = 3;
+
+export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
+  readonly parts: Pick<MemberParts, "host">;
+  readonly hasState: boolean;
+}
+
+/** Reads that take more than one step. Between their steps the member sends heartbeats, applies and serves other clients. */
+export class LongReads {
+  readonly #member: LongReadsPort;
+  #queue: JobQueue | undefined;
+
+  constructor(member: LongReadsPort) {
+    this.#member = member;
+  }
+
+  /** Reads at the revision at which its turn comes. That is within the call, so a linearizable read stays so. */
+  async run<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
+    if (context.admitLongRead !== undefined) await context.admitLongRead();
+    this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);
+    if (this.#queue.isFull) throw new EtcdError("tooManyRequests");
+    return this.#queue.finish(this.#attempts(context, begin));
+  }
+
+  *#attempts<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return yield* this.#attempt(context, begin);
+      } catch (error) {
+        if (attempt === ATTEMPTS_MAX || !(error instanceof EtcdError && error.code === "compacted")) throw forClient(error);
+      }
+    }
+  }
+
+  *#attempt<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Steps<WithHeader<T>> {
+    const member = this.#member;
+    const { mvcc } = member;
+    this.#checkWanted(context, mvcc);
+    const header = member.header();
+    const steps = begin(mvcc);
+    for (;;) {
+      const next = steps.next();
+      if (next.done) return { ...next.value, header };
+      yield;
+      this.#checkWanted(context, mvcc);
+    }
+  }
+
+  #checkWanted({ signal, deadlineMonotonicMs = Number.POSITIVE_INFINITY }: CallContext, mvcc: Mvcc): void {
+    // After a snapshot was installed, the old index would point into another database.
+    if (!this.#member.hasState || this.#member.mvcc !== mvcc) throw new EtcdError("unhealthy");
+    if (signal?.aborted) throw new EtcdError("requestCanceled");
+    if (this.#member.nowMs() >= deadlineMonotonicMs) throw new EtcdError("contextDeadline");
+  }
+}

@@ -1,0 +1,139 @@
+import { type Bytes, NO_MEMBER, type Term } from "../../../../lib/base/index.js";
+import type { Clock } from "../../../../lib/host/index.js";
+import type { Effects, Proposal, Raft, RaftEvent, RaftStatus } from "../../../raft/types.js";
+import { type CallContext, type EtcdCode, EtcdError, Later } from "../../api/index.js";
+import type { Applied } from "../applier.js";
+import { encodeCommand, headOf, type LogCommand } from "../commands.js";
+import { PROPOSAL_BATCH_BYTES, PROPOSAL_BATCH_ENTRIES, PROPOSALS_BEFORE_TURN, PROPOSALS_WAITING_MAX, TICK_MS } from "../limits.js";
+import type { Loop } from "../loop.js";
+import { Waiter, Waiters } from "./waiters.js";
+
+export interface ProposalsOptions {
+  /** Names this run of this member in its log entries. */
+  readonly origin: number;
+  /** The cluster's version. Entries are stamped with it, so that members of an earlier release can read them. */
+  readonly version: () => number;
+  readonly requestBytesMax: number;
+  readonly clock: Clock;
+  readonly loop: Pick<Loop, "wake" | "runNow">;
+}
+
+/** Requests on their way into the log: from the call until their entry is applied, or certainly never will be. */
+export class Proposals {
+  readonly waiters = new Waiters<Applied>(PROPOSALS_WAITING_MAX);
+  readonly #options: ProposalsOptions;
+  /** What the commands of this run begin with. */
+  #head: { readonly version: number; readonly bytes: Bytes };
+  #queue: Waiter<Applied>[] = [];
+  /** Decisions of this member as the leader. */
+  #leaderQueue: Waiter<Applied>[] = [];
+
+  constructor(options: ProposalsOptions) {
+    this.#options = options;
+    this.#head = { version: 1, bytes: headOf(options.origin, 1) };
+  }
+
+  // ---------------------------------------------------------------- from callers
+
+  submit(command: LogCommand, context: CallContext, deadlineMs: number): Later<Applied> {
+    if (this.waiters.isFull) return Later.failed(new EtcdError("tooManyRequests"));
+    const waiter = this.#waiter(command, context, deadlineMs, undefined);
+    if (waiter.data.length > this.#options.requestBytesMax) return Later.failed(new EtcdError("requestTooLarge"));
+    this.waiters.add(waiter);
+    this.#queue.push(waiter);
+    // Under load the followers start on the first of many requests while the rest are still being read from sockets.
+    if (this.#queue.length >= PROPOSALS_BEFORE_TURN) this.#options.loop.runNow();
+    else this.#options.loop.wake();
+    return waiter;
+  }
+
+  /** Only for the log of a leader in `term`. */
+  submitInTerm(term: Term, command: LogCommand, context: CallContext, deadlineMs: number): Later<Applied> {
+    if (this.waiters.isFull) return Later.failed(new EtcdError("tooManyRequests"));
+    const waiter = this.#waiter(command, context, deadlineMs, term);
+    this.waiters.add(waiter);
+    this.#leaderQueue.push(waiter);
+    this.#options.loop.wake();
+    return waiter;
+  }
+
+  #waiter(command: LogCommand, context: CallContext, deadlineMs: number, onlyIn: Term | undefined): Waiter<Applied> {
+    const sequence = this.waiters.nextSequence();
+    // The entry that raises the version has the new one: a member of an earlier release stops at it.
+    const version = command.kind === "clusterVersion" ? command.version : this.#options.version();
+    if (version !== this.#head.version) this.#head = { version, bytes: headOf(this.#options.origin, version) };
+    return new Waiter(sequence, command, encodeCommand(command, this.#head.bytes, sequence, context), deadlineMs, onlyIn);
+  }
+
+  // ---------------------------------------------------------------- from the turn
+
+  get isWaiting(): boolean {
+    return this.#queue.length > 0;
+  }
+
+  /** Adds the next batch to the events of a turn and returns it. Without a leader, requests go on waiting. */
+  addBatch(events: RaftEvent[], { leader }: RaftStatus): readonly Waiter<Applied>[] {
+    if (this.#queue.length === 0 || leader === NO_MEMBER) return [];
+    let bytes = 0;
+    let count = 0;
+    while (count < this.#queue.length && count < PROPOSAL_BATCH_ENTRIES && bytes < PROPOSAL_BATCH_BYTES) {
+      bytes += this.#queue[count]?.data.length ?? 0;
+      count++;
+    }
+    const batch = this.#queue.splice(0, count);
+    const entries: Proposal[] = batch.map((w) => ({ kind: w.command.kind === "membership" ? "membership" : "command", data: w.data }));
+    events.push({ kind: "propose", entries });
+    if (this.#queue.length > 0) this.#options.loop.wake();
+    return batch;
+  }
+
+  /** The decisions of this member as the leader, where it still leads in their term; the others are rejected. */
+  takeDecisions(raft: Pick<Raft, "status">): readonly Waiter<Applied>[] {
+    if (this.#leaderQueue.length === 0) return [];
+    const { role, term } = raft.status();
+    const queue = this.#leaderQueue;
+    this.#leaderQueue = [];
+    const isCurrent = (waiter: Waiter<Applied>): boolean => role === "leader" && waiter.onlyIn === term;
+    for (const waiter of queue) if (!isCurrent(waiter)) this.#reject(waiter, "leaderChanged");
+    return queue.filter(isCurrent);
+  }
+
+  /** Notes in which term a batch went to raft, and what raft refused of it. */
+  settle(batch: readonly Waiter<Applied>[], { refused }: Effects, term: Term): void {
+    for (const waiter of batch) waiter.sentIn = term;
+    for (const { entry, why } of refused) {
+      const waiter = batch.find((w) => w.data === entry.data);
+      if (!waiter) continue;
+      waiter.sentIn = undefined;
+      if (why === "tooLarge") this.#reject(waiter, "requestTooLarge");
+      else this.#retryLater(waiter);
+    }
+  }
+
+  /** It is certainly in no log: proposed again after a short pause, until its deadline. */
+  #retryLater(waiter: Waiter<Applied>): void {
+    if (waiter.onlyIn !== undefined) return this.#reject(waiter, "leaderChanged");
+    this.#options.clock.after(TICK_MS, () => {
+      if (this.waiters.get(waiter.sequence) !== waiter) return;
+      this.#queue.push(waiter);
+      this.#options.loop.wake();
+    });
+  }
+
+  /** Entries of `term` begin: what went out in an earlier term and was not applied never will be, and is proposed again. */
+  retryLost(term: Term): void {
+    for (const waiter of this.waiters.lostBefore(term)) {
+      if (waiter.onlyIn === undefined) this.#queue.push(waiter);
+      else this.#reject(waiter, "leaderChanged");
+    }
+  }
+
+  expire(nowMs: number, code: EtcdCode): void {
+    this.waiters.expire(nowMs, code);
+    this.#queue = this.#queue.filter((w) => this.waiters.get(w.sequence) === w);
+  }
+
+  #reject(waiter: Waiter<Applied>, code: EtcdCode): void {
+    this.waiters.take(waiter.sequence)?.reject(new EtcdError(code));
+  }
+}

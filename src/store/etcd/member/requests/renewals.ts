@@ -1,0 +1,80 @@
+import type { LeaseId } from "../../../../lib/base/index.js";
+import { type CallContext, EtcdError, Later, type Listener } from "../../api/index.js";
+import type { Lessor } from "../lessor.js";
+import type { ClockPort, DecidePort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
+import type { Times } from "../times.js";
+import type { Gate } from "./gate.js";
+import type { Reads } from "./reads.js";
+
+export interface RenewalPort extends ClockPort, ReadPort, DecidePort, Pick<LeadershipPort, "isLeader">, Pick<StatePort, "mvcc"> {
+  readonly lessor: Pick<Lessor, "renew" | "remaining" | "isCheckpointed" | "withdrawCheckpoint">;
+  readonly gate: Pick<Gate, "on">;
+  readonly reads: Pick<Reads, "confirmedMs">;
+  readonly times: Times;
+  /** A majority confirmed moments ago that this member leads. */
+  readonly surelyLeads: boolean;
+}
+
+/**
+ * Only a leader renews leases, and only while a majority confirmed it moments ago or confirms it now: a leader that was replaced soon grants
+ * nothing any more. All renewals that come while a round of reads is in flight share the next one.
+ */
+export async function renewHere(member: RenewalPort, id: LeaseId): Promise<number> {
+  if (!member.surelyLeads) await member.readable({});
+  if (!member.isLeader) throw new EtcdError("notLeader");
+  // The next leader knows no renewals: the remaining time that the log has would end the lease early there.
+  const lease = member.mvcc.lease(id);
+  if (lease !== undefined && member.lessor.isCheckpointed(lease)) {
+    await member.lessor.withdrawCheckpoint(id, () =>
+      member.proposeAsLeader({ kind: "leaseCheckpoint", leases: [{ id, remainingTtl: 0 }] }),
+    );
+  }
+  const ttl = renewNow(member, id);
+  if (ttl === undefined) throw new EtcdError("notLeader");
+  return ttl;
+}
+
+/** Seconds; undefined if a round of reads was not enough, or another one is needed. */
+function renewNow(member: RenewalPort, id: LeaseId): number | undefined {
+  // After a pause of the process, answers from before it wait in its sockets: they confirm a leader that may have been replaced since.
+  if (!member.isLeader || member.nowMs() - member.reads.confirmedMs > member.times.leaseWordMs) return undefined;
+  const lease = member.mvcc.lease(id);
+  if (lease === undefined) return 0;
+  return member.lessor.isCheckpointed(lease) ? undefined : member.lessor.renew(lease);
+}
+
+/** The same without promises if a round of reads is enough; `otherwise` if not. */
+export function renewSoon(member: RenewalPort, id: LeaseId, context: CallContext, otherwise: () => Promise<number>): Later<number> {
+  const renewal = new Renewal(member, id, otherwise);
+  if (member.surelyLeads) {
+    renewal.done();
+    return renewal;
+  }
+  member.readable(context).tell(renewal);
+  return renewal;
+}
+
+class Renewal extends Later<number> implements Listener<void> {
+  readonly #member: RenewalPort;
+  readonly #id: LeaseId;
+  readonly #otherwise: () => Promise<number>;
+
+  constructor(member: RenewalPort, id: LeaseId, otherwise: () => Promise<number>) {
+    super();
+    this.#member = member;
+    this.#id = id;
+    this.#otherwise = otherwise;
+  }
+  done(): void {
+    // Authentication may have been switched on while this waited: then the client's credentials have to be checked.
+    const ttl = this.#member.gate.on ? undefined : renewNow(this.#member, this.#id);
+    if (ttl !== undefined) return this.resolve(ttl);
+    this.#otherwise().then(
+      (seconds) => this.resolve(seconds),
+      (error: unknown) => this.reject(error),
+    );
+  }
+  failed(error: unknown): void {
+    this.reject(error);
+  }
+}

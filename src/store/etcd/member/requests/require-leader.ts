@@ -1,0 +1,101 @@
+import { type CallContext, type EtcdCode, EtcdError } from "../../api/index.js";
+import type { Health } from "../upkeep/health.js";
+
+export interface RequireLeaderPort {
+  readonly health: Pick<Health, "isLeftBehind">;
+  readonly isLearner: boolean;
+  /** No leader has been known for an election timeout. */
+  readonly leaderless: boolean;
+  /** Calls `run` repeatedly while another member may serve better. */
+  whileLeftBehind(run: () => void): void;
+}
+
+/** How the rule treats one method. A method without a row is unary, and a learner refuses it. */
+export interface CallRow {
+  /** `stream` returns no promise. `chunks` returns an async generator, which is ended while it waits for its next chunk. */
+  readonly shape?: "stream" | "chunks";
+  readonly learner?: "serves" | "servesSerializable";
+  /** The error for a call that is waiting when the member becomes sick. */
+  readonly endsWith?: EtcdCode;
+}
+
+type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
+
+/**
+ * The checks that etcd makes before every call (v3rpc/interceptor.go), in its order: a learner serves almost nothing, and with
+ * `require-leader` a member that cannot serve refuses the call instead of letting it wait. `WatchStreams` ends open watch streams.
+ */
+export class LeaderRule {
+  readonly #member: RequireLeaderPort;
+  /** Each ends a call that is waiting. */
+  readonly #waiting = new Set<() => void>();
+  readonly #servesAsLearner: boolean;
+
+  constructor(member: RequireLeaderPort, { servesAsLearner } = { servesAsLearner: false }) {
+    this.#member = member;
+    this.#servesAsLearner = servesAsLearner;
+    member.whileLeftBehind(() => {
+      const ends = [...this.#waiting];
+      this.#waiting.clear();
+      for (const end of ends) end();
+    });
+  }
+
+  /** Puts the rule in front of every method that `prototype` has. */
+  guard(api: object, prototype: object, rows: Readonly<Record<string, CallRow>> = {}): void {
+    const member = this.#member;
+    for (const name of Object.getOwnPropertyNames(prototype)) {
+      if (name === "constructor") continue;
+      const method = (Reflect.get(api, name) as Method).bind(api);
+      const ruled = this.#ruled(method, rows[name] ?? {});
+      const value: Method = (context, first, second) =>
+        (context.requireLeader || member.isLearner ? ruled : method)(context, first, second);
+      Object.defineProperty(api, name, { value, writable: true, configurable: true });
+    }
+  }
+
+  /** Calls `end` once when the member becomes sick, unless `stop` was called before. */
+  monitor(end: () => void): { stop(): void } {
+    this.#waiting.add(end);
+    return { stop: () => this.#waiting.delete(end) };
+  }
+
+  #ruled(method: Method, row: CallRow): Method {
+    // A write may still be committed, so it must not get the error of a call that was refused.
+    const { shape, endsWith = "timeoutConnectionLost" } = row;
+    const checked: Method = (context, first, second) => {
+      this.#refuse(row, context, first);
+      const result = method(context, first, second);
+      if (!context.requireLeader || shape === "stream") return result;
+      return shape === "chunks" ? this.#chunks(result as AsyncGenerator<unknown>, endsWith) : this.#untilSick(result, endsWith);
+    };
+    return shape === undefined ? async (context, first, second) => checked(context, first, second) : checked;
+  }
+
+  #refuse({ learner }: CallRow, context: CallContext, request: unknown): void {
+    const { isLearner, leaderless, health } = this.#member;
+    const isServed = learner === "servesSerializable" ? (request as { readonly serializable: boolean }).serializable : learner === "serves";
+    if (isLearner && !isServed && !this.#servesAsLearner) throw new EtcdError("notForLearner");
+    if (context.requireLeader && (leaderless || health.isLeftBehind)) throw new EtcdError("noLeader");
+  }
+
+  #untilSick<T>(answer: T | PromiseLike<T>, code: EtcdCode): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const { stop } = this.monitor(() => reject(new EtcdError(code)));
+      Promise.resolve(answer).then(resolve, reject).finally(stop);
+    });
+  }
+
+  async *#chunks<T>(source: AsyncGenerator<T>, code: EtcdCode): AsyncGenerator<T> {
+    try {
+      for (;;) {
+        const next = await this.#untilSick(source.next(), code);
+        if (next.done) return;
+        yield next.value;
+      }
+    } finally {
+      // Not awaited: it is queued behind the chunk that the source still waits for.
+      source.return(undefined).catch(() => {});
+    }
+  }
+}

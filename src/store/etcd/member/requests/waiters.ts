@@ -1,0 +1,92 @@
+import { Bug, type Bytes, NumberMap, type Term } from "../../../../lib/base/index.js";
+import { asUnsent, type EtcdCode, EtcdError, Later } from "../../api/index.js";
+import type { LogCommand } from "../commands.js";
+
+/** A request that waits for its entry to be applied, and the answer that it waits for: one object, because there is one a write. */
+export class Waiter<R> extends Later<R> {
+  readonly sequence: number;
+  readonly command: LogCommand;
+  readonly data: Bytes;
+  readonly deadlineMs: number;
+  /** Means something only while this member leads in this term: never forwarded, never proposed again. */
+  readonly onlyIn: Term | undefined;
+  /** undefined: not handed to raft, or raft said it sent it nowhere. */
+  sentIn: Term | undefined;
+
+  constructor(sequence: number, command: LogCommand, data: Bytes, deadlineMs: number, onlyIn: Term | undefined) {
+    super();
+    this.sequence = sequence;
+    this.command = command;
+    this.data = data;
+    this.deadlineMs = deadlineMs;
+    this.onlyIn = onlyIn;
+    this.sentIn = undefined;
+  }
+}
+
+/** Requests by sequence number. */
+export class Waiters<R> {
+  readonly #bySequence = new NumberMap<Waiter<R>>();
+  readonly #max: number;
+  #next = 1;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  get size(): number {
+    return this.#bySequence.size;
+  }
+  get isFull(): boolean {
+    return this.#bySequence.size >= this.#max;
+  }
+  nextSequence(): number {
+    return this.#next++;
+  }
+  add(waiter: Waiter<R>): void {
+    if (this.#bySequence.has(waiter.sequence)) throw new Bug(`sequence ${waiter.sequence} waits already`);
+    this.#bySequence.set(waiter.sequence, waiter);
+  }
+  get(sequence: number): Waiter<R> | undefined {
+    return this.#bySequence.get(sequence);
+  }
+  take(sequence: number): Waiter<R> | undefined {
+    const waiter = this.#bySequence.get(sequence);
+    if (waiter !== undefined) this.#bySequence.delete(sequence);
+    return waiter;
+  }
+
+  /** Entries of `term` are being applied: what was sent in an earlier term and is not applied yet never will be, because terms only
+   *  grow along the log and a stale forwarded proposal is dropped by its term. It may be proposed again: exactly once, not at least.
+   *  Oldest first. */
+  lostBefore(term: Term): readonly Waiter<R>[] {
+    const lost = this.#bySequence.values().filter((w) => w.sentIn !== undefined && w.sentIn < term);
+    lost.sort((a, b) => a.sequence - b.sequence);
+    for (const w of lost) w.sentIn = undefined;
+    return lost;
+  }
+
+  /** A snapshot jumped over entries of `term` and before: whether those held a waiting request cannot be told here any more. */
+  unknownUpTo(term: Term, code: EtcdCode): void {
+    for (const waiter of this.#bySequence.values()) {
+      if (waiter.sentIn === undefined || waiter.sentIn > term) continue;
+      this.#bySequence.delete(waiter.sequence);
+      waiter.reject(new EtcdError(code));
+    }
+  }
+
+  /** Rejects what waited too long. An entry that was sent may still be applied later, so its outcome is unknown. */
+  expire(nowMs: number, code: EtcdCode): void {
+    for (const waiter of this.#bySequence.values()) {
+      if (waiter.deadlineMs > nowMs) continue;
+      this.#bySequence.delete(waiter.sequence);
+      const error = new EtcdError(code);
+      waiter.reject(waiter.sentIn === undefined ? asUnsent(error) : error);
+    }
+  }
+
+  rejectAll(code: EtcdCode): void {
+    for (const waiter of this.#bySequence.values()) waiter.reject(new EtcdError(code));
+    this.#bySequence.clear();
+  }
+}

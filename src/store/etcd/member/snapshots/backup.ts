@@ -1,0 +1,63 @@
+import { type Bytes, concatBytes } from "../../../../lib/base/index.js";
+import type { BackendSnapshot } from "../../../backend/types.js";
+import { fileBytes, type Layout } from "../../../bbolt/index.js";
+import type { SnapshotChunk } from "../../api/index.js";
+import { type DatabaseHead, EtcdDatabaseWriter } from "../../database/index.js";
+import { SNAPSHOT_BLOB_BYTES } from "../limits.js";
+import { ClusterMembers } from "../membership/membership.js";
+import { STORAGE_VERSION } from "../versions.js";
+
+export interface Sha256 {
+  update(bytes: Bytes): void;
+  digest(): Bytes;
+}
+
+function headOf({ appliedIndex, appliedTerm, state }: BackendSnapshot["meta"]): DatabaseHead {
+  const members = ClusterMembers.decode(state);
+  return { index: appliedIndex, term: appliedTerm, members: members.list(), removed: members.removed() };
+}
+
+/** Reads the pairs once, to learn where everything will lie: the file's first page says it. */
+async function measure(snapshot: BackendSnapshot): Promise<Layout> {
+  const writer = new EtcdDatabaseWriter(headOf(snapshot.meta));
+  for await (const batch of snapshot.pairs()) writer.add(batch);
+  return writer.finish();
+}
+
+async function* databasePages(snapshot: BackendSnapshot, layout: Layout): AsyncGenerator<Bytes> {
+  const writer = new EtcdDatabaseWriter(headOf(snapshot.meta), layout);
+  for await (const batch of snapshot.pairs()) {
+    writer.add(batch);
+    yield* writer.take();
+  }
+  writer.finish();
+  yield* writer.take();
+}
+
+/** The stream of the Maintenance service: a database as etcd's own tools open it. `remainingBytes` counts down, the last chunk is the SHA-256
+ *  of all before, which etcdctl and etcdutl look for. */
+export async function* backupChunks(snapshot: BackendSnapshot, sha256: Sha256): AsyncGenerator<SnapshotChunk> {
+  const layout = await measure(snapshot);
+  let remaining = fileBytes(layout);
+  let waiting: Bytes[] = [];
+  let bytes = 0;
+  const cut = (): SnapshotChunk => {
+    const blob = concatBytes(waiting);
+    waiting = [];
+    bytes = 0;
+    sha256.update(blob);
+    remaining -= blob.length;
+    return { remainingBytes: remaining, blob, version: STORAGE_VERSION };
+  };
+  for await (const page of databasePages(snapshot, layout)) {
+    // Only pages of large values are longer than a blob.
+    for (let at = 0; at < page.length; at += SNAPSHOT_BLOB_BYTES) {
+      const piece = page.subarray(at, at + SNAPSHOT_BLOB_BYTES);
+      waiting.push(piece);
+      bytes += piece.length;
+      if (bytes >= SNAPSHOT_BLOB_BYTES) yield cut();
+    }
+  }
+  if (bytes > 0) yield cut();
+  yield { remainingBytes: 0, blob: sha256.digest(), version: STORAGE_VERSION };
+}

@@ -1,0 +1,124 @@
+import { type Bytes, type MemberId, NO_MEMBER } from "../../../../lib/base/index.js";
+import { removeFailedRepairs } from "../../../disposal/index.js";
+import type { LogPosition, Message, Raft } from "../../../raft/types.js";
+import type { Wal } from "../../../wal/types.js";
+import type { State } from "../applier.js";
+import type { MemberCounters } from "../counters.js";
+import type { Leadership } from "../leadership.js";
+import type { LogWriter } from "../log-writer.js";
+import type { Loop } from "../loop.js";
+import { ownLimits } from "../membership/cluster-version.js";
+import { ClusterMembers } from "../membership/membership.js";
+import type { MemberParts } from "../options.js";
+import type { Waiters } from "../requests/waiters.js";
+import { loadState, type StateHooks } from "../start/load.js";
+import type { PromiseFile } from "../start/promise.js";
+import type { StateStore } from "../state-store.js";
+import type { Turn } from "../turn.js";
+import { REPLICATED_LIMITS_VERSION } from "../versions.js";
+import { type Checkpoints, checkpointMeta } from "./checkpoints.js";
+import type { ReceivedSnapshot } from "./snapshot-receiver.js";
+
+export interface InstallationParts {
+  readonly parts: MemberParts;
+  readonly store: StateStore;
+  readonly promise: Pick<PromiseFile, "update">;
+  readonly wal: Pick<Wal, "reset">;
+  readonly raft: Pick<Raft, "status" | "stepAll" | "firstIndex" | "floor">;
+  readonly state: State;
+  readonly hooks: StateHooks;
+  readonly loop: Loop;
+  readonly leadership: Pick<Leadership, "status">;
+  readonly writer: Pick<LogWriter, "idle">;
+  readonly turn: Pick<Turn, "perform" | "hardState">;
+  readonly checkpoints: Pick<Checkpoints, "idle" | "stateReplaced">;
+  readonly waiters: Pick<Waiters<unknown>, "unknownUpTo">;
+  readonly counters: MemberCounters;
+  /** `state` holds another store, other users and other members now. */
+  readonly stateReplaced: () => void;
+  /** For an error of the new state, which is repaired if it is damage. */
+  readonly failed: (error: unknown) => void;
+  readonly fatal: (error: unknown) => void;
+}
+
+/** Makes a received snapshot the state of this member. No turn runs meanwhile. */
+export class Installation {
+  readonly #with: InstallationParts;
+
+  constructor(parts: InstallationParts) {
+    this.#with = parts;
+  }
+
+  /** Asks raft whether the snapshot helps, and installs it if so. False when it is not needed. */
+  async offer(snapshot: ReceivedSnapshot): Promise<boolean> {
+    const { loop, fatal } = this.#with;
+    if (loop.isStopped || loop.isPaused) return false;
+    loop.pause();
+    try {
+      return await this.#offerToRaft(snapshot);
+    } catch (error) {
+      fatal(error);
+      // The replacement may have been committed, so it must not be abandoned.
+      return true;
+    } finally {
+      loop.resume();
+    }
+  }
+
+  async #offerToRaft(snapshot: ReceivedSnapshot): Promise<boolean> {
+    const { writer, checkpoints, raft, turn, parts, store, loop } = this.#with;
+    await writer.idle();
+    await checkpoints.idle();
+    // The snapshot was written into a backend that has turned out damaged since.
+    if (store.isDamaged || loop.isStopped) return false;
+    const proof = { readableUpTo: snapshot.meta.index, logStartsAfter: raft.firstIndex() - 1 };
+    const effects = raft.stepAll([{ kind: "receive", message: this.#message(snapshot) }]);
+    // A snapshot that the log already holds moves the commit instead: entries to apply come with it and must not be dropped.
+    turn.perform(effects, [], parts.host.clock.monotonicMs());
+    if (effects.installSnapshot === null) return false;
+    store.mark("replacing");
+    await writer.idle();
+    // With a floor, a damaged state may have applied entries that the log has lost.
+    const removed = raft.floor() === undefined ? await removeFailedRepairs(parts.host.disk, ".", proof) : [];
+    if (removed.length > 0) parts.onRule?.("failedRepairRemoved");
+    await this.#install(snapshot, effects.keepsLog === true);
+    return true;
+  }
+  #message({ meta }: ReceivedSnapshot): Message {
+    const { leadership, raft, parts } = this.#with;
+    const self: MemberId = parts.config.id;
+    const { leader } = leadership.status;
+    return { kind: "snapshot", from: leader === NO_MEMBER ? self : leader, to: self, term: raft.status().term, snapshot: meta };
+  }
+
+  /** Mark, state, log: a crash in between leaves a state ahead of its log, which the mark explains. */
+  async #install({ meta, replacement, state: encoded }: ReceivedSnapshot, keepsLog: boolean): Promise<void> {
+    const { wal, turn, promise, waiters, loop, failed } = this.#with;
+    const at = { index: meta.index, term: meta.term };
+    const members = this.#membersOf(encoded);
+    if (!keepsLog) await promise.update({ installing: at });
+    await replacement.commit(checkpointMeta({ appliedIndex: at.index, appliedTerm: at.term, members }));
+    if (!keepsLog) await wal.reset(at, { ...turn.hardState, commit: at.index });
+    loop.add({ kind: "snapshotInstalled", snapshot: meta });
+    waiters.unknownUpTo(meta.term, "timeoutLeaderFail");
+    await this.#load(members, at).catch(failed);
+  }
+
+  /** A sender of an earlier release has no limits in its state. Those in force here stay until the log sets others. */
+  #membersOf(encoded: Bytes): ClusterMembers {
+    const { state, parts } = this.#with;
+    const members = ClusterMembers.decode(encoded);
+    if (members.version < REPLICATED_LIMITS_VERSION) members.limits ??= state.members.limits ?? ownLimits(parts.config);
+    return members;
+  }
+
+  async #load(members: ClusterMembers, at: LogPosition): Promise<void> {
+    const { parts, store, hooks, state, checkpoints, counters, stateReplaced } = this.#with;
+    Object.assign(state, await loadState(parts, { store, hooks, members, at }));
+    store.mark("sound");
+    checkpoints.stateReplaced();
+    stateReplaced();
+    counters.snapshotsInstalled++;
+    parts.host.log.info("installed a snapshot", { index: at.index, revision: state.mvcc.revision() });
+  }
+}

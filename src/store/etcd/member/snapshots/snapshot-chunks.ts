@@ -1,0 +1,47 @@
+import { type Bytes, crc32c, fromLatin1 } from "../../../../lib/base/index.js";
+import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
+import type { SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { BackendSnapshot } from "../../../backend/types.js";
+
+/** Chunks of about `chunkBytes`, the first with the head, the last with the chained checksum of all. */
+export async function* chunksOf(
+  snapshot: BackendSnapshot,
+  { stream, sizeBytes }: { readonly stream: number; readonly sizeBytes: number },
+  chunkBytes: () => number,
+): AsyncGenerator<SnapshotChunkInit> {
+  const { appliedIndex, appliedTerm, state } = snapshot.meta;
+  const head = { index: appliedIndex, term: appliedTerm, state: MemberState.from(state), sizeBytes };
+  let sequence = 0;
+  let total = 0;
+  let key: Bytes[] = [];
+  let value: Bytes[] = [];
+  let bytes = 0;
+  const cut = (last: boolean): SnapshotChunkInit => {
+    const checksum = checksumOf(key, value);
+    total = chain(total, checksum);
+    const chunk = { stream, sequence, head: sequence === 0 ? head : undefined, key, value, checksum, last, total: last ? total : 0 };
+    sequence++;
+    key = [];
+    value = [];
+    bytes = 0;
+    return chunk;
+  };
+  for await (const pairs of snapshot.pairs()) {
+    for (const [k, v] of pairs) {
+      key.push(fromLatin1(k));
+      value.push(v);
+      bytes += k.length + v.length;
+      if (bytes >= chunkBytes()) yield cut(false);
+    }
+  }
+  yield cut(true);
+}
+
+export function checksumOf(keys: readonly Bytes[], values: readonly Bytes[]): number {
+  let crc = 0;
+  for (let i = 0; i < keys.length; i++) crc = crc32c(values[i] ?? (keys[i] as Bytes), crc32c(keys[i] as Bytes, crc));
+  return crc;
+}
+export function chain(total: number, checksum: number): number {
+  return crc32c(Uint8Array.of(checksum & 255, (checksum >>> 8) & 255, (checksum >>> 16) & 255, checksum >>> 24), total);
+}

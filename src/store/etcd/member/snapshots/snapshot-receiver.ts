@@ -1,0 +1,162 @@
+import { Bug, type Bytes, index, latin1, term } from "../../../../lib/base/index.js";
+import type { Disk, Log } from "../../../../lib/host/index.js";
+import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
+import type { SnapshotAnswerInit, SnapshotChunk } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Backend, Replacement } from "../../../backend/types.js";
+import type { SnapshotMeta } from "../../../raft/types.js";
+import type { Backoff } from "../backoff.js";
+import { FREE_DISK_BYTES_MIN } from "../limits.js";
+import { ClusterMembers } from "../membership/membership.js";
+import type { OnRule } from "../rules.js";
+import { chain, checksumOf } from "./snapshot-chunks.js";
+
+/** A snapshot that arrived whole: `commit` makes it the store. */
+export interface ReceivedSnapshot {
+  readonly meta: SnapshotMeta;
+  readonly state: Bytes;
+  readonly replacement: Replacement;
+}
+
+interface Receiving {
+  readonly stream: number;
+  readonly replacement: Replacement;
+  readonly meta: SnapshotMeta;
+  readonly state: Bytes;
+  expected: number;
+  total: number;
+  bytes: number;
+}
+
+export interface ReceiverOptions {
+  readonly backend: Pick<Backend, "beginReplace">;
+  readonly disk: Pick<Disk, "freeBytes">;
+  readonly log: Log;
+  /** Shared with the repair: a snapshot that was installed and then found damaged has failed too. */
+  readonly backoff: Backoff;
+  readonly onRule: OnRule;
+  /** Resolves with false if the snapshot is not needed. */
+  readonly offer: (snapshot: ReceivedSnapshot) => Promise<boolean>;
+  readonly fatal: (error: unknown) => void;
+}
+
+/** A snapshot lies beside the old state until it is whole. It must not take the room that the log needs; a small one may use half of it. */
+const reserveFor = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
+const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
+
+/** Takes chunks in, one at a time and in order; a stream that breaks off is continued while the sender keeps the same checkpoint. */
+export class SnapshotReceiver {
+  readonly #options: ReceiverOptions;
+  #current: Receiving | undefined;
+  #lacksRoom = false;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(options: ReceiverOptions) {
+    this.#options = options;
+  }
+
+  get isReceiving(): boolean {
+    return this.#current !== undefined;
+  }
+
+  chunk(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+    const result = this.#queue.then(() => this.#take(chunk)).catch((error: unknown) => this.#refuse(chunk, error));
+    this.#queue = result;
+    return result;
+  }
+
+  /** Gives up what has arrived so far. Resolves when no chunk is being handled. */
+  async abandon(): Promise<void> {
+    this.#queue = this.#queue.then(() => this.#discard());
+    await this.#queue;
+  }
+
+  /** A replacement whose write failed cannot be continued: the next stream begins a new one. */
+  async #refuse({ stream, sequence }: SnapshotChunk, error: unknown): Promise<SnapshotAnswerInit> {
+    if (error instanceof Bug) this.#options.fatal(error);
+    this.#options.log.warn("cannot receive a snapshot", { why: String(error) });
+    if (sequence > 0) this.#options.backoff.failed();
+    await this.#discard();
+    return { stream, refused: String(error) };
+  }
+
+  async #discard(): Promise<void> {
+    const current = this.#current;
+    this.#current = undefined;
+    await current?.replacement.abandon().catch((error: unknown) => {
+      this.#options.log.warn("cannot remove an incomplete snapshot", { why: String(error) });
+    });
+  }
+
+  async #take(chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+    const { stream } = chunk;
+    if (checksumOf(chunk.key, chunk.value) !== chunk.checksum)
+      return { stream, taken: this.#current?.expected ?? 0, refused: "checksum mismatch" };
+    if (this.#current?.stream !== stream) {
+      if (chunk.sequence !== 0 || !chunk.head?.state) return { stream, taken: 0 };
+      await this.#discard();
+      const refused = this.#whyPaused() ?? (await this.#whyNoRoom(chunk.head.sizeBytes));
+      if (refused !== undefined) return { stream, refused };
+      await this.#begin(chunk);
+    }
+    const current = this.#current;
+    if (!current || chunk.sequence !== current.expected) return { stream, taken: current?.expected ?? 0 };
+    await this.#checkRoom(current);
+    current.bytes += chunk.value.reduce((sum, value) => sum + value.length, 0);
+    await current.replacement.put(chunk.key.map((k, i) => [latin1(k), chunk.value[i] ?? new Uint8Array(0)] as const));
+    current.expected++;
+    current.total = chain(current.total, chunk.checksum);
+    return chunk.last ? this.#finish(current, chunk) : { stream, taken: current.expected };
+  }
+
+  #whyPaused(): string | undefined {
+    const { backoff, onRule } = this.#options;
+    if (backoff.remainingMs === 0) return undefined;
+    onRule?.("repairDelayed");
+    return `the last snapshots could not be stored: check this member's disk. It tries again in ${Math.ceil(backoff.remainingMs / 1_000)} s`;
+  }
+
+  async #whyNoRoom(sizeBytes: number): Promise<string | undefined> {
+    const { log, onRule } = this.#options;
+    const missing = sizeBytes + reserveFor(sizeBytes) - (await this.#freeBytes());
+    const isReported = this.#lacksRoom;
+    this.#lacksRoom = missing > 0;
+    if (!this.#lacksRoom) return undefined;
+    onRule?.("snapshotWithoutRoom");
+    const why = `the disk has no room for a snapshot of ${megabytes(sizeBytes)} MB: free ${megabytes(missing)} MB more`;
+    if (!isReported) log.warn("cannot receive a snapshot", { why });
+    return why;
+  }
+
+  #freeBytes(): Promise<number> {
+    return this.#options.disk.freeBytes().catch(() => Number.POSITIVE_INFINITY);
+  }
+
+  /** The announced size is an estimate, and other programs write too. */
+  async #checkRoom({ bytes }: Receiving): Promise<void> {
+    const free = await this.#freeBytes();
+    if (free >= reserveFor(bytes)) return;
+    throw new Error(`the disk has ${free} bytes left after ${bytes} of the snapshot: free as much space as the store takes`);
+  }
+
+  async #begin(chunk: SnapshotChunk): Promise<void> {
+    const head = chunk.head;
+    if (!head?.state) return;
+    const state = MemberState.bytes(head.state);
+    const meta = { index: index(head.index), term: term(head.term), membership: ClusterMembers.decode(state).raftMembership() };
+    const replacement = await this.#options.backend.beginReplace();
+    this.#current = { stream: chunk.stream, replacement, meta, state, expected: 0, total: 0, bytes: 0 };
+  }
+
+  async #finish(current: Receiving, chunk: SnapshotChunk): Promise<SnapshotAnswerInit> {
+    this.#current = undefined;
+    const { stream, replacement, meta, state } = current;
+    if (current.total !== chunk.total) {
+      await replacement.abandon();
+      return { stream, taken: current.expected, refused: "total checksum mismatch" };
+    }
+    const taken = await this.#options.offer({ meta, state, replacement });
+    if (!taken) await replacement.abandon();
+    // Not wanted any more is as good as received: the log caught up by itself.
+    return { stream, taken: current.expected, done: true };
+  }
+}

@@ -1,0 +1,205 @@
+import { Bug, hexId, type MemberId } from "../../../../lib/base/index.js";
+import type { Clock, Log } from "../../../../lib/host/index.js";
+import { CallKind, type SnapshotAnswer, type SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Backend, BackendSnapshot } from "../../../backend/types.js";
+import { Pace, QUEUEING_SHARE } from "../../../raft/index.js";
+import { type Peers, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_WINDOW_CHUNKS } from "../../peer/index.js";
+import { Backoff } from "../backoff.js";
+import {
+  SNAPSHOT_BACKOFF,
+  SNAPSHOT_BYTES_PER_MS_MIN,
+  SNAPSHOT_CHUNK_MS_MAX,
+  SNAPSHOT_RESENDS_MAX,
+  SNAPSHOT_WINDOW_BYTES_MIN,
+} from "../limits.js";
+import type { MemberConfig } from "../options.js";
+import { timesOf } from "../times.js";
+import { chunksOf } from "./snapshot-chunks.js";
+
+export interface SenderOptions {
+  readonly backend: Pick<Backend, "snapshot" | "sizeBytes">;
+  /** The size of the records. The files may be smaller by compression, or larger by what LevelDB has not collected. */
+  readonly recordBytes: () => number;
+  readonly peers: Pick<Peers, "sendSnapshotChunk" | "call">;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly config: Pick<MemberConfig, "electionMs">;
+  readonly chunkBytes: number;
+  readonly fatal: (error: unknown) => void;
+}
+
+/** Streams checkpoints to members that are too far behind. The leader goes on: the checkpoint is pinned, not locked. */
+export class SnapshotSender {
+  readonly #options: SenderOptions;
+  readonly #sending = new Map<MemberId, Transfer>();
+  readonly #refusals = new Map<MemberId, Backoff>();
+  #nextStream: number;
+
+  constructor(options: SenderOptions) {
+    this.#options = options;
+    this.#nextStream = Math.floor(options.clock.wallMs()) * 1_000;
+  }
+
+  get inFlight(): number {
+    return this.#sending.size;
+  }
+
+  /** True while a snapshot is on its way to the member, and for a while after it has refused one. */
+  isPaused(to: MemberId): boolean {
+    return this.#sending.has(to) || (this.#refusals.get(to)?.remainingMs ?? 0) > 0;
+  }
+
+  /** Resolves when the other side has taken all of it in, or gave up. Never rejects. */
+  async send(to: MemberId): Promise<"received" | "failed"> {
+    if (this.#sending.has(to)) return "failed";
+    const { backend, recordBytes, clock, log, fatal } = this.#options;
+    const transfer = new Transfer(this.#options, to, () => this.#nextStream++);
+    this.#sending.set(to, transfer);
+    let snapshot: BackendSnapshot | undefined;
+    try {
+      snapshot = await backend.snapshot();
+      await transfer.run(snapshot, Math.min(recordBytes(), await backend.sizeBytes()));
+      this.#refusals.delete(to);
+      return "received";
+    } catch (error) {
+      if (transfer.isRefused) {
+        const backoff = this.#refusals.get(to) ?? new Backoff(clock, SNAPSHOT_BACKOFF);
+        this.#refusals.set(to, backoff);
+        backoff.failed();
+      }
+      // The store itself has reported damage and errors of the disk.
+      if (error instanceof Bug) fatal(error);
+      log.warn("cannot send a snapshot", { to: hexId(to), why: error instanceof Error ? error.message : String(error) });
+      return "failed";
+    } finally {
+      this.#sending.delete(to);
+      await snapshot?.release();
+    }
+  }
+
+  onAnswer(from: MemberId, answer: SnapshotAnswer): void {
+    this.#sending.get(from)?.onAnswer(answer);
+  }
+}
+
+interface Sent {
+  readonly chunk: SnapshotChunkInit;
+  readonly bytes: number;
+  readonly sentAt: number;
+}
+
+/**
+ * One snapshot on its way. Silence may be a slow link, so it never makes a chunk be sent again. An echo is sent instead: an empty chunk of a
+ * stream that does not exist. Links keep their order, so what is still unanswered when the echo returns was lost.
+ */
+class Transfer {
+  readonly #options: SenderOptions;
+  readonly #to: MemberId;
+  readonly #newStream: () => number;
+  readonly #stream: number;
+  readonly #pace: Pace;
+  readonly #unanswered: Sent[] = [];
+  #bytesInFlight = 0;
+  /** Those sent since the last progress. */
+  readonly #echoes = new Set<number>();
+  #resends = 0;
+  #progressMs: number;
+  #aliveMs: number;
+  #failure: string | undefined;
+  #isDone = false;
+  #wake = (): void => {};
+  isRefused = false;
+
+  constructor(options: SenderOptions, to: MemberId, newStream: () => number) {
+    this.#options = options;
+    this.#to = to;
+    this.#newStream = newStream;
+    this.#stream = newStream();
+    const bytesMax = SNAPSHOT_CHUNK_BYTES * SNAPSHOT_WINDOW_CHUNKS;
+    this.#pace = new Pace({ bytesMin: SNAPSHOT_WINDOW_BYTES_MIN, bytesMax, queueingMax: options.config.electionMs * QUEUEING_SHARE });
+    this.#progressMs = options.clock.monotonicMs();
+    this.#aliveMs = this.#progressMs;
+  }
+
+  async run(snapshot: BackendSnapshot, sizeBytes: number): Promise<void> {
+    const { peers, clock, chunkBytes } = this.#options;
+    const nextBytes = (): number => Math.min(chunkBytes, this.#pace.bytes / SNAPSHOT_WINDOW_CHUNKS);
+    for await (const chunk of chunksOf(snapshot, { stream: this.#stream, sizeBytes }, nextBytes)) {
+      const bytes = [...(chunk.key ?? []), ...(chunk.value ?? [])].reduce((sum, part) => sum + part.length, 0);
+      this.#unanswered.push({ chunk, bytes, sentAt: clock.monotonicMs() });
+      this.#bytesInFlight += bytes;
+      peers.sendSnapshotChunk(this.#to, chunk);
+      while (this.#bytesInFlight >= this.#pace.bytes) await this.#wait();
+    }
+    while (!this.#isDone) await this.#wait();
+  }
+
+  onAnswer(answer: SnapshotAnswer): void {
+    if (this.#echoes.has(answer.stream)) this.#resend();
+    else if (answer.stream !== this.#stream) return;
+    else if (answer.refused !== "") this.#refused(answer);
+    else this.#taken(answer);
+    this.#wake();
+  }
+
+  #refused({ refused }: SnapshotAnswer): void {
+    this.#failure = refused;
+    this.isRefused = true;
+  }
+
+  #taken({ taken, done }: SnapshotAnswer): void {
+    const now = this.#options.clock.monotonicMs();
+    this.#isDone ||= done;
+    for (let first = this.#unanswered[0]; first !== undefined && (first.chunk.sequence ?? 0) < taken; first = this.#unanswered[0]) {
+      this.#unanswered.shift();
+      this.#pace.acknowledged({ ...first, bytesInFlight: this.#bytesInFlight }, now);
+      this.#bytesInFlight -= first.bytes;
+      this.#echoes.clear();
+      this.#resends = 0;
+      this.#progressMs = now;
+    }
+  }
+
+  /** A receiver that was restarted answers every echo, and takes no chunk. */
+  #resend(): void {
+    this.#echoes.clear();
+    if (++this.#resends > SNAPSHOT_RESENDS_MAX) this.#failure = "the receiver has lost the stream";
+    else for (const { chunk } of this.#unanswered) this.#options.peers.sendSnapshotChunk(this.#to, chunk);
+  }
+
+  /** Until the next answer, or for an election timeout. Rejects when the transfer has failed. */
+  async #wait(): Promise<void> {
+    if (this.#failure !== undefined) throw new Error(this.#failure);
+    const { clock, config } = this.#options;
+    await new Promise<void>((resolve) => {
+      const timer = clock.after(config.electionMs, () => {
+        this.#onSilence();
+        resolve();
+      });
+      this.#wake = () => {
+        timer.cancel();
+        resolve();
+      };
+    });
+  }
+
+  #onSilence(): void {
+    const { peers, clock, config } = this.#options;
+    const now = clock.monotonicMs();
+    const stallMs = timesOf(config).snapshotStallMs + this.#bytesInFlight / SNAPSHOT_BYTES_PER_MS_MIN;
+    const isGone = now - Math.max(this.#aliveMs, this.#progressMs) > stallMs;
+    if (isGone || now - this.#progressMs > stallMs + SNAPSHOT_CHUNK_MS_MAX) this.#failure = "no answer";
+    const stream = this.#newStream();
+    this.#echoes.add(stream);
+    if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#whyDown(now);
+    // The echo waits behind an installation, and this does not.
+    void peers.call(this.#to, { kind: CallKind.NONE }).then((answer) => {
+      if (answer !== "unreachable") this.#aliveMs = clock.monotonicMs();
+    });
+  }
+
+  /** A link that stays down means a process that has ended, and with it what it had received. */
+  #whyDown(now: number): string | undefined {
+    return now - Math.max(this.#aliveMs, this.#progressMs) > timesOf(this.#options.config).answerMs ? "the link is down" : undefined;
+  }
+}

@@ -1,0 +1,242 @@
+import { type Index, index, memberId, NO_MEMBER, term } from "../../../../lib/base/index.js";
+import { raiseFloor, reaches, UNKNOWN_INDEX } from "../../../raft/index.js";
+import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.js";
+import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
+import type { PromiseRecord } from "./promise.js";
+
+/* What a start does with what it finds on disk. Pure: survey.ts reads, startup.ts acts, `trimast verify` only reports. */
+
+/**
+ * A cluster is born with its members as if by a snapshot at index 1. A member that joins later has not even that, so the leader sends it a
+ * snapshot, which carries the members.
+ */
+export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
+export const NOTHING: LogPosition = { index: index(0), term: term(0) };
+
+export type FoundLog =
+  | { readonly kind: "absent" }
+  /** One run, from the log's start to its end. */
+  | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
+  | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
+
+export type FoundState =
+  /** There is no checkpoint. */
+  | { readonly kind: "empty" }
+  | { readonly kind: "damaged"; readonly why: string }
+  | { readonly kind: "sound"; readonly checkpoint: LogPosition; readonly hasPeers: boolean };
+
+export interface Findings {
+  readonly record: PromiseRecord | "absent" | "damaged";
+  readonly log: FoundLog;
+  readonly state: FoundState;
+  /** Where the members at the cluster's birth are known from. "configured": their ids add up to the cluster's id. */
+  readonly founders: "stored" | "configured" | "unknown";
+  /** The marker of a rebuild that a release before 0.4.0 began: the index that it waits for. */
+  readonly oldRebuild: Index | undefined;
+  readonly hasConfiguredPeers: boolean;
+  /** Both copies of the cluster's lineage are damaged. */
+  readonly isLineageDamaged?: boolean;
+  /** The operator has declared the other members lost. */
+  readonly isForced: boolean;
+}
+
+export type Refusal =
+  /** Term and vote are unknown, so this member could vote twice in one term. */
+  | "votesUnknown"
+  /** A peer has seen a later start of this directory. */
+  | "oldCopy"
+  /** The cluster was once forced, and this member cannot tell to which side of that it belongs. */
+  | "lineageUnknown"
+  /** The log may come back, as when its disk is not mounted yet. */
+  | "logAbsent"
+  /** Entries that may have been acknowledged are missing, and no other member has them. */
+  | "onlyLogLost"
+  /** The state is damaged, and neither the log nor another member can replace it. */
+  | "onlyStateLost";
+
+export interface Resume {
+  readonly kind: "resume";
+  /** "load" the checkpoint, "replay" the log from the cluster's birth, or wait for a "snapshot". */
+  readonly state: "load" | "replay" | "snapshot";
+  /** "keep" the files, "reset" them because the state is ahead, or "rewrite" them from what is readable. */
+  readonly log: "keep" | "reset" | "rewrite";
+  /** The position of the state, or the log's start if there is no state. */
+  readonly base: LogPosition;
+  /** The entries after `base`. */
+  readonly entries: readonly Entry[];
+  readonly hardState: HardState;
+  readonly floor: Floor | undefined;
+  readonly hasPeers: boolean;
+  /** Why the stored state is set aside; undefined if it is not. */
+  readonly stateDamage: string | undefined;
+  /** What is wrong with the log; undefined if nothing is. */
+  readonly logDamage: string | undefined;
+}
+
+export type OpenPlan =
+  | { readonly kind: "bootstrap" }
+  | { readonly kind: "refuse"; readonly refusal: Refusal; readonly why: string }
+  | Resume;
+
+export function planOpen(found: Findings): OpenPlan {
+  const { record, log, isForced } = found;
+  if (record === "absent" && log.kind === "absent" && found.state.kind === "empty") return { kind: "bootstrap" };
+  const state = withoutGap(found.state, log);
+  const base = state.kind === "sound" ? state.checkpoint : ((log.kind === "absent" ? undefined : log.start) ?? NOTHING);
+  const hasPeers = peersExist(found, state);
+  const end = judgeEnd(found, base);
+  const usable = usableRun(found, base, end);
+  const hardState = hardStateOf(found, base, usable);
+  const last = usable?.entries.at(-1) ?? base;
+  const floor = floorOf(found, { end, last, hardState, hasPeers });
+  const stateDamage = state.kind === "damaged" ? state.why : undefined;
+  const logDamage = log.kind === "damaged" ? log.why : end.why;
+  const source = stateSource(found, state, { base, hasPeers });
+  const refuse = (refusal: Refusal, why: string): OpenPlan => ({ kind: "refuse", refusal, why });
+
+  if (source === undefined) return refuse("onlyStateLost", stateDamage ?? "the stored state is missing");
+  if (!isForced) {
+    if (typeof record !== "string" && record.isRetired) return refuse("oldCopy", "another member has seen a later start of this directory");
+    if (found.isLineageDamaged) return refuse("lineageUnknown", "both copies of the cluster's lineage are damaged");
+    if (hasPeers && record === "damaged") return refuse("votesUnknown", "both copies of the promise record are damaged");
+    if (hasPeers && !areVotesKnown(found, base, end)) return refuse("votesUnknown", logDamage ?? "the log is missing");
+    if (!hasPeers && floor?.isProven) return refuse("onlyLogLost", logDamage ?? "an earlier start found entries missing");
+  }
+  const logAction = log.kind !== "sound" ? "rewrite" : usable === undefined ? "reset" : "keep";
+  const entries = usable?.entries ?? [];
+  return { kind: "resume", state: source, log: logAction, base, entries, hardState, floor, hasPeers, stateDamage, logDamage };
+}
+
+const isSame = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
+const recordOf = ({ record }: Findings): PromiseRecord | undefined => (typeof record === "string" ? undefined : record);
+
+/** After damage to its own journal LevelDB falls back to an older checkpoint without a word. The entries in between may be gone. */
+function withoutGap(state: FoundState, log: FoundLog): FoundState {
+  const start = log.kind === "absent" ? undefined : log.start;
+  if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
+  return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
+}
+
+/** Flags may be out of date, so they count last. */
+function peersExist(found: Findings, state: FoundState): boolean {
+  return state.kind === "sound" ? state.hasPeers : (recordOf(found)?.hasPeers ?? found.hasConfiguredPeers);
+}
+
+function stateSource(
+  { founders, log, isForced }: Findings,
+  state: FoundState,
+  { base, hasPeers }: { readonly base: LogPosition; readonly hasPeers: boolean },
+): Resume["state"] | undefined {
+  if (state.kind === "sound") return "load";
+  const canFetch = hasPeers && !isForced;
+  // The first entries of an older cluster were applied under the settings of their day, which a snapshot reflects and a replay may not.
+  const prefersSnapshot = canFetch && founders !== "stored" && state.kind === "damaged";
+  if (isSame(base, BOOTSTRAP_SNAPSHOT) && founders !== "unknown" && !prefersSnapshot) return "replay";
+  // A member that joins begins with an empty log, whatever its flags say of the others.
+  const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
+  return canFetch || isJoining ? "snapshot" : undefined;
+}
+
+interface LogEnd {
+  /** The last entry that the log ever had, if that is known. */
+  readonly at: LogPosition | undefined;
+  /** The files end where they should. */
+  readonly isRead: boolean;
+  /** A further batch may have been acknowledged. */
+  readonly isInDoubt: boolean;
+  /** The evidence that the files are shorter than they were. */
+  readonly why: string | undefined;
+}
+
+function judgeEnd(found: Findings, base: LogPosition): LogEnd {
+  const { log } = found;
+  const record = recordOf(found);
+  // An earlier release does not maintain the record: if the log or the state has moved on, the clean end is not the last one.
+  const hasMovedOn =
+    (log.kind !== "absent" && log.position.batch > (record?.position.batch ?? 0)) || base.index > (record?.cleanEnd?.index ?? 0);
+  const cleanEnd = hasMovedOn ? undefined : record?.cleanEnd;
+  if (log.kind === "absent") return { at: cleanEnd, isRead: false, isInDoubt: false, why: "the log is missing" };
+  const lastRun = log.runs.at(-1);
+  const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
+  // The snapshot has replaced the log, whatever was in it.
+  const isInstalling = found.state.kind === "sound" && isSame(record?.installing, base) && !log.runs.some((run) => after(run, base));
+  const why = shortfall(log.position, record?.position) ?? (isInstalling ? undefined : behindState(last, base));
+  if (last === undefined || why !== undefined) return { at: cleanEnd, isRead: false, isInDoubt: false, why };
+  const isInDoubt = log.kind === "sound" && log.isTailInDoubt && cleanEnd === undefined;
+  const isReplaced = isInstalling && log.kind === "sound";
+  const at = isReplaced ? base : { term: last.term, index: last.index };
+  return { at, isRead: true, isInDoubt, why: isInDoubt ? "the last batch of the log is incomplete" : undefined };
+}
+
+function shortfall(has: WalPosition, had: WalPosition | undefined): string | undefined {
+  if (had === undefined) return undefined;
+  if (has.segment < had.segment) return `the log ends with segment ${has.segment}, and had reached segment ${had.segment}`;
+  return has.batch < had.batch ? `the log ends before batch ${has.batch}, and had reached batch ${had.batch - 1}` : undefined;
+}
+
+/** Only durable entries are applied, so a state that is ahead of the log proves a loss. */
+function behindState(last: LogPosition | undefined, base: LogPosition): string | undefined {
+  if (last === undefined || last.index >= base.index) return undefined;
+  return `the log ends at index ${last.index}, and the stored state is at ${base.index}`;
+}
+
+/** The run's entries after `base`, if it has that very entry: the index alone may be another leader's. */
+function after(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
+  if (isSame(run.before, base)) return run.entries;
+  const at = base.index - (run.entries[0]?.index ?? 0);
+  return isSame(run.entries[at], base) ? run.entries.slice(at + 1) : undefined;
+}
+
+/** The newest run that continues `base`. Every run is a log that this member once had. */
+function usableRun({ log }: Findings, base: LogPosition, end: LogEnd): Pick<WalRun, "entries" | "hardState"> | undefined {
+  if (log.kind === "absent") return undefined;
+  for (const run of log.runs.toReversed()) {
+    const [first] = run.entries;
+    // Entries of the last run were never replaced, so they follow the committed entry before them.
+    const isFinal = end.isRead && run === log.runs.at(-1) && run.before === undefined && !isSame(end.at, base);
+    const entries = isFinal && first?.index === base.index + 1 && first.term >= base.term ? run.entries : after(run, base);
+    if (entries !== undefined) return { entries, hardState: run.hardState };
+  }
+  return undefined;
+}
+
+/** Term and vote are written to the record and to the log at the same time, so either may be the newer one. */
+function hardStateOf(found: Findings, base: LogPosition, usable: Pick<WalRun, "entries" | "hardState"> | undefined): HardState {
+  const record = recordOf(found);
+  const logged = found.log.kind === "absent" ? [] : found.log.runs.map((run) => run.hardState);
+  const all = [...logged, ...(record === undefined ? [] : [record])];
+  const newest = Math.max(base.term, ...all.map((each) => each.term));
+  const vote = all.find((each) => each.term === newest && each.vote !== NO_MEMBER)?.vote ?? NO_MEMBER;
+  const commit = Math.min(usable?.hardState.commit ?? 0, usable?.entries.at(-1)?.index ?? 0);
+  return { term: term(newest), vote: memberId(vote), commit: index(Math.max(commit, base.index)) };
+}
+
+function areVotesKnown(found: Findings, base: LogPosition, end: LogEnd): boolean {
+  const record = recordOf(found);
+  const { log } = found;
+  if (end.isRead || (record !== undefined && record.term >= base.term)) return true;
+  // An earlier release wrote last. Its log is all there is to go by; a crash during an installation leaves it behind the state.
+  return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
+}
+
+interface FloorFacts {
+  readonly end: LogEnd;
+  /** The last entry that this start goes on with. */
+  readonly last: LogPosition;
+  readonly hardState: HardState;
+  readonly hasPeers: boolean;
+}
+
+function floorOf(found: Findings, { end, last, hardState, hasPeers }: FloorFacts): Floor | undefined {
+  const unknown = { term: hardState.term, index: UNKNOWN_INDEX };
+  const isRebuilding = hasPeers && (found.oldRebuild ?? 0) > hardState.commit;
+  const losses = [
+    recordOf(found)?.floor,
+    { ...(end.at ?? unknown), isProven: true },
+    end.isInDoubt ? { ...unknown, isProven: false } : undefined,
+    isRebuilding ? { ...unknown, isProven: true } : undefined,
+  ];
+  let floor: Floor | undefined;
+  for (const loss of losses) if (loss !== undefined && !reaches(last, loss)) floor = raiseFloor(floor, loss);
+  return floor;
+}

@@ -1,0 +1,171 @@
+import { asBuffer, type Bytes, check, crc32c, index, type MemberId, memberId, type Term, term } from "../../../../lib/base/index.js";
+import type { Disk, DiskFile } from "../../../../lib/host/index.js";
+import { type Position, StoredPromise } from "../../../../lib/wire/gen/trimast-promise.js";
+import type { Floor, LogPosition } from "../../../raft/types.js";
+import type { WalIdentity, WalPosition } from "../../../wal/types.js";
+
+/** One start of a member's data directory. The nonce tells two starts with the same count apart. */
+export interface Start {
+  readonly count: number;
+  readonly nonce: number;
+}
+
+/** What a member has promised its peers. It is kept outside the log, so that a log that is shorter than it was can be recognized. */
+export interface PromiseRecord {
+  readonly identity: WalIdentity;
+  readonly term: Term;
+  readonly vote: MemberId;
+  readonly starts: number;
+  /** Of the last starts, newest first. */
+  readonly nonces: readonly number[];
+  /** The log's files have reached at least this far. */
+  readonly position: WalPosition;
+  /** The log's last entry, from a clean stop until the next start. */
+  readonly cleanEnd: LogPosition | undefined;
+  readonly floor: Floor | undefined;
+  /** The last snapshot whose installation began: a state at this position may be ahead of the log without any loss. */
+  readonly installing: LogPosition | undefined;
+  /** The cluster has other voters, so a lost state can be fetched again. */
+  readonly hasPeers: boolean;
+  /** A peer has seen a later start of this directory: it is an old copy, and may have forgotten votes. */
+  readonly isRetired: boolean;
+  /** This member raised the alarm NOSPACE for its own disk, so it also ends it. */
+  readonly raisedNoSpace: boolean;
+  /** The newest start that was seen of each peer. */
+  readonly peers: ReadonlyMap<MemberId, Start>;
+}
+
+export const PROMISE_FILES = ["promise.1", "promise.2"] as const;
+/** One sector, which a disk writes whole. Layout: u32 CRC-32C of the rest, u16 length, the message, zeroes. */
+const FILE_BYTES = 512;
+const HEAD_BYTES = 6;
+/** So many fit beside the other fields. */
+export const PEER_STARTS_MAX = 10;
+export const NONCES_MAX = 16;
+
+function encode(record: PromiseRecord, writeCount: number): Bytes {
+  const { identity, position, floor, peers } = record;
+  const starts = [...peers].map(([id, start]) => ({ memberId: id, ...start }));
+  const message = StoredPromise.bytes({ ...record, ...identity, ...position, writeCount, floorIsProven: floor?.isProven, peers: starts });
+  check(message.length <= FILE_BYTES - HEAD_BYTES, "the promise record must fit one sector");
+  const bytes = Buffer.alloc(FILE_BYTES);
+  bytes.writeUInt16LE(message.length, 4);
+  bytes.set(message, HEAD_BYTES);
+  bytes.writeUInt32LE(crc32c(bytes.subarray(4)), 0);
+  return bytes;
+}
+
+interface Copy {
+  readonly record: PromiseRecord;
+  readonly writeCount: number;
+}
+
+const positionOf = (at: Position | undefined): LogPosition | undefined => at && { term: term(at.term), index: index(at.index) };
+
+function decode(stored: Bytes): Copy | "damaged" {
+  const bytes = asBuffer(stored);
+  if (bytes.length !== FILE_BYTES || bytes.readUInt32LE(0) !== crc32c(bytes.subarray(4)) || bytes.readUInt16LE(4) === 0) return "damaged";
+  const m = StoredPromise.from(bytes.subarray(HEAD_BYTES, HEAD_BYTES + bytes.readUInt16LE(4)));
+  const floor = positionOf(m.floor);
+  const record: PromiseRecord = {
+    identity: { clusterId: m.clusterId, memberId: m.memberId },
+    term: term(m.term),
+    vote: memberId(m.vote),
+    starts: m.starts,
+    nonces: m.nonces,
+    position: { segment: m.segment, batch: m.batch },
+    cleanEnd: positionOf(m.cleanEnd),
+    floor: floor && { ...floor, isProven: m.floorIsProven },
+    installing: positionOf(m.installing),
+    hasPeers: m.hasPeers,
+    isRetired: m.isRetired,
+    raisedNoSpace: m.raisedNoSpace,
+    peers: new Map(m.peers.map(({ memberId: id, count, nonce }) => [memberId(id), { count, nonce }])),
+  };
+  return { record, writeCount: m.writeCount };
+}
+
+/** Both copies as a start finds them. */
+export interface StoredCopies {
+  /** "absent": a new directory, a restored one, or one that a release before 0.4.0 made. */
+  readonly record: PromiseRecord | "absent" | "damaged";
+  readonly writeCount: number;
+  /** Files that are missing or damaged. */
+  readonly unsound: readonly string[];
+}
+
+export async function readPromise(disk: Disk): Promise<StoredCopies> {
+  const copies = await Promise.all(PROMISE_FILES.map((path) => readCopy(disk, path)));
+  const [newest] = copies.filter((copy) => typeof copy !== "string").sort((a, b) => b.writeCount - a.writeCount);
+  const unsound = PROMISE_FILES.filter((_, at) => typeof copies[at] === "string");
+  return newest === undefined
+    ? { record: copies.includes("damaged") ? "damaged" : "absent", writeCount: 0, unsound }
+    : { ...newest, unsound };
+}
+
+async function readCopy(disk: Disk, path: string): Promise<Copy | "absent" | "damaged"> {
+  const read = async (): Promise<Copy | "absent" | "damaged"> => {
+    const bytes = await disk.readFile(path);
+    return bytes === undefined ? "absent" : decode(bytes);
+  };
+  const first = await read();
+  return first === "damaged" ? read() : first;
+}
+
+/** Keeps the record durable. Both copies are overwritten in place and at the same time: that takes one sync's time, and no free space. */
+export class PromiseFile {
+  readonly #disk: Disk;
+  readonly #unsound: readonly string[];
+  #record: PromiseRecord;
+  #writeCount: number;
+  #files: readonly DiskFile[] | undefined;
+  #last: Promise<void> = Promise.resolve();
+  #isQueued = false;
+  #isClosed = false;
+
+  /** Writes nothing yet. */
+  constructor(disk: Disk, stored: StoredCopies, record: PromiseRecord) {
+    this.#disk = disk;
+    this.#unsound = stored.unsound;
+    this.#writeCount = stored.writeCount;
+    this.#record = record;
+  }
+
+  /** With all changes so far, durable or not. */
+  get record(): PromiseRecord {
+    return this.#record;
+  }
+
+  /** Resolves when the changes are durable. After a rejection every later call rejects too, and the process must stop. */
+  update(changes: Partial<PromiseRecord>): Promise<void> {
+    this.#record = { ...this.#record, ...changes };
+    if (this.#isQueued || this.#isClosed) return this.#last;
+    this.#isQueued = true;
+    this.#last = this.#last.then(() => this.#write());
+    return this.#last;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    // A failed write has already rejected its `update`.
+    await Promise.allSettled([this.#last]);
+    await Promise.all(this.#files?.map((file) => file.close()) ?? []);
+  }
+
+  async #write(): Promise<void> {
+    this.#isQueued = false;
+    const bytes = encode(this.#record, ++this.#writeCount);
+    if (this.#files !== undefined) return void (await Promise.all(this.#files.map((file) => file.writeDurably(0, bytes))));
+    this.#files = await Promise.all(PROMISE_FILES.map((path) => this.#writeFirst(path, bytes)));
+    // The process that made the files may have been killed before their names were durable.
+    if (this.#unsound.length === 0) await this.#disk.syncDirectory(".");
+  }
+
+  async #writeFirst(path: string, bytes: Bytes): Promise<DiskFile> {
+    const isReplaced = this.#unsound.includes(path);
+    if (isReplaced) await this.#disk.replaceFile(path, bytes);
+    const file = await this.#disk.open(path, "write");
+    if (!isReplaced) await file.writeDurably(0, bytes);
+    return file;
+  }
+}

@@ -1,0 +1,51 @@
+import { hexId } from "../../../../lib/base/index.js";
+import type { MemberConfig } from "../options.js";
+import type { Refusal } from "./open.js";
+
+type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
+
+/** A data directory that this member must not open. The message names its owner and says what to do. */
+export class WrongDirectory extends Error {
+  override readonly name = "WrongDirectory";
+}
+
+/** Programs of release 0.4.0 know four refusals, so each later one appears as the nearest of these. */
+const PUBLISHED = {
+  votesUnknown: "votesUnknown",
+  lineageUnknown: "votesUnknown",
+  oldCopy: "oldCopy",
+  onlyLogLost: "onlyLogLost",
+  logAbsent: "onlyLogLost",
+  onlyStateLost: "onlyStateLost",
+} as const satisfies Record<Refusal, Refusal>;
+
+/** The data directory is damaged in a way that the member cannot repair by itself. Nothing in it was deleted. */
+export class CannotRecover extends Error {
+  override readonly name = "CannotRecover";
+  readonly refusal: (typeof PUBLISHED)[Refusal];
+
+  constructor(refusal: Refusal, why: string, config: Advised) {
+    super(`${why}. ${adviceFor(refusal, config)}`);
+    this.refusal = PUBLISHED[refusal];
+  }
+}
+
+export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoinFix, forceFix }: Advised): string {
+  const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
+  const replace = rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
+  const force = forceFix ?? "start it once with --force-new-cluster";
+  switch (refusal) {
+    case "votesUnknown":
+      return `This member cannot tell how it has voted: ${replace}`;
+    case "oldCopy":
+      return `The directory was emptied or put back from a copy, so this member has forgotten what it promised: ${replace}`;
+    case "lineageUnknown":
+      return `Nothing was changed: copy lineage.1 from another member, or ${replace}. If there is no other member, delete lineage.1 and lineage.2`;
+    case "logAbsent":
+      return `Nothing was changed: mount its disk or put its files back, and start again. If it is lost for good, and the other members have a leader: ${replace}. Without them, restore a snapshot, or go on alone: ${force}`;
+    case "onlyLogLost":
+      return `Acknowledged writes may be missing, and no other member has them. Nothing was changed: put the file right, restore a snapshot, or go on with what is readable: ${force}`;
+    case "onlyStateLost":
+      return "There is no other member to rebuild the state from. Nothing was changed: put the file right, or restore a snapshot";
+  }
+}

@@ -1,0 +1,95 @@
+import { listSetAside, removeSetAside } from "../../../disposal/index.js";
+import type { Raft } from "../../../raft/types.js";
+import { EtcdError } from "../../api/index.js";
+import type { Backoff } from "../backoff.js";
+import type { MemberCounters } from "../counters.js";
+import type { Loop } from "../loop.js";
+import type { MemberParts } from "../options.js";
+import { isDamage, type StateStore } from "../state-store.js";
+import type { PromiseFile } from "./promise.js";
+import { CannotRecover } from "./refusals.js";
+
+export interface RepairParts {
+  readonly parts: Pick<MemberParts, "host" | "config" | "walDirectory" | "onRule">;
+  readonly store: StateStore;
+  readonly raft: Pick<Raft, "floor" | "status">;
+  readonly promise: Pick<PromiseFile, "record">;
+  readonly loop: Pick<Loop, "enqueue" | "isStopped">;
+  readonly counters: MemberCounters;
+  readonly backoff: Backoff;
+  /** The state can no longer be served or added to. */
+  readonly stateLost: (error: EtcdError) => void;
+  readonly fatal: (error: unknown) => void;
+}
+
+/** Every key of the backend. */
+const EVERYTHING = { from: "", to: "\u0100" };
+
+/** What a running member does about damage: it gives its state up and gets a new one. Damaged files go when the new ones are verified. */
+export class Repair {
+  readonly #with: RepairParts;
+  /** What was committed at the start: a replay is not a successor before it has come this far. */
+  readonly #commitAtStart: number;
+  #mayHaveSetAside = true;
+  #isCleaning = false;
+
+  constructor(parts: RepairParts) {
+    this.#with = parts;
+    this.#commitAtStart = parts.raft.status().commit;
+  }
+
+  /** For every error of the stored state. Damage is repaired if another member exists; anything else ends the process. */
+  failed(error: unknown): void {
+    const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#with;
+    if (!isDamage(error)) return fatal(error);
+    if (store.isDamaged || loop.isStopped) return;
+    if (!promise.record.hasPeers)
+      return fatal(new CannotRecover("onlyStateLost", `the stored state is damaged: ${error.message}`, parts.config));
+    parts.host.log.error("rebuilding the stored state from the other members", { why: `the stored state is damaged: ${error.message}` });
+    counters.statesLost++;
+    parts.onRule?.("stateGivenUp");
+    backoff.failed();
+    this.#mayHaveSetAside = true;
+    store.markDamaged();
+    loop.enqueue({ kind: "stateLost" });
+    // Not within the read that failed: that may be a watcher's.
+    parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
+  }
+
+  /** Called periodically. */
+  async cleanUp(): Promise<void> {
+    if (!this.#mayHaveSetAside || this.#isCleaning || !this.#isWhole()) return;
+    const { host, walDirectory } = this.#with.parts;
+    const directories = [".", walDirectory];
+    this.#isCleaning = true;
+    this.#mayHaveSetAside = false;
+    try {
+      const paths = (await Promise.all(directories.map((directory) => listSetAside(host.disk, directory)))).flat();
+      if (paths.length > 0) await this.#verifyAndRemove(directories);
+    } catch (error) {
+      this.#mayHaveSetAside = true;
+      if (this.#isWhole()) host.log.warn("cannot remove damaged files yet", { why: String(error) });
+    } finally {
+      this.#isCleaning = false;
+    }
+  }
+
+  async #verifyAndRemove(directories: readonly string[]): Promise<void> {
+    const { parts, store, raft } = this.#with;
+    for await (const _ of store.scan(EVERYTHING));
+    for (const directory of directories) {
+      if (!this.#isWhole()) throw new EtcdError("unhealthy");
+      const proof = { isStateVerified: store.condition === "sound", isLogComplete: raft.floor() === undefined };
+      const paths = await removeSetAside(parts.host.disk, directory, proof);
+      if (paths.length === 0) continue;
+      parts.onRule?.("repairVerified");
+      parts.host.log.info("the repair is complete: removed the damaged files", { files: paths.join() });
+    }
+  }
+
+  #isWhole(): boolean {
+    const { store, raft, loop } = this.#with;
+    const isDurable = (store.checkpointed?.appliedIndex ?? -1) >= this.#commitAtStart;
+    return !loop.isStopped && store.condition === "sound" && isDurable && raft.floor() === undefined;
+  }
+}

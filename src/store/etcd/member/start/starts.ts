@@ -1,0 +1,45 @@
+import type { MemberId } from "../../../../lib/base/index.js";
+import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { StartsPort } from "../../peer/index.js";
+import type { ClusterMembers } from "../membership/membership.js";
+import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
+import { hasOtherVoters } from "./survey.js";
+
+/** Keeps in the promise record what a member knows of its peers: whether there are any, and the newest start of each. */
+export class PeerStarts implements StartsPort {
+  readonly #promise: PromiseFile;
+  readonly #fatal: (error: unknown) => void;
+
+  constructor(promise: PromiseFile, fatal: (error: unknown) => void) {
+    this.#promise = promise;
+    this.#fatal = fatal;
+  }
+
+  get own(): Start {
+    const { starts, nonces } = this.#promise.record;
+    return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1) };
+  }
+
+  /** False if a later start of this peer was seen before: its directory was emptied, or put back from a copy. */
+  isCurrent(id: MemberId, start: Start): boolean {
+    const newest = this.#promise.record.peers.get(id);
+    if (newest === undefined) return true;
+    if (start.count <= newest.count) return start.count === newest.count && start.nonce === newest.nonce;
+    // A past that is too long ago to be listed is believed.
+    return (start.earlierNonces[start.count - newest.count - 1] ?? newest.nonce) === newest.nonce;
+  }
+
+  record(id: MemberId, { count, nonce }: Start): void {
+    const { peers } = this.#promise.record;
+    const newest = peers.get(id);
+    if (newest === undefined ? peers.size >= PEER_STARTS_MAX : count <= newest.count) return;
+    this.#promise.update({ peers: new Map(peers).set(id, { count, nonce }) }).catch(this.#fatal);
+  }
+
+  membersChanged(members: ClusterMembers, self: MemberId): void {
+    const { record } = this.#promise;
+    const hasPeers = hasOtherVoters(members, self);
+    const peers = new Map([...record.peers].filter(([id]) => !members.wasRemoved(id)));
+    if (hasPeers !== record.hasPeers || peers.size < record.peers.size) this.#promise.update({ hasPeers, peers }).catch(this.#fatal);
+  }
+}

@@ -1,0 +1,300 @@
+import { check, NO_MEMBER } from "../../../../lib/base/index.js";
+import { removeFailedRepairs, removeScratch } from "../../../disposal/index.js";
+import { DEFAULT_RAFT_LIMITS } from "../../../raft/index.js";
+import type { Entry, HardState, LogPosition, Raft, RaftConfig, RaftStart } from "../../../raft/types.js";
+import { rewriteWal } from "../../../wal/index.js";
+import type { Wal, WalOptions, WalPosition } from "../../../wal/types.js";
+import type { State } from "../applier.js";
+import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
+import { ownLimits } from "../membership/cluster-version.js";
+import { FORCED_FILE, goOnAlone, recordForce } from "../membership/force.js";
+import { type Lineage, writeLineage } from "../membership/lineage.js";
+import { ClusterMembers } from "../membership/membership.js";
+import type { MemberParts } from "../options.js";
+import { checkpointMeta } from "../snapshots/checkpoints.js";
+import type { StateStore } from "../state-store.js";
+import { REPLICATED_LIMITS_VERSION, SPEAKS } from "../versions.js";
+import { writeFounders } from "./founders.js";
+import { loadState, type StateHooks } from "./load.js";
+import { BOOTSTRAP_SNAPSHOT, type Findings, NOTHING, planOpen, type Resume } from "./open.js";
+import { NONCES_MAX, PromiseFile, type PromiseRecord } from "./promise.js";
+import { CannotRecover } from "./refusals.js";
+import { hasOtherVoters, oldRebuildFile, type Survey, surveyMember } from "./survey.js";
+
+export interface Opened {
+  readonly store: StateStore;
+  readonly wal: Wal;
+  readonly promise: PromiseFile;
+  readonly raft: Raft;
+  readonly state: State;
+  readonly hardState: HardState;
+  readonly hooks: StateHooks;
+  readonly lineage: Lineage;
+}
+
+/** Reads the data directory, decides (open.ts), and carries that out. A start that is refused or interrupted can be repeated. */
+export async function openParts(parts: MemberParts): Promise<Opened> {
+  const hooks: StateHooks = { onQuotaExceeded: () => {} };
+  const late: { startup?: Startup } = {};
+  const survey = await surveyMember(parts, { hooks, onSegment: async (position) => late.startup?.onSegment(position) });
+  const startup = new Startup(parts, survey, hooks);
+  late.startup = startup;
+  try {
+    const plan = planOpen(survey.findings);
+    if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, parts.config);
+    if (plan.kind === "resume") await refuseAbsentLog(parts, survey, plan);
+    const opened = await (plan.kind === "bootstrap" ? startup.bootstrap() : startup.resume(plan));
+    await settleForce(parts, survey);
+    return opened;
+  } catch (error) {
+    await startup.abandon();
+    throw error;
+  }
+}
+
+/** Once a new log has begun, putting the old one back no longer helps. If a majority did that, none of them could vouch for a leader. */
+async function refuseAbsentLog({ config, mayReplaceLog, onRule }: MemberParts, { findings, state }: Survey, plan: Resume): Promise<void> {
+  if (findings.log.kind !== "absent" || findings.isForced) return;
+  const peers = (state?.members.list() ?? config.seeds).filter(({ id }) => id !== config.id);
+  const isReplaced = (await mayReplaceLog?.({ isLoss: plan.floor !== undefined, peers })) ?? true;
+  onRule?.(isReplaced ? "absentLogReplaced" : "absentLogRefused");
+  if (!isReplaced) throw new CannotRecover("logAbsent", "the log is missing", config);
+}
+
+/** Also at a first start: the flag may have been copied into the unit of a member that joins. */
+async function settleForce({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
+  await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
+  if (!config.forceNewCluster || !hasForceActed) return;
+  onRule?.("forceNotRepeated");
+  const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
+  host.log.warn("--force-new-cluster has acted already", { fix });
+}
+
+class Startup {
+  readonly #parts: MemberParts;
+  readonly #hooks: StateHooks;
+  readonly #store: StateStore;
+  readonly #promise: PromiseFile;
+  #survey: Survey | undefined;
+  #wal: Wal | undefined;
+  #lineage: Lineage;
+
+  constructor(parts: MemberParts, survey: Survey, hooks: StateHooks) {
+    this.#parts = parts;
+    this.#hooks = hooks;
+    this.#survey = survey;
+    this.#store = survey.store;
+    this.#wal = survey.wal;
+    this.#lineage = survey.lineage.lineage === "damaged" ? [] : survey.lineage.lineage;
+    const { record } = survey.copies;
+    this.#promise = new PromiseFile(parts.host.disk, survey.copies, typeof record === "string" ? firstRecord(parts, survey) : record);
+  }
+
+  onSegment(position: WalPosition): Promise<void> {
+    return this.#promise.update({ position });
+  }
+
+  /** The error that ended the start is the one to report, not one of closing. */
+  async abandon(): Promise<void> {
+    await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#promise.close()]);
+  }
+
+  async bootstrap(): Promise<Opened> {
+    const { host, config, walDirectory, beforeBirth, createWal } = this.#parts;
+    this.#survey = undefined;
+    const isFounder = config.initialMembers.length > 0;
+    const start = isFounder ? BOOTSTRAP_SNAPSHOT : NOTHING;
+    const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
+    const members = new ClusterMembers(config.clusterId, config.initialMembers);
+    if (isFounder) members.clusterVersion = SPEAKS;
+    await beforeBirth?.();
+    await host.disk.makeDirectory(walDirectory);
+    if (isFounder) await writeFounders(host.disk, walDirectory, members);
+    // The log comes before the record: a record without a log is a loss.
+    const wal = await createWal({ ...this.#walOptions(), identity: this.#promise.record.identity, start, hardState });
+    this.#wal = wal;
+    if (!isFounder) this.#store.mark("lost");
+    const state = await this.#emptyState(members, start);
+    await this.#recordStart(wal, hardState, { hasPeers: !isFounder || hasOtherVoters(members, config.id) });
+    return this.#opened(wal, state, { hardState, base: start, entries: [], firstStart: isFounder, isStateLost: !isFounder });
+  }
+
+  async resume(plan: Resume): Promise<Opened> {
+    const { host, config, walDirectory } = this.#parts;
+    const survey = this.#survey;
+    check(survey !== undefined, "a start is carried out once");
+    // The log's callback keeps this object alive, and must not keep the entries that were read.
+    this.#survey = undefined;
+    const { hardState, floor, hasPeers, base, entries } = plan;
+    reportDamage(this.#parts, plan, survey.findings);
+    if (survey.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
+    // The repair erases the evidence of the loss.
+    if (floor !== undefined) await this.#promise.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
+    if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, oldRebuildFile(walDirectory));
+    const wal = await this.#repairLog(plan, survey);
+    const state = await this.#stateFor(plan, survey);
+    await this.#recordStart(wal, hardState, { floor, hasPeers });
+    if (survey.findings.isForced) return this.#goOnAlone(wal, state, plan);
+    const { log } = survey.findings;
+    const logged = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
+    const applied = keptBefore(base, logged, config.keepEntries);
+    return this.#opened(wal, state, {
+      hardState,
+      base,
+      entries,
+      applied,
+      floor,
+      firstStart: false,
+      isStateLost: plan.state === "snapshot",
+    });
+  }
+
+  async #repairLog({ log: action, base, entries, hardState }: Resume, { findings }: Survey): Promise<Wal> {
+    if (action === "rewrite") {
+      this.#parts.onRule?.("logRewritten");
+      const had = this.#promise.record.position;
+      const has = findings.log.kind === "absent" ? had : findings.log.position;
+      const after = { segment: Math.max(had.segment, has.segment), batch: Math.max(had.batch, has.batch) };
+      await rewriteWal(this.#walOptions(), { identity: this.#promise.record.identity, start: base, entries, hardState }, after);
+      const opened = await this.#parts.openWal(this.#walOptions());
+      this.#wal = opened === "absent" ? undefined : opened.wal;
+    }
+    const wal = this.#wal;
+    check(wal !== undefined, "a member that resumes has a log");
+    if (action === "reset") await wal.reset(base, hardState);
+    // The first write repairs a torn tail. It also brings the log's term and vote up to the record's.
+    else await wal.append({ entries: [], hardState, sync: false });
+    return wal;
+  }
+
+  async #stateFor(plan: Resume, survey: Survey): Promise<State> {
+    const store = this.#store;
+    const { config, host, onRule } = this.#parts;
+    if (plan.state === "load" && survey.state !== undefined) return this.#withLimits(survey.state);
+    if (plan.stateDamage !== undefined) store.markDamaged();
+    if (plan.state === "replay" && survey.founders !== undefined) {
+      if (plan.stateDamage !== undefined) onRule?.("stateReplayed");
+      if (plan.stateDamage !== undefined && plan.floor === undefined)
+        await removeFailedRepairs(host.disk, ".", { readableUpTo: BOOTSTRAP_SNAPSHOT.index, logStartsAfter: plan.base.index });
+      await store.setAsideIfDamaged();
+      store.mark("sound");
+      return this.#withLimits(await this.#emptyState(survey.founders, BOOTSTRAP_SNAPSHOT));
+    }
+    store.mark("lost");
+    await store.closeIfDamaged();
+    return this.#emptyState(new ClusterMembers(config.clusterId, []), NOTHING);
+  }
+
+  #emptyState(members: ClusterMembers, at: LogPosition): Promise<State> {
+    return loadState(this.#parts, { store: this.#store, hooks: this.#hooks, members, at });
+  }
+
+  /** An earlier release applied with its flags and stored no limits. They are taken once, and stored before any entry is applied with them. */
+  async #withLimits(state: State): Promise<State> {
+    const { members, mvcc } = state;
+    if (members.limits !== undefined || members.clusterVersion >= REPLICATED_LIMITS_VERSION) return state;
+    members.limits = ownLimits(this.#parts.config);
+    mvcc.setLimits(members.limits);
+    await this.#store.checkpoint(checkpointMeta(state));
+    return state;
+  }
+
+  #recordStart(wal: Wal, { term, vote }: HardState, more: Partial<PromiseRecord>): Promise<void> {
+    const { record } = this.#promise;
+    const starts = record.starts + 1;
+    const nonces = [this.#parts.host.random.uint32(), ...record.nonces].slice(0, NONCES_MAX);
+    return this.#promise.update({ term, vote, starts, nonces, position: wal.position(), cleanEnd: undefined, ...more });
+  }
+
+  async #goOnAlone(wal: Wal, state: State, plan: Resume): Promise<Opened> {
+    const survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
+    const { base, hardState, lineage } = await goOnAlone(this.#parts, survivor, plan);
+    this.#lineage = lineage;
+    return this.#opened(wal, state, { hardState, base, entries: [], firstStart: false });
+  }
+
+  #walOptions(): WalOptions {
+    const { host, walDirectory, walLimits = {} } = this.#parts;
+    return {
+      disk: host.disk,
+      directory: walDirectory,
+      log: host.log,
+      limits: walLimits,
+      onSegment: (position) => this.onSegment(position),
+    };
+  }
+
+  #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Opened {
+    const snapshot = { ...base, membership: state.members.raftMembership() };
+    const raft = this.#parts.createRaft(raftConfig(this.#parts), { ...start, snapshot, returning: !start.firstStart });
+    const { hardState } = start;
+    return { store: this.#store, wal, promise: this.#promise, raft, state, hardState, hooks: this.#hooks, lineage: this.#lineage };
+  }
+}
+
+/** For a directory without a record: a new one, a restored one, or one of an earlier release. */
+function firstRecord({ config }: MemberParts, { findings: { log } }: Survey): PromiseRecord {
+  return {
+    identity: { clusterId: config.clusterId, memberId: config.id },
+    term: NOTHING.term,
+    vote: NO_MEMBER,
+    starts: 0,
+    nonces: [],
+    position: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
+    cleanEnd: undefined,
+    floor: undefined,
+    installing: undefined,
+    hasPeers: false,
+    isRetired: false,
+    raisedNoSpace: false,
+    peers: new Map(),
+  };
+}
+
+function reportDamage({ host: { log }, onRule }: MemberParts, plan: Resume, { isForced }: Findings): void {
+  const { stateDamage, logDamage, floor, state, base } = plan;
+  if (floor !== undefined) onRule?.("floorAtStart");
+  if (stateDamage !== undefined)
+    log.error(`rebuilding the stored state from ${state === "replay" ? "the log" : "the other members"}`, { why: stateDamage });
+  else if (state === "snapshot" && base.index > 0)
+    log.error("rebuilding the stored state from the other members", { why: "it is missing" });
+  if (logDamage === undefined && floor === undefined) return;
+  const fields = { why: logDamage ?? "an earlier start found entries missing" };
+  if (floor === undefined) log.warn("repairing the log; no entry is lost", fields);
+  else if (isForced) log.error("going on without entries that may have been acknowledged", fields);
+  else if (floor.isProven)
+    log.error("entries are missing from the log: this member does not vouch for a leader until it has caught up", fields);
+  else log.warn("entries may be missing from the log, as after a power cut", fields);
+}
+
+/**
+ * The newest entries up to the checkpoint, for followers that are late. Members that are stopped together end a few entries apart: without
+ * these, the first of them would be sent the whole store.
+ */
+function keptBefore(checkpoint: LogPosition, entries: readonly Entry[], countMax: number): readonly Entry[] {
+  const end = entries.findIndex((entry) => entry.index === checkpoint.index);
+  if (end < 0) return [];
+  let from = end;
+  for (let bytes = 0; from > 0 && end - from < countMax; from--) {
+    bytes += (entries[from] as Entry).data.length;
+    if (bytes > KEEP_BYTES) break;
+  }
+  return entries.slice(from, end + 1);
+}
+
+function raftConfig({ config, host, onRule }: MemberParts): RaftConfig {
+  const { id, electionMs, heartbeatMs, leaseReads } = config;
+  const ticks = (ms: number): number => Math.max(1, Math.round(ms / TICK_MS));
+  return {
+    id,
+    random: host.random.fork("raft"),
+    electionTicks: ticks(electionMs),
+    heartbeatTicks: ticks(heartbeatMs),
+    leaderlessRetryTicks: ticks(LEADERLESS_RETRY_MS),
+    staggerTicks: ticks(STAGGER_MS),
+    jitterTicks: ticks(JITTER_MS),
+    leaseReads,
+    onRule,
+    limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: PROPOSAL_BYTES_MAX },
+  };
+}

@@ -1,0 +1,159 @@
+import { hexId, type Index, index, type MemberId, utf8Text } from "../../../../lib/base/index.js";
+import type { Disk } from "../../../../lib/host/index.js";
+import { UNKNOWN_INDEX } from "../../../raft/index.js";
+import { readIdentity, salvageWal } from "../../../wal/index.js";
+import { type Wal, WalCorrupt, type WalIdentity, type WalOptions } from "../../../wal/types.js";
+import type { State } from "../applier.js";
+import { hasForceActed } from "../membership/force.js";
+import { type LineageCopies, readLineage } from "../membership/lineage.js";
+import { ClusterMembers } from "../membership/membership.js";
+import type { MemberConfig, MemberParts } from "../options.js";
+import { isDamage, StateStore } from "../state-store.js";
+import { readFounders } from "./founders.js";
+import { type LoadParts, loadState, type StateHooks } from "./load.js";
+import type { Findings, FoundLog, FoundState } from "./open.js";
+import { readPromise, type StoredCopies } from "./promise.js";
+import { WrongDirectory } from "./refusals.js";
+
+export interface SurveyParts extends LoadParts, Pick<MemberParts, "walDirectory" | "openWal" | "openBackend" | "discardBackend"> {
+  readonly host: Pick<MemberParts["host"], "disk" | "log">;
+  readonly config: LoadParts["config"] & Pick<MemberConfig, "id" | "clusterId" | "initialMembers" | "seeds" | "forceNewCluster">;
+}
+
+/** What is in a data directory. The caller closes `wal` and `store`. */
+export interface Survey {
+  readonly findings: Findings;
+  readonly copies: StoredCopies;
+  /** Open if the log is sound; nothing has been written to it. */
+  readonly wal: Wal | undefined;
+  readonly store: StateStore;
+  /** Loaded if the state is sound. */
+  readonly state: State | undefined;
+  readonly founders: ClusterMembers | undefined;
+  readonly lineage: LineageCopies;
+  readonly hasForceActed: boolean;
+}
+
+export interface SurveyOptions {
+  readonly hooks: StateHooks;
+  readonly onSegment?: WalOptions["onSegment"];
+}
+
+/** The member that a directory belongs to; undefined if nothing in it says so. */
+export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
+  const { record } = await readPromise(disk);
+  return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
+}
+
+/** Reads the record, the log and the state. An error of the machine is thrown; damage is a finding. */
+export async function surveyMember(parts: SurveyParts, options: SurveyOptions): Promise<Survey> {
+  const { host, config, walDirectory } = parts;
+  const copies = await readPromise(host.disk);
+  if (typeof copies.record !== "string") checkIdentity(config, copies.record.identity);
+  const stored = await readFounders(host.disk, walDirectory);
+  const oldRebuild = await readOldRebuild(host.disk, walDirectory);
+  const [lineage, hasActed] = await Promise.all([readLineage(host.disk), hasForceActed(host.disk)]);
+  const { log, wal } = await twiceIfDamaged(
+    () => readLog(parts, options),
+    ({ log }) => log.kind === "damaged",
+  );
+  const { found, store, state } = await twiceIfDamaged(
+    () => readState(parts, options.hooks),
+    ({ found }) => found.kind === "damaged",
+  );
+  const configured = config.initialMembers.length > 0 ? new ClusterMembers(config.clusterId, config.initialMembers) : undefined;
+  const founders = stored?.clusterId === config.clusterId ? stored : configured;
+  const findings: Findings = {
+    record: copies.record,
+    log,
+    state: found,
+    founders: founders === undefined ? "unknown" : founders === stored ? "stored" : "configured",
+    oldRebuild,
+    hasConfiguredPeers: config.seeds.some((m) => m.id !== config.id),
+    isLineageDamaged: lineage.lineage === "damaged",
+    isForced: config.forceNewCluster && !hasActed,
+  };
+  return { findings, copies, wal, store, state, founders, lineage, hasForceActed: hasActed };
+}
+
+/** A checksum may also fail because of the way from the disk. */
+async function twiceIfDamaged<T>(read: () => Promise<T>, isDamaged: (result: T) => boolean): Promise<T> {
+  const first = await read();
+  return isDamaged(first) ? read() : first;
+}
+
+function checkIdentity(config: SurveyParts["config"], owner: Partial<WalIdentity> & Pick<WalIdentity, "clusterId">): void {
+  const fix = "use another data directory, or the configuration it was made with";
+  if (owner.clusterId !== config.clusterId) {
+    throw new WrongDirectory(`the data directory belongs to cluster ${hexId(owner.clusterId)}, not ${hexId(config.clusterId)}: ${fix}`);
+  }
+  if (owner.memberId !== undefined && owner.memberId !== config.id) {
+    throw new WrongDirectory(`the data directory belongs to member ${hexId(owner.memberId)}, not ${hexId(config.id)}: ${fix}`);
+  }
+}
+
+async function readLog(parts: SurveyParts, { onSegment }: SurveyOptions): Promise<{ readonly log: FoundLog; readonly wal?: Wal }> {
+  const { host, config, walDirectory: directory } = parts;
+  try {
+    const opened = await parts.openWal({ disk: host.disk, directory, log: host.log, deferRepair: true, onSegment });
+    if (opened === "absent") return { log: { kind: "absent" } };
+    const { wal, contents } = opened;
+    const { start, entries, hardState, isTailInDoubt = false } = contents;
+    checkIdentity(config, contents.identity);
+    const runs = [{ before: start, entries, hardState }];
+    return { wal, log: { kind: "sound", start, runs, isEndKnown: true, isTailInDoubt, position: wal.position() } };
+  } catch (error) {
+    if (!(error instanceof WalCorrupt)) throw error;
+    await checkOwnerOfDamagedLog(parts);
+    const salvaged = await salvageWal({ disk: host.disk, directory }, { clusterId: config.clusterId, memberId: config.id });
+    return { log: { kind: "damaged", why: `the log is damaged: ${error.message}`, ...salvaged } };
+  }
+}
+
+async function checkOwnerOfDamagedLog({ host, config, walDirectory }: SurveyParts): Promise<void> {
+  try {
+    const owner = await readIdentity(host.disk, walDirectory);
+    if (owner !== undefined) checkIdentity(config, owner);
+  } catch (error) {
+    // No header can be read. Batches are checksummed with their owner's ids, so those of another member will not be salvaged.
+    if (!(error instanceof WalCorrupt)) throw error;
+  }
+}
+
+interface ReadState {
+  readonly found: FoundState;
+  readonly store: StateStore;
+  readonly state?: State;
+}
+
+async function readState(parts: SurveyParts, hooks: StateHooks): Promise<ReadState> {
+  let store: StateStore | undefined;
+  try {
+    store = new StateStore(parts, await parts.openBackend());
+    const meta = store.checkpointed;
+    if (meta === undefined) return { found: { kind: "empty" }, store };
+    const members = ClusterMembers.decode(meta.state);
+    checkIdentity(parts.config, members);
+    const checkpoint = { index: meta.appliedIndex, term: meta.appliedTerm };
+    const state = await loadState(parts, { store, hooks, members, at: checkpoint });
+    return { found: { kind: "sound", checkpoint, hasPeers: hasOtherVoters(members, parts.config.id) }, store, state };
+  } catch (error) {
+    // Left open, the same directory could not be opened again by this process.
+    await store?.close();
+    if (!isDamage(error)) throw error;
+    return { found: { kind: "damaged", why: `the stored state is damaged: ${error.message}` }, store: StateStore.damaged(parts) };
+  }
+}
+
+export const hasOtherVoters = (members: ClusterMembers, self: MemberId): boolean =>
+  members.list().some((m) => m.id !== self && !m.isLearner);
+
+export const oldRebuildFile = (walDirectory: string): string => `${walDirectory}/rebuilding`;
+
+async function readOldRebuild(disk: Disk, walDirectory: string): Promise<Index | undefined> {
+  const bytes = await disk.readFile(oldRebuildFile(walDirectory));
+  if (bytes === undefined) return undefined;
+  // A marker that cannot be read, or that a second rebuild lowered to 0, is a marker all the same.
+  const value = Number(utf8Text(bytes));
+  return Number.isSafeInteger(value) && value > 0 ? index(value) : UNKNOWN_INDEX;
+}

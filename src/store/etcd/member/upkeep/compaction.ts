@@ -1,0 +1,56 @@
+import type { Clock } from "../../../../lib/host/index.js";
+import type { State } from "../applier.js";
+import { COMPACT_PAUSE_MS } from "../limits.js";
+import type { Loop } from "../loop.js";
+import type { Checkpoints } from "../snapshots/checkpoints.js";
+import type { StateStore } from "../state-store.js";
+
+export interface CompactionOptions {
+  readonly clock: Clock;
+  readonly state: Pick<State, "mvcc">;
+  readonly store: Pick<StateStore, "condition">;
+  /** Records looked at in one step. */
+  readonly recordsMax: number;
+  readonly checkpoints: Pick<Checkpoints, "changed">;
+  readonly loop: Pick<Loop, "wake" | "isStopped">;
+}
+
+/** Removes the records that a compaction made superfluous, in steps between which the loop runs. */
+export class Compaction {
+  readonly #options: CompactionOptions;
+  #isRunning = false;
+  #waiting: (() => void)[] = [];
+
+  constructor(options: CompactionOptions) {
+    this.#options = options;
+  }
+
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  start(): void {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    this.#options.clock.after(0, this.#step);
+  }
+
+  readonly #step = (): void => {
+    const { clock, state, store, recordsMax, checkpoints, loop } = this.#options;
+    if (loop.isStopped) return;
+    checkpoints.changed(clock.monotonicMs());
+    // An index that was given up must not delete from its successor, whose own sweep is started when it is loaded.
+    if (store.condition === "sound" && state.mvcc.compactStep(recordsMax) === "more") {
+      clock.after(COMPACT_PAUSE_MS, this.#step);
+      return;
+    }
+    this.#isRunning = false;
+    for (const resolve of this.#waiting.splice(0)) resolve();
+    loop.wake();
+  };
+
+  /** Resolves when the records are removed, which the next checkpoint makes durable. */
+  async idle(): Promise<void> {
+    if (this.#isRunning) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  }
+}

@@ -1,0 +1,119 @@
+import { hexId, type MemberId, memberId } from "../../../../lib/base/index.js";
+import { type Answer, type CallInit, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import { EtcdError, type HashKvResult } from "../../api/index.js";
+import type { Peers } from "../../peer/index.js";
+import { HASH_ASK_MS } from "../limits.js";
+import type { MemberParts } from "../options.js";
+import { type HashPort, hashHere } from "../peer-calls.js";
+import type { ClockPort, LeadershipPort, ProposePort, StatePort } from "../ports.js";
+import type { Times } from "../times.js";
+
+export interface ComparePort extends HashPort, StatePort, ClockPort, Pick<LeadershipPort, "id"> {
+  readonly peers: Pick<Peers, "call">;
+  readonly parts: Pick<MemberParts, "host" | "config">;
+  readonly times: Times;
+  readonly stopped: boolean;
+}
+export type CorruptionPort = ComparePort & ProposePort & Pick<LeadershipPort, "isLeader">;
+
+/** This member's data are not those of the others. */
+export class DataDiffers extends Error {
+  override readonly name = "DataDiffers";
+}
+
+export const otherHistory = (at: number): DataDiffers =>
+  new DataDiffers(
+    `the leader has another entry at index ${at}, which is committed here: the cluster was restored or forced to go on without this member. Remove this member, move its directory away and add it again`,
+  );
+
+interface Hashed extends Pick<HashKvResult, "hash" | "compactRevision"> {
+  readonly id: MemberId;
+}
+interface Compared {
+  readonly own: Hashed;
+  /** Those whose history begins where ours does: the hash covers it. */
+  readonly others: readonly Hashed[];
+}
+
+/** Hashes of all members that answer, at the revision that this one has. */
+async function compare(member: ComparePort): Promise<Compared> {
+  const { hash, compactRevision, hashRevision } = await hashHere(member, 0);
+  const ids = member.state.members
+    .list()
+    .map((m) => m.id)
+    .filter((id) => id !== member.id);
+  const call = { kind: CallKind.HASH_KV, revision: hashRevision };
+  const patience = { awayMs: member.parts.config.electionMs, behindMs: member.times.requestMs };
+  const heard = await Promise.all(
+    ids.map((id) => askUntilCaughtUp(member, id, call, patience).then((answer) => answer && { ...answer, id })),
+  );
+  const others = heard.flatMap((answer) => (answer?.compactRevision === compactRevision ? [answer] : []));
+  return { own: { id: member.id, hash, compactRevision }, others };
+}
+
+export type Verdict = "same" | "different" | "unknown";
+
+/** Compares all of this member's data with that of each other member. */
+export async function compareAll(member: ComparePort): Promise<ReadonlyMap<MemberId, Verdict>> {
+  const { own, others } = await compare(member);
+  const verdictOf = (id: MemberId): Verdict => {
+    const other = others.find((each) => each.id === id);
+    if (other === undefined) return "unknown";
+    return other.hash === own.hash ? "same" : "different";
+  };
+  return new Map(member.state.members.list().flatMap(({ id }) => (id === member.id ? [] : [[id, verdictOf(id)]])));
+}
+
+/**
+ * undefined for a member that is away, has compacted the revision, or is repairing itself. One that is behind is asked again until it has
+ * caught up.
+ */
+export async function askUntilCaughtUp(
+  member: ComparePort,
+  id: MemberId,
+  call: CallInit,
+  patience: { readonly awayMs: number; readonly behindMs: number },
+): Promise<Answer | undefined> {
+  const began = member.nowMs();
+  while (!member.stopped) {
+    const answer = await member.peers.call(id, call);
+    const waited = member.nowMs() - began;
+    if (answer === "unreachable") {
+      if (waited >= patience.awayMs) return undefined;
+    } else if (answer.error === "") return answer;
+    else if (answer.error !== new EtcdError("futureRevision").message || waited > patience.behindMs) return undefined;
+    await new Promise<void>((resolve) => member.parts.host.clock.after(HASH_ASK_MS, resolve));
+  }
+  return undefined;
+}
+
+/** Before a member serves: rejects with DataDiffers if another one has other data at the same revision. */
+export async function refuseOtherData(member: ComparePort): Promise<void> {
+  const { log } = member.parts.host;
+  log.info("starting initial corruption check", { id: hexId(member.id) });
+  const { own, others } = await compare(member);
+  const other = others.find((o) => o.hash !== own.hash);
+  if (other !== undefined) {
+    throw new DataDiffers(
+      `${hexId(own.id)} found data inconsistency with peers: ${hexId(other.id)} has another hash at revision ${member.mvcc.revision()}. If the others agree, remove this member, move its directory away and add it again`,
+    );
+  }
+  log.info("initial corruption checking passed; no corruption", { compared: others.length });
+}
+
+/** The whole cluster, where no majority agrees. As etcd. */
+export const EVERYBODY = memberId(0n);
+
+/** The leader asks all members, and raises the alarm for those that differ from the majority: nothing is written any more until it is cleared. */
+export async function findOtherData(member: CorruptionPort): Promise<void> {
+  if (!member.isLeader) return;
+  const { own, others } = await compare(member);
+  if (others.every((o) => o.hash === own.hash)) return;
+  const all = [own, ...others];
+  const isMajority = (hash: number): boolean => all.filter((o) => o.hash === hash).length * 2 > member.state.members.list().length;
+  const good = all.find((o) => isMajority(o.hash));
+  const bad = good === undefined ? [EVERYBODY] : all.filter((o) => o.hash !== good.hash).map((o) => o.id);
+  const hashes = all.map((o) => `${hexId(o.id)}=${o.hash}`).join();
+  member.parts.host.log.error("members' data differ", { hashes, corrupt: bad.map(hexId).join() });
+  await Promise.all(bad.map((id) => member.propose({ kind: "alarm", action: "activate", memberId: id, alarm: "corrupt" }, {})));
+}

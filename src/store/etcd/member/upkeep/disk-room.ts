@@ -1,0 +1,114 @@
+import { type MemberId, memberId } from "../../../../lib/base/index.js";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import { removeScratch } from "../../../disposal/index.js";
+import { EtcdError } from "../../api/index.js";
+import type { Peers } from "../../peer/index.js";
+import { FREE_DISK_BYTES_ENOUGH, FREE_DISK_BYTES_MIN } from "../limits.js";
+import type { MemberParts } from "../options.js";
+import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
+import type { PromiseFile } from "../start/promise.js";
+import { hasNoSpaceAlarm } from "./quota-alarm.js";
+
+export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id" | "isLeader">, ProposePort, ReadPort {
+  readonly parts: Pick<MemberParts, "host" | "walDirectory" | "onRule">;
+  readonly peers: Pick<Peers, "call">;
+  readonly stopped: boolean;
+}
+
+/**
+ * Watches the disks. While no majority can have room, the cluster refuses what needs more of it, and deletes go on. If only a minority has
+ * none, the cluster goes on without it: a member that cannot write ends. A silent member counts neither as full nor as having room.
+ */
+export class DiskRoom {
+  readonly #member: DiskRoomPort;
+  #isChecking = false;
+  #told = "";
+  readonly #promise: Pick<PromiseFile, "record" | "update">;
+  constructor(member: DiskRoomPort, promise: Pick<PromiseFile, "record" | "update">) {
+    this.#promise = promise;
+    this.#member = member;
+  }
+
+  async check(): Promise<void> {
+    if (this.#isChecking) return;
+    this.#isChecking = true;
+    try {
+      await this.#endAlarms();
+      await this.#checkOwnDisk();
+    } catch (error) {
+      // Without a leader nothing is decided, and the next check tries again.
+      if (error instanceof EtcdError) return;
+      // Some file systems do not tell. What is needed and cannot be written ends the member.
+      if (this.#told !== String(error)) this.#member.parts.host.log.warn("cannot check the free space of the disk", { why: String(error) });
+      this.#told = String(error);
+    } finally {
+      this.#isChecking = false;
+    }
+  }
+
+  async #checkOwnDisk(): Promise<void> {
+    const member = this.#member;
+    const { host, onRule } = member.parts;
+    const free = await host.disk.freeBytes();
+    if (free >= FREE_DISK_BYTES_ENOUGH) this.#told = "";
+    if (free >= FREE_DISK_BYTES_MIN || hasNoSpaceAlarm(member) || member.state.members.get(member.id) === undefined) return;
+    const canGoOn = await this.#isMajority((bytes) => bytes === undefined || bytes >= FREE_DISK_BYTES_MIN);
+    if (member.stopped) return;
+    const outlook = canGoOn ? "without room this member ends" : "writes are refused until there is room";
+    if (this.#told !== outlook) host.log.warn(`the disk is almost full: ${outlook}`);
+    this.#told = outlook;
+    if (canGoOn) return;
+    // Writing the record needs no free space.
+    await this.#promise.update({ raisedNoSpace: true });
+    await member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace", isForDiskRoom: true }, {});
+    onRule?.("roomAlarmRaised");
+  }
+
+  /** The leader ends them, because the member that raised one may be dead. */
+  async #endAlarms(): Promise<void> {
+    const member = this.#member;
+    const { host, onRule } = member.parts;
+    const own = (await this.#hasOwnAlarm()) ? [member.id] : [];
+    const alarms = (): ReadonlySet<bigint> => new Set([...own, ...(member.isLeader ? member.state.members.shortOfRoom : [])]);
+    if (alarms().size === 0 || !(await this.#isMajority((bytes = 0) => bytes >= FREE_DISK_BYTES_ENOUGH))) return;
+    for (const id of alarms()) await member.propose({ kind: "alarm", action: "deactivate", memberId: memberId(id), alarm: "nospace" }, {});
+    onRule?.("roomAlarmEnded");
+    host.log.info("a majority of the disks has room again: writes go on");
+    if (own.length > 0) await this.#forgetOwnAlarm();
+  }
+
+  /** Releases before 0.5.0 keep no cause in the state, so the member that raised an alarm remembers it too. */
+  async #hasOwnAlarm(): Promise<boolean> {
+    const member = this.#member;
+    const { raisedNoSpace } = this.#promise.record;
+    if (hasNoSpaceAlarm(member)) return raisedNoSpace || (await member.parts.host.disk.readFile(this.#oldMark)) !== undefined;
+    if (!raisedNoSpace) return false;
+    await member.readable({});
+    if (!hasNoSpaceAlarm(member)) await this.#forgetOwnAlarm();
+    return false;
+  }
+
+  async #forgetOwnAlarm(): Promise<void> {
+    await this.#promise.update({ raisedNoSpace: false });
+    await removeScratch(this.#member.parts.host.disk, this.#oldMark);
+  }
+
+  /** Of releases before 0.4.0. */
+  get #oldMark(): string {
+    return `${this.#member.parts.walDirectory}/disk-full`;
+  }
+
+  async #isMajority(holds: (freeBytes: number | undefined) => boolean): Promise<boolean> {
+    const { voters } = this.#member.state.members.raftMembership();
+    const free = await Promise.all(voters.map((id) => this.#freeBytesOf(id)));
+    return free.filter(holds).length > voters.length / 2;
+  }
+
+  /** undefined: the member is silent, or cannot tell. */
+  async #freeBytesOf(id: MemberId): Promise<number | undefined> {
+    const { parts, peers, id: self } = this.#member;
+    if (id === self) return parts.host.disk.freeBytes().catch(() => undefined);
+    const answer = await peers.call(id, { kind: CallKind.FREE_DISK });
+    return answer === "unreachable" || answer.error !== "" ? undefined : answer.freeDiskBytes;
+  }
+}

@@ -1,0 +1,77 @@
+import { hexId, type MemberId } from "../../../../lib/base/index.js";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Raft } from "../../../raft/types.js";
+import { NEARER_FACTOR, NEARER_SEARCH_ELECTIONS, SLOW_CHECKS_MIN } from "../limits.js";
+import type { Loop } from "../loop.js";
+import type { MemberParts } from "../options.js";
+import type { LeadershipPort, StatePort } from "../ports.js";
+import type { Health } from "./health.js";
+import { majorityRoundTripMs, type RoundTripPort } from "./round-trips.js";
+
+export interface HandoverPort extends RoundTripPort, LeadershipPort, Pick<StatePort, "state"> {
+  readonly parts: Pick<MemberParts, "host" | "config">;
+  readonly raft: Pick<Raft, "membership" | "progress" | "status">;
+  transferLeadership(to: MemberId, how?: { readonly isEager: boolean }): void;
+}
+
+/** A leader whose disk hangs, or whose links are slow, still sends heartbeats, so no follower replaces it. It has to leave by itself. */
+export class Handover {
+  readonly #member: HandoverPort;
+  readonly #health: Pick<Health, "isDiskStalled" | "slowProbeMs">;
+  readonly #loop: Pick<Loop, "enqueue">;
+  #isDiskStalled = false;
+  #slowChecks = 0;
+  #searchAtMs = 0;
+
+  constructor(member: HandoverPort, health: Pick<Health, "isDiskStalled" | "slowProbeMs">, loop: Pick<Loop, "enqueue">) {
+    this.#member = member;
+    this.#health = health;
+    this.#loop = loop;
+  }
+
+  /** The voter with the most complete log among those that keep up. */
+  heir(): MemberId | undefined {
+    const { raft } = this.#member;
+    const { voters } = raft.membership();
+    const fit = [...raft.progress()].filter(([id, p]) => voters.includes(id) && p.recentlyActive && p.kind === "replicate");
+    return fit.sort(([, a], [, b]) => b.match - a.match)[0]?.[0];
+  }
+
+  /** Called periodically. */
+  check(): void {
+    const member = this.#member;
+    const isStalled = this.#health.isDiskStalled;
+    if (isStalled !== this.#isDiskStalled) this.#loop.enqueue({ kind: "diskStalled", isStalled });
+    this.#isDiskStalled = isStalled;
+    const isSlow = member.isLeader && !isStalled && this.#health.slowProbeMs > member.parts.config.electionMs / 2;
+    this.#slowChecks = isSlow ? this.#slowChecks + 1 : 0;
+    if (this.#slowChecks >= SLOW_CHECKS_MIN && member.nowMs() >= this.#searchAtMs) void this.#searchNearer();
+    // Entries were committed without this member, so other disks work.
+    if (member.isLeader && isStalled && member.raft.status().commit > member.state.appliedIndex)
+      this.#leave(this.heir(), "the disk stalls");
+  }
+
+  /** If all links are slow, no member is nearer to a majority, and the leader stays. */
+  async #searchNearer(): Promise<void> {
+    const member = this.#member;
+    const { term } = member.status;
+    this.#searchAtMs = member.nowMs() + NEARER_SEARCH_ELECTIONS * member.parts.config.electionMs;
+    let isChosen = false;
+    const ownMs = majorityRoundTripMs(member);
+    const ask = async (id: MemberId): Promise<void> => {
+      const [answer, own] = await Promise.all([member.peers.call(id, { kind: CallKind.MAJORITY_ROUND_TRIP }), ownMs]);
+      if (answer === "unreachable" || answer.error !== "" || own <= member.parts.config.electionMs / 2) return;
+      const isCurrent = member.isLeader && member.status.term === term && !isChosen;
+      if (!isCurrent || answer.roundTripMs * NEARER_FACTOR > own) return;
+      isChosen = true;
+      this.#leave(id, "the links are slow");
+    };
+    await Promise.all(member.raft.membership().voters.flatMap((id) => (id === member.id ? [] : [ask(id)])));
+  }
+
+  #leave(heir: MemberId | undefined, why: string): void {
+    if (heir === undefined) return;
+    this.#member.parts.host.log.warn("handing over the leadership", { to: hexId(heir), why });
+    this.#member.transferLeadership(heir, { isEager: true });
+  }
+}

@@ -1,0 +1,42 @@
+import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
+
+export interface QuotaPort extends Pick<StatePort, "mvcc">, Pick<LeadershipPort, "id">, ProposePort, ReadPort {
+  readonly health: { readonly isCurrent: boolean };
+}
+
+export const hasNoSpaceAlarm = ({ mvcc, id }: Pick<QuotaPort, "mvcc" | "id">): boolean =>
+  mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "nospace");
+
+/** Replicated, so that every member refuses the same writes from the same entry on. */
+function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void {
+  // If the proposal is lost, apply still refuses what exceeds the quota.
+  if (!hasNoSpaceAlarm(member))
+    member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
+}
+
+/** Raises NOSPACE when an applied write exceeds the quota. A member that replays or catches up first sees whether a later entry disarms it. */
+export class QuotaAlarm {
+  readonly #member: QuotaPort;
+  /** The state in which the quota was exceeded: a snapshot that replaces it may have skipped the disarming. */
+  #pendingIn: QuotaPort["mvcc"] | undefined;
+
+  constructor(member: QuotaPort) {
+    this.#member = member;
+  }
+
+  exceeded(): void {
+    const member = this.#member;
+    if (member.health.isCurrent) return raiseNoSpace(member);
+    this.#pendingIn = member.mvcc;
+    const done = (): void => {
+      if (this.#pendingIn === member.mvcc) raiseNoSpace(member);
+      this.#pendingIn = undefined;
+    };
+    // As if the proposal were lost.
+    member.readable({}).tell({ done, failed: () => this.disarmed() });
+  }
+
+  disarmed(): void {
+    this.#pendingIn = undefined;
+  }
+}

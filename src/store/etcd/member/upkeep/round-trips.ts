@@ -1,0 +1,64 @@
+import type { MemberId } from "../../../../lib/base/index.js";
+import { CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Raft } from "../../../raft/types.js";
+import type { Peers } from "../../peer/index.js";
+import { ROUND_TRIPS_KEPT, TICK_MS } from "../limits.js";
+import type { Loop } from "../loop.js";
+import type { ClockPort, LeadershipPort } from "../ports.js";
+
+export interface RoundTripPort extends ClockPort, Pick<LeadershipPort, "id"> {
+  readonly raft: Pick<Raft, "membership">;
+  readonly peers: Pick<Peers, "call">;
+}
+
+export interface Ping {
+  readonly roundTripMs: number;
+  /** The peer's wall clock at some moment of the round trip. Releases before 0.5.0 answer without it. */
+  readonly wallMs: number | undefined;
+}
+
+/** A call that every member answers. Undefined without an answer. */
+export async function pingPeer(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
+  const beganMs = member.nowMs();
+  const answer = await member.peers.call(to, { kind: CallKind.NONE });
+  return answer === "unreachable" ? undefined : { roundTripMs: member.nowMs() - beganMs, wallMs: answer.wallMs || undefined };
+}
+
+/** Infinity without an answer. */
+export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<number> {
+  return (await pingPeer(member, to))?.roundTripMs ?? Number.POSITIVE_INFINITY;
+}
+
+/** How long this member would wait for a majority if it led. */
+export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
+  const { voters } = member.raft.membership();
+  let missing = Math.floor(voters.length / 2);
+  if (missing === 0) return Promise.resolve(0);
+  return new Promise((resolve) => {
+    const measure = async (id: MemberId): Promise<void> => {
+      const ms = await roundTripMs(member, id);
+      if (Number.isFinite(ms) && --missing === 0) resolve(ms);
+    };
+    void Promise.all(voters.filter((id) => id !== member.id).map(measure)).then(() => resolve(Number.POSITIVE_INFINITY));
+  });
+}
+
+/** Tells raft how far away a majority is. The least of the last measurements: a busy moment must not slow the next failover down. */
+export class Distance {
+  readonly #member: RoundTripPort;
+  readonly #loop: Pick<Loop, "add">;
+  #lastMs: readonly number[] = [];
+
+  constructor(member: RoundTripPort, loop: Pick<Loop, "add">) {
+    this.#member = member;
+    this.#loop = loop;
+  }
+
+  /** Called when a link comes up, and periodically. */
+  async measure(): Promise<void> {
+    const ms = await majorityRoundTripMs(this.#member);
+    if (!Number.isFinite(ms)) return;
+    this.#lastMs = [ms, ...this.#lastMs].slice(0, ROUND_TRIPS_KEPT);
+    this.#loop.add({ kind: "roundTrip", ticks: Math.floor(Math.min(...this.#lastMs) / TICK_MS) });
+  }
+}

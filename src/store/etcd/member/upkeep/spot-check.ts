@@ -1,0 +1,120 @@
+import { crc32c, hexId, type MemberId, utf8 } from "../../../../lib/base/index.js";
+import { type AnswerInit, type Call, CallKind } from "../../../../lib/wire/gen/trimast-peer.js";
+import { EtcdError } from "../../api/index.js";
+import type { State } from "../applier.js";
+import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
+import { askUntilCaughtUp, type CorruptionPort, compareAll, EVERYBODY, type Verdict } from "./corruption.js";
+
+/** Counters that are equal on all members at one index. Nearly every entry that is applied differently changes one of them for good. */
+function summaryOf({ mvcc, auth, members }: State): number {
+  const counters = [mvcc.revision(), mvcc.compactRevision(), mvcc.sizeBytes(), mvcc.keyCount(), mvcc.alarms().length, auth.revision];
+  return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
+}
+
+export function answerSpotCheck(state: State, { index, afterRevision, revision }: Call): AnswerInit {
+  const { mvcc, appliedIndex } = state;
+  if (appliedIndex < index) throw new EtcdError("futureRevision");
+  if (mvcc.compactRevision() > afterRevision) throw new EtcdError("compacted");
+  const hash = mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES });
+  return { index: appliedIndex, summary: summaryOf(state), revision: mvcc.revision(), hash };
+}
+
+/**
+ * Each member compares itself with the others every few seconds: the counters of its state and a hash of its newest records, which costs
+ * the same for a store of any size. A member that differs from a majority raises the alarm CORRUPT and stops serving.
+ */
+export class SpotCheck {
+  readonly #member: CorruptionPort;
+  readonly #onDiffers: () => void;
+  #differs: boolean;
+  #isRunning = false;
+  /** Applied index of the last round in which all members answered. */
+  #settledAt = -1;
+  #agreedRevision = 0;
+  #undecidedRounds = 0;
+
+  /** `onDiffers` is called in every round while this member differs. */
+  constructor(member: CorruptionPort, onDiffers: () => void) {
+    this.#member = member;
+    this.#onDiffers = onDiffers;
+    // A restart must not put a member back into service that was found to differ.
+    this.#differs = this.#isAccused() && member.state.members.list().length > 1;
+  }
+
+  get differs(): boolean {
+    return this.#differs;
+  }
+
+  /** The peer may have been restarted with other data. */
+  linkCameUp(): void {
+    this.#settledAt = -1;
+  }
+
+  async run(): Promise<void> {
+    const member = this.#member;
+    const { appliedIndex, mvcc } = member.state;
+    if (this.#differs) this.#onDiffers();
+    if (this.#isRunning || !member.hasState || appliedIndex === this.#settledAt) return;
+    this.#isRunning = true;
+    try {
+      const revision = mvcc.revision();
+      // The comparison of all data may have raised the alarm for a record that is not among the newest.
+      const verdicts = [...(this.#isAccused() ? await compareAll(member) : await this.#compareNewest()).values()];
+      if (member.stopped || !member.hasState || member.mvcc !== mvcc) return;
+      if (verdicts.every((verdict) => verdict === "same")) this.#agreedRevision = revision;
+      const isSettled = await this.#judge(verdicts);
+      if (isSettled && !verdicts.includes("unknown")) this.#settledAt = appliedIndex;
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+
+  #isAccused(): boolean {
+    const { mvcc, id } = this.#member;
+    return mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "corrupt");
+  }
+
+  async #compareNewest(): Promise<ReadonlyMap<MemberId, Verdict>> {
+    const member = this.#member;
+    const { state, mvcc } = member;
+    const others = state.members.list().filter(({ id }) => id !== member.id);
+    if (others.length === 0) return new Map();
+    const revision = mvcc.revision();
+    const afterRevision = Math.min(revision, Math.max(this.#agreedRevision, revision - SPOT_CHECK_REVISIONS, mvcc.compactRevision()));
+    const call = { kind: CallKind.SPOT_CHECK, index: state.appliedIndex, afterRevision, revision };
+    const [hash, summary] = [mvcc.hashRevisions({ after: afterRevision, upTo: revision, bytesMax: SPOT_CHECK_BYTES }), summaryOf(state)];
+    const verdictOf = async (id: MemberId): Promise<Verdict> => {
+      const answer = await askUntilCaughtUp(member, id, call, { awayMs: 0, behindMs: member.parts.config.electionMs });
+      if (answer === undefined) return "unknown";
+      const isSame = answer.hash === hash && answer.revision >= revision && (answer.index !== call.index || answer.summary === summary);
+      return isSame ? "same" : "different";
+    };
+    return new Map(await Promise.all(others.map(async ({ id }) => [id, await verdictOf(id)] as const)));
+  }
+
+  /** Returns false if no majority is on either side. */
+  async #judge(verdicts: readonly Verdict[]): Promise<boolean> {
+    const member = this.#member;
+    const count = (verdict: Verdict): number => verdicts.filter((each) => each === verdict).length;
+    const isMajority = (members: number): boolean => members * 2 > verdicts.length + 1;
+    const isUndecided = !isMajority(count("same") + 1) && !isMajority(count("different"));
+    this.#undecidedRounds = isUndecided && count("different") > 0 ? this.#undecidedRounds + 1 : 0;
+    if (isUndecided) {
+      if (this.#undecidedRounds >= SPOT_CHECK_UNDECIDED_MAX) await this.#raise(EVERYBODY, "members' data differ, and no majority agrees");
+      return false;
+    }
+    this.#differs = isMajority(count("different"));
+    if (!this.#differs) return true;
+    this.#onDiffers();
+    await this.#raise(member.id, "this member's data differs from the majority's: it stops serving");
+    return true;
+  }
+
+  async #raise(memberId: MemberId, message: string): Promise<void> {
+    const member = this.#member;
+    if (member.mvcc.alarms().some((active) => active.alarm === "corrupt" && (memberId === EVERYBODY || active.memberId === memberId)))
+      return;
+    member.parts.host.log.error(message, { id: hexId(member.id), revision: member.mvcc.revision(), fix: "trimast verify" });
+    await member.propose({ kind: "alarm", action: "activate", memberId, alarm: "corrupt" }, {});
+  }
+}

@@ -1,0 +1,71 @@
+import type { MemberCounters } from "../counters.js";
+import type { Lessor } from "../lessor.js";
+import { CLUSTER_VERSION_CHECK_MS, FREE_DISK_CHECK_MS, LEASE_SCAN_MS, REPAIR_CHECK_MS, ROUND_TRIP_EVERY_MS, TUNING } from "../limits.js";
+import type { LimitsKeeper } from "../membership/cluster-version.js";
+import type { MemberParts } from "../options.js";
+import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
+import type { PromiseFile } from "../start/promise.js";
+import type { Repair } from "../start/repair.js";
+import { AutoCompaction, type AutoCompactionPort } from "./auto-compaction.js";
+import type { Chores } from "./chores.js";
+import { type CorruptionPort, findOtherData } from "./corruption.js";
+import { DiskRoom } from "./disk-room.js";
+import { roundTripMs } from "./round-trips.js";
+import type { SpotCheck } from "./spot-check.js";
+
+export interface UpkeepPort extends AutoCompactionPort, CorruptionPort, StatePort, LeadershipPort, ProposePort, ReadPort, DecidePort {
+  readonly parts: Pick<MemberParts, "host" | "config" | "roundTrip" | "walDirectory" | "tuning" | "onRule">;
+  readonly lessor: Lessor;
+  readonly counters: MemberCounters;
+  readonly stopped: boolean;
+}
+
+export interface Keepers {
+  readonly limits: LimitsKeeper;
+  readonly spotCheck: SpotCheck;
+  readonly repair: Repair;
+  readonly promise: PromiseFile;
+}
+
+/** What a member checks now and then and changes through the log. */
+export function addUpkeep(chores: Chores, member: UpkeepPort, { limits, spotCheck, repair, promise }: Keepers): void {
+  const compare = (run: () => Promise<void>): void =>
+    void run().catch((error: unknown) => {
+      if (!member.stopped) member.parts.host.log.warn("cannot compare this member's data with the others'", { why: String(error) });
+    });
+  const { progressNotifyMs, autoCompaction, corruptCheckMs = 0 } = member.parts.config;
+  chores.every(CLUSTER_VERSION_CHECK_MS, () => {
+    limits.check();
+    limits.warnIfOverruled();
+  });
+  chores.every((member.parts.tuning ?? TUNING).spotCheckMs, () => compare(() => spotCheck.run()));
+  chores.every(REPAIR_CHECK_MS, () => void repair.cleanUp());
+  chores.every(LEASE_SCAN_MS, () => scanLeases(member));
+  chores.every(progressNotifyMs, () => member.mvcc.watches.notifyProgress());
+  const compaction = new AutoCompaction(autoCompaction, member);
+  chores.every(compaction.periodMs, () => compaction.run());
+  if (member.parts.roundTrip !== undefined) chores.every(ROUND_TRIP_EVERY_MS, () => void measureWays(member));
+  if (corruptCheckMs > 0) chores.every(corruptCheckMs, () => compare(() => findOtherData(member)));
+  const room = new DiskRoom(member, promise);
+  chores.every(FREE_DISK_CHECK_MS, () => void room.check());
+}
+
+async function measureWays(member: UpkeepPort): Promise<void> {
+  for (const { id } of member.state.members.list()) {
+    if (id === member.id) continue;
+    const ms = await roundTripMs(member, id);
+    if (Number.isFinite(ms)) member.parts.roundTrip?.(id, ms);
+  }
+}
+
+function scanLeases(member: UpkeepPort): void {
+  // Until an entry of its own term is applied, a new leader may not have seen its predecessor's last renewals.
+  if (member.state.appliedTerm < member.status.term) return;
+  for (const id of member.lessor.expired())
+    member.proposeAsLeader({ kind: "leaseRevoke", id }).then(
+      () => member.counters.leasesExpired++,
+      () => {},
+    );
+  const leases = member.lessor.checkpoint(member.mvcc);
+  if (leases.length > 0) member.proposeAsLeader({ kind: "leaseCheckpoint", leases }).catch(() => {});
+}
