@@ -40,7 +40,7 @@ const PROGRAMS = {
   "master-process": "src/app/master/process.ts",
   "component-process": "src/app/node-process/component-process.ts",
   keeper: "src/app/cli/keeper/process.ts",
-  "api-thread": "src/app/master/api-thread.ts",
+  "api-thread": "src/app/master/api/api-thread.ts",
 };
 
 /** Modules that a program of a user's imports. */

@@ -680,7 +680,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/cluster": {
     may: [
-      "kube/meta",
       "lib/base/yaml",
       "dashboard/server/seal",
       "lib/pki",
@@ -754,6 +753,11 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "app/cluster/members": { may: ["app/cluster", "lib/host/folders", "faults/conduct", "faults/injector", "faults/table"], node: true },
   // A member's backups on disk.
   "app/backups": { may: ["app/cluster", "lib/base", "lib/host", "lib/host/folders"], node: true },
+  // Apart from it, because it loads the store.
+  "app/backups/read": {
+    may: ["app/backups", "lib/base", "store/bbolt", "store/etcd/api", "store/etcd/database", "store/etcd/member"],
+    node: true,
+  },
   // The front's IP on the link of one master.
   "app/held-front": {
     may: ["app/cluster", "lib/base", "lib/base/ip", "lib/host", "lib/host/programs", "store/etcd/api", "store/etcd/member"],
@@ -905,7 +909,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "store/raft",
       "store/wal",
       "store/backend",
-      "store/bbolt",
       "store/mvcc",
       "lib/wire",
       "lib/wire/socket",
@@ -925,6 +928,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "app/held-front",
       "app/machine",
       "app/rotation",
+      "app/backups/read",
     ],
     node: true,
   },

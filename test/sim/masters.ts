@@ -1,6 +1,6 @@
 import { LOOPS, linksOf, signerOf, temporaryPki } from "../../src/app/cluster/index.js";
+import { StepAside } from "../../src/app/master/api/step-aside.js";
 import { releaseLeases, startLoops } from "../../src/app/master/loops/index.js";
-import { StepAside } from "../../src/app/master/step-aside.js";
 import { identifiersOf } from "../../src/app/testing/virtual.js";
 import { AsideGate } from "../../src/control-plane/apiserver/aside-gate.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";

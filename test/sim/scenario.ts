@@ -1,4 +1,4 @@
-import { canElect, lossOf } from "../../src/app/master/succession-rules.js";
+import { canElect, lossOf } from "../../src/app/master/start/succession-rules.js";
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { AbsentLog, StoreMember } from "../../src/store/etcd/member/index.js";
 import { ACCIDENTS } from "./accidents.js";

@@ -2,7 +2,8 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { BACKUP_FILE, CLUSTER_LIMITS, type ClusterSpec, clusterBackupPath, replaceFile } from "../cluster/index.js";
+import { BACKUP_FILE, CLUSTER_LIMITS, type ClusterSpec, replaceFile } from "../cluster/index.js";
+import { clusterBackupPath } from "./cluster-backup.js";
 import type { Backup, BackupReason, Disk, SizedBackup } from "./plan.js";
 import { PART } from "./write.js";
 

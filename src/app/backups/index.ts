@@ -1,3 +1,17 @@
+export {
+  BackupUnreadable,
+  type ClusterBackup,
+  ClusterBackupUnreadable,
+  checksumOf,
+  clusterBackupFrom,
+  clusterBackupOf,
+  clusterBackupPath,
+  clusterBackupText,
+  hasOtherKeys,
+  placeKeys,
+  readClusterBackup,
+  volumesBackupPath,
+} from "./cluster-backup.js";
 export { BackupFailed } from "./failure.js";
 export { listBackups } from "./folder.js";
 export { BackupKeeper, type BackupSource } from "./keeper.js";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { type ClusterFile, clusterBackupOf, DEFAULT_BACKUPS, VERSION } from "../cluster/index.js";
+import { type ClusterFile, DEFAULT_BACKUPS, VERSION } from "../cluster/index.js";
+import { clusterBackupOf } from "./cluster-backup.js";
 import { toBackupFailed } from "./failure.js";
 import { createFolder, fileNameOf, findFolder, readBackups, readDisk, removeBackup, removeUnfinished } from "./folder.js";
 import { type BackupReason, refuseRoom, selectExpired } from "./plan.js";

@@ -2,7 +2,8 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { CLUSTER_LIMITS, type ClusterBackup, clusterBackupPath, clusterBackupText } from "../cluster/index.js";
+import { CLUSTER_LIMITS } from "../cluster/index.js";
+import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
 import { STEP_BYTES } from "./limits.js";
 
 /** The stream of the Maintenance service. Its last chunk is the SHA-256 of all before. */

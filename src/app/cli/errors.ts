@@ -1,8 +1,8 @@
 import { errnoName, writeFailureOf } from "../../lib/host/folders/index.js";
 import { EtcdError } from "../../store/etcd/api/index.js";
+import { BackupUnreadable } from "../backups/index.js";
 import {
   advise,
-  BackupUnreadable,
   ClusterFileBroken,
   ClusterFileTooNew,
   type ClusterKind,

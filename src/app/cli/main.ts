@@ -2,7 +2,7 @@ import { fullPlace } from "./data-directory.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
 import { errorText, processOut } from "./out.js";
-import { runProgram } from "./program.js";
+import { runProgram } from "./program/program.js";
 import { dataDirOf } from "./resolve.js";
 import { hideSecrets } from "./secrets.js";
 

@@ -13,7 +13,7 @@ import {
   verdictOf,
 } from "../cluster/members/index.js";
 import { inDirectory } from "./hints.js";
-import type { NodeReleases } from "./node-releases.js";
+import type { NodeReleases } from "./nodes/node-releases.js";
 import { useKubeconfig } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 

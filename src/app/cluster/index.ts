@@ -2,38 +2,12 @@ export { nearest } from "../../lib/base/index.js";
 export { type ProcessRef, refOf, rssBytesOf } from "../../lib/host/process/index.js";
 export { advise, CLUSTER_KINDS, type ClusterKind, type Problem } from "./advice.js";
 export { clientEnvironment } from "./client-environment.js";
-export {
-  BackupUnreadable,
-  type ClusterBackup,
-  ClusterBackupUnreadable,
-  checksumOf,
-  clusterBackupFrom,
-  clusterBackupOf,
-  clusterBackupPath,
-  clusterBackupText,
-  hasOtherKeys,
-  placeKeys,
-  readClusterBackup,
-  volumesBackupPath,
-} from "./cluster-backup.js";
-export {
-  ClusterFileBroken,
-  ClusterFileTooNew,
-  isForeignClusterFile,
-  livingMasters,
-  livingProcesses,
-  livingSupervisor,
-  readClusterFile,
-  updateClusterFile,
-  updateIfRoom,
-  withMaster,
-  withoutSupervisor,
-} from "./cluster-file.js";
-export { COMPONENTS, LOOPS, type Loop, type OwnProcess, ROLES, type Role, refuseRoles } from "./components.js";
 export { peersOf } from "./config/addresses.js";
 export type { AuditWebhookSettings } from "./config/audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./config/backups.js";
 export { AUTO_COMPACTION } from "./config/compaction.js";
+export { COMPONENTS, LOOPS, type Loop, type OwnProcess, ROLES, type Role } from "./config/components.js";
+export { parseDuration, parseGoDuration } from "./config/duration.js";
 export { changedKeys, effectiveKeys, effectiveText } from "./config/effective.js";
 export { ConfigError, SettingsRefused } from "./config/error.js";
 export { type FlagKind, type Keys, Refusal, type Settings } from "./config/key.js";
@@ -50,50 +24,33 @@ export {
   TLS_PEER,
 } from "./config/keys.js";
 export { type Layer, type Provenance, provenanceOf, storedLayer } from "./config/layers.js";
-export type { FileSettings } from "./config/parse.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./config/resolve.js";
+export {
+  isMastersCount,
+  type MastersCount,
+  readClusterConfig,
+  readSettingsFile,
+  shippedCluster,
+  shippedPath,
+} from "./config/shipped.js";
 export { tlsFiles } from "./config/tls-files.js";
 export { oneOf } from "./config/values.js";
-export { type ContainerNode, containerNodeNames, containerNodes, firstName } from "./container-nodes.js";
-export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.js";
 export {
-  type BackupStatus,
-  type ClusterMember,
-  type DiskFault,
-  type FaultRequest,
-  type FaultRequests,
-  type FrontStatus,
-  isHealthy,
-  type LinkState,
-  type MasterFailure,
-  type MasterMessage,
-  type MasterProgram,
-  type MasterStatus,
-  type NamesRequest,
-  type OwnFaults,
-  type PeerAddressRequest,
-  type PeerFaultView,
-  type ProbeAnswer,
-  type RivalStatus,
-  SERVE,
-  type StartOthersAnswer,
-  type StartOthersRequest,
-  type StartRefusal,
-  type StopRequest,
-} from "./control-protocol.js";
-export { type ControlServer, serveControl } from "./control-server.js";
-export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
-export { whenDirectoryIsGone } from "./directory-gone.js";
-export { replaceFile, syncDirectory } from "./durable-file.js";
-export { parseDuration, parseGoDuration } from "./duration.js";
-export { type ClusterFile, type MasterProcess, requestLimitWarning } from "./formats.js";
-export { FRONT_PROXY_NAME, type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
-export { KeyRing, type RingKey, type RingName } from "./key-ring.js";
-export { clusterKindOf } from "./kind.js";
-export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.js";
-export * as CLUSTER_LIMITS from "./limits.js";
-export { type Links, linksOf, mastersDown } from "./links.js";
-export { isLoopback } from "./loopback.js";
+  ClusterFileBroken,
+  ClusterFileTooNew,
+  isForeignClusterFile,
+  livingMasters,
+  livingProcesses,
+  livingSupervisor,
+  readClusterFile,
+  updateClusterFile,
+  updateIfRoom,
+  withMaster,
+  withoutSupervisor,
+} from "./directory/cluster-file.js";
+export { whenDirectoryIsGone } from "./directory/directory-gone.js";
+export { replaceFile, syncDirectory } from "./directory/durable-file.js";
+export { type ClusterFile, type MasterProcess, requestLimitWarning } from "./directory/formats.js";
 export {
   findUnfinishedSetup,
   isMachineDirectory,
@@ -110,27 +67,8 @@ export {
   type RecoveryFacts,
   readMachineFile,
   writeMachineFile,
-} from "./machine-file.js";
-export {
-  adminAccess,
-  apiAddress,
-  apiNames,
-  makeMachineFolders,
-  missingShared,
-  placeSharedKeys,
-  prepareCertificates,
-  type SharedKeys,
-  sharedKeys,
-  storeClient,
-} from "./machine-pki.js";
-export { hostsOf, isElsewhere, isOnNetwork, isSpread } from "./machines.js";
-export { claimName, clustersFolder, givenName, namedDirectories, releaseName } from "./names.js";
-export { type NodeGroup, type NodeRange, rangeText, readStages, type StagesFile } from "./node-groups.js";
-export { killNode, type NodeState, type NodeView, restartNode, startNode, stopNode, viewOfNode } from "./node-life.js";
-export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
-export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
-export { keepOwnLogShort } from "./own-log.js";
-export { endForSuccessors, ProcessLate, processPlans, type StartedProcess, startProcess, stopProcesses } from "./own-processes.js";
+} from "./directory/machine-file.js";
+export { claimName, clustersFolder, givenName, namedDirectories, releaseName } from "./directory/names.js";
 export {
   BACKUP_FILE,
   clusterFolder,
@@ -141,7 +79,7 @@ export {
   MEMBER_FOLDER,
   type OwnedFolder,
   removeOwned,
-} from "./owned.js";
+} from "./directory/owned.js";
 export {
   argumentsPath,
   clusterCertificate,
@@ -157,11 +95,96 @@ export {
   REMOVED_FILE,
   STAGING_FOLDER,
   schedulerCopyPath,
-  supervisorSocketPath,
-} from "./paths.js";
-export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
-export { isTimely, KeyDamaged, namesHost } from "./pki-files.js";
-export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
+} from "./directory/paths.js";
+export { findMasters } from "./directory/rebuild.js";
+export { DirectoryNotEmpty, Restoration } from "./directory/restoration.js";
+export { readMark, refuseUnfinishedRestore } from "./directory/restore-mark.js";
+export {
+  hasLogDisk,
+  hasLostData,
+  holdsMemberData,
+  isRemovedMaster,
+  lostDataRefusal,
+  readStartRecord,
+  refuseLostData,
+  type StartRecord,
+  startRecordPath,
+  writeStartRecord,
+} from "./directory/started.js";
+export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./directory/volumes.js";
+export { clusterKindOf } from "./kind.js";
+export * as CLUSTER_LIMITS from "./limits.js";
+export { type Links, linksOf, mastersDown } from "./links.js";
+export { isLoopback } from "./loopback.js";
+export { hostsOf, isElsewhere, isOnNetwork, isSpread } from "./machines.js";
+export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
+export { type FrontProxy, temporaryFrontProxy } from "./pki/front-proxy.js";
+export { KeyRing, type RingKey, type RingName } from "./pki/key-ring.js";
+export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./pki/kubeconfig.js";
+export {
+  adminAccess,
+  apiAddress,
+  apiNames,
+  makeMachineFolders,
+  missingShared,
+  placeSharedKeys,
+  prepareCertificates,
+  type SharedKeys,
+  sharedKeys,
+  storeClient,
+} from "./pki/machine-pki.js";
+export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki/pki.js";
+export { isTimely, KeyDamaged, namesHost } from "./pki/pki-files.js";
+export {
+  firstExpiry,
+  futureBeginning,
+  keepCertificates,
+  prepareOwnCertificates,
+  renewIfDue,
+  SET_CLOCK,
+  waitForClock,
+} from "./pki/renewal.js";
+export { type ContainerNode, containerNodeNames, containerNodes, firstName } from "./processes/container-nodes.js";
+export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./processes/control-client.js";
+export {
+  type BackupStatus,
+  type ClusterMember,
+  type DiskFault,
+  type FaultRequest,
+  type FaultRequests,
+  type FrontStatus,
+  isHealthy,
+  type LinkState,
+  type MasterFailure,
+  type MasterMessage,
+  type MasterStatus,
+  type NamesRequest,
+  type OwnFaults,
+  type PeerAddressRequest,
+  type PeerFaultView,
+  type ProbeAnswer,
+  type RivalStatus,
+  SERVE,
+  type StartOthersAnswer,
+  type StartOthersRequest,
+  type StartRefusal,
+  type StopRequest,
+} from "./processes/control-protocol.js";
+export { type ControlServer, serveControl } from "./processes/control-server.js";
+export { DASHBOARD_URL, dashboardLink } from "./processes/dashboard.js";
+export { type NodeGroup, type NodeRange, rangeText, readStages, type StagesFile } from "./processes/node-groups.js";
+export { killNode, type NodeState, type NodeView, restartNode, startNode, stopNode, viewOfNode } from "./processes/node-life.js";
+export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./processes/nodes.js";
+export { keepOwnLogShort } from "./processes/own-log.js";
+export {
+  endForSuccessors,
+  ProcessLate,
+  processPlans,
+  type StartedProcess,
+  startProcess,
+  stopProcesses,
+} from "./processes/own-processes.js";
+export { describePortOwner, isPortOfOthers, ownerOfPort } from "./processes/port-owner.js";
 export {
   answersAt,
   freePorts,
@@ -175,16 +198,17 @@ export {
   withFreePorts,
   withoutApi,
   withoutTakenPorts,
-} from "./ports.js";
-export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
-export { type ClusterProcess, isAlive, isDoubtful, processState, signal } from "./process-state.js";
+} from "./processes/ports.js";
+export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./processes/process-plan.js";
+export { isAlive, isDoubtful, processState, signal } from "./processes/process-state.js";
+export {
+  bundled,
+  ENGINE_FLAGS,
+  MASTER_ENVIRONMENT,
+  ownProgram,
+} from "./processes/spawn.js";
+export { type Lent, Supervisor, type SupervisorEvent } from "./processes/supervisor.js";
 export { quoted } from "./quoted.js";
-export { findMasters } from "./rebuild.js";
-export { firstExpiry, futureBeginning, keepCertificates, prepareOwnCertificates, renewIfDue, SET_CLOCK, waitForClock } from "./renewal.js";
-export { DirectoryNotEmpty, Restoration } from "./restoration.js";
-export { readMark, refuseUnfinishedRestore } from "./restore-mark.js";
-export { isMastersCount, type MastersCount, readClusterConfig, readSettingsFile, SHIPPED, shippedCluster, shippedPath } from "./shipped.js";
-export { bundled, ENGINE_FLAGS, MASTER_ENVIRONMENT, masterProgram, ownProgram, type SpawnedMaster, spawnMaster } from "./spawn.js";
 export {
   type ClusterSpec,
   componentSettings,
@@ -198,18 +222,4 @@ export {
   type ServingSettings,
 } from "./spec.js";
 export { DirectoryLocked, FrontRefused, MasterFailed, MastersEnded, NotReadyInTime, StartRefused } from "./start-failures.js";
-export {
-  hasLogDisk,
-  hasLostData,
-  holdsMemberData,
-  isRemovedMaster,
-  lostDataRefusal,
-  readStartRecord,
-  refuseLostData,
-  type StartRecord,
-  startRecordPath,
-  writeStartRecord,
-} from "./started.js";
-export { type Lent, Supervisor, type SupervisorEvent, type SupervisorOptions } from "./supervisor.js";
 export { VERSION } from "./version.js";
-export { claimsFolder, type LocalVolume, listVolumes, localVolumes } from "./volumes.js";

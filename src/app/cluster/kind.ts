@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import type { ClusterKind } from "./advice.js";
-import { readClusterFile } from "./cluster-file.js";
-import type { ClusterFile } from "./formats.js";
-import { isMachineDirectory, readMachineFile } from "./machine-file.js";
+import { readClusterFile } from "./directory/cluster-file.js";
+import type { ClusterFile } from "./directory/formats.js";
+import { isMachineDirectory, readMachineFile } from "./directory/machine-file.js";
+import { holdsOurLog } from "./directory/owned.js";
+import { argumentsPath, masterDirectory } from "./directory/paths.js";
 import { isOnNetwork } from "./machines.js";
-import { holdsOurLog } from "./owned.js";
-import { argumentsPath, masterDirectory } from "./paths.js";
 
 /** The kind of cluster in a data directory; `ifNone` if it holds none. It is called to report errors, so it never throws. */
 export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {

@@ -1,8 +1,8 @@
 import { networkInterfaces } from "node:os";
 import { endpointOf } from "../../lib/host/index.js";
+import { holdsOurLog } from "./directory/owned.js";
+import { masterDirectory } from "./directory/paths.js";
 import { isLoopback } from "./loopback.js";
-import { holdsOurLog } from "./owned.js";
-import { masterDirectory } from "./paths.js";
 import type { ClusterSpec, MasterSpec } from "./spec.js";
 
 /** 0.0.0.0 and ::, on which a server can listen but to which no client can connect. */

@@ -1,6 +1,6 @@
 import { isSecure, isUnix, type TlsSettings } from "../../lib/host/index.js";
 import type { ClusterKind } from "./advice.js";
-import { COMPONENTS, type Loop, type Role } from "./components.js";
+import { COMPONENTS, type Loop, type Role } from "./config/components.js";
 import type { Settings } from "./config/key.js";
 import type { CLUSTER_WIDE, SERVING, StoreSettings } from "./config/keys.js";
 

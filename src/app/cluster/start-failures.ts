@@ -1,4 +1,4 @@
-import type { MasterFailure, StartRefusal } from "./control-protocol.js";
+import type { MasterFailure, StartRefusal } from "./processes/control-protocol.js";
 
 /** Starting would lose data or split the cluster. */
 export class StartRefused extends Error {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterId } from "../../lib/base/index.js";
 import { type CallContext, type EtcdApi, type EtcdCode, EtcdError, isUnavailable, type Member } from "../../store/etcd/api/index.js";
-import { admit, type Candidate } from "./admission.js";
+import { admit, type Candidate } from "./join/admission.js";
 import { CHANGE_MS_MAX, CHANGE_RETRY_MS } from "./limits.js";
 
 /** Refusals that end by themselves. A new id is made of the address and the second, so it may be that of a member which was just removed. */

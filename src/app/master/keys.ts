@@ -5,7 +5,7 @@ import type { StoreMember } from "../../store/etcd/member/index.js";
 import type { BackupKeeper } from "../backups/index.js";
 import { type ClusterSpec, keepCertificates, prepareOwnCertificates } from "../cluster/index.js";
 import { KEYS_PREFIX, KeyFollower } from "../rotation/index.js";
-import type { ApiThread } from "./api-thread-host.js";
+import type { ApiThread } from "./api/api-thread-host.js";
 import type { Security } from "./security.js";
 
 export interface KeepKeys {

@@ -35,28 +35,28 @@ import {
 import { checkFront, FrontHolder, type FrontPlace, type HolderOptions } from "../held-front/index.js";
 import { MACHINE_LIMITS } from "../machine/index.js";
 import { adminMethods } from "./admin-methods.js";
-import type { ApiArguments } from "./api-messages.js";
-import { type ApiThread, laterApiThread, startApiThread } from "./api-thread-host.js";
+import type { ApiArguments } from "./api/api-messages.js";
+import { type ApiThread, laterApiThread, startApiThread } from "./api/api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { openClientPorts, servingOf } from "./client-ports/index.js";
 import { statusOf, type WatchedMember } from "./control.js";
 import { MasterFaults, offsetClock } from "./faults/index.js";
-import { warnOfEtcd } from "./foreign.js";
 import { MasterApi } from "./former-api.js";
 import { handleHttp } from "./http.js";
-import { sha1 } from "./ids.js";
-import { type Identity, WAL_DIRECTORY } from "./join.js";
 import { keepKeys } from "./keys.js";
 import { LinkWatch } from "./link-watch.js";
 import { Metrics, sumOf } from "./metrics.js";
 import { keepBackups } from "./own-backups.js";
-import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./publish.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
-import { STANDING_PATH } from "./standing.js";
-import { adviseMaster, rejoinFix } from "./start-context.js";
-import { StartGuard } from "./start-guard.js";
-import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start-kind.js";
+import { warnOfEtcd } from "./start/foreign.js";
+import { type Identity, WAL_DIRECTORY } from "./start/identity.js";
+import { sha1 } from "./start/ids.js";
+import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./start/publish.js";
+import { STANDING_PATH } from "./start/standing.js";
+import { adviseMaster, rejoinFix } from "./start/start-context.js";
+import { StartGuard } from "./start/start-guard.js";
+import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start/start-kind.js";
 
 export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
   if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);

@@ -3,7 +3,7 @@ import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
 import { BackupKeeper } from "../backups/index.js";
 import { DEFAULT_BACKUPS, type MasterArguments } from "../cluster/index.js";
 import type { Metrics } from "./metrics.js";
-import type { StartKind } from "./start-kind.js";
+import type { StartKind } from "./start/start-kind.js";
 
 interface BackupParts {
   readonly member: StoreMember;

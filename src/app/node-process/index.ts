@@ -17,10 +17,10 @@ import {
   serveNode,
 } from "../../node/kubelet/index.js";
 import { type NodeGroup, type NodesArguments, VERSION } from "../cluster/index.js";
-import { followKubeconfig } from "./credentials.js";
+import { followKubeconfig } from "./identity/credentials.js";
+import { NodeTrust } from "./identity/trust.js";
 import { Masters } from "./masters.js";
 import { type Surroundings, surroundHollow } from "./surroundings.js";
-import { NodeTrust } from "./trust.js";
 import { serveUsage } from "./usage.js";
 
 /** The nodes' own addresses do not exist; their endpoint is this machine's. */
@@ -117,16 +117,16 @@ async function serveEndpoint(
 }
 
 export { untilReachable } from "./api-wait.js";
-export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./credentials.js";
 export { drainNode, findStrandedClaims } from "./drain.js";
-export { enrollNode } from "./enroll.js";
 export { deleteFormerNodes } from "./former-nodes.js";
-export { findPlace, type Place } from "./join.js";
+export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./identity/credentials.js";
+export { enrollNode } from "./identity/enroll.js";
+export { findPlace, type Place } from "./identity/join.js";
+export { isPinned, kubeconfigFor, pinOf } from "./identity/short-token.js";
+export { createBootstrapToken, kubeconfigText } from "./identity/token.js";
 export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.js";
 export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.js";
 export { answeringAddresses, type ServiceAddress } from "./service-address.js";
-export { isPinned, kubeconfigFor, pinOf } from "./short-token.js";
-export { createBootstrapToken, kubeconfigText } from "./token.js";
 export { withClient } from "./with-client.js";
 
 /**

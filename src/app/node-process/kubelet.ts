@@ -23,17 +23,17 @@ import {
 import { VERSION } from "../cluster/index.js";
 import { NodeAddons } from "./addons.js";
 import { untilApiIsReady, untilReachable } from "./api-wait.js";
-import { CertificateMetrics } from "./certificate-metrics.js";
 import { clusterMirrors } from "./cluster-images.js";
-import { explainRefusal, keepRenewed, nodeCredentials } from "./credentials.js";
 import { ensureEngineNetwork, otherProxy } from "./engine-network.js";
+import { CertificateMetrics } from "./identity/certificate-metrics.js";
+import { explainRefusal, keepRenewed, nodeCredentials } from "./identity/credentials.js";
+import { NodeTrust } from "./identity/trust.js";
 import { Masters } from "./masters.js";
 import { takeNodeFolder } from "./node-folder.js";
 import { mastersPorts } from "./reserved-ports.js";
 import { reportRun } from "./run-report.js";
 import { ServingCertificate } from "./serving.js";
 import type { Traffic, TrafficOptions } from "./traffic/index.js";
-import { NodeTrust } from "./trust.js";
 
 /** Where tools expect a node that does not say otherwise. */
 const KUBELET_PORT = 10_250;

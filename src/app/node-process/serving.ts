@@ -4,7 +4,7 @@ import type { CertificateSigningRequest } from "../../kube/api/index.js";
 import { isForbidden, type RestClient } from "../../kube/client/index.js";
 import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
 import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.js";
-import { keptPair, nodeSubject, type Pair, requestCertificate, shareLeft } from "./certificates.js";
+import { keptPair, nodeSubject, type Pair, requestCertificate, shareLeft } from "./identity/certificates.js";
 
 const KEPT = keptPair("serving");
 /** As for the node's other certificate. */

@@ -3,7 +3,7 @@ import { type ApiServers, httpsTransport, RestClient, readKubeconfig } from "../
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
 import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../node/kubelet/index.js";
-import { followKubeconfig } from "./credentials.js";
+import { followKubeconfig } from "./identity/credentials.js";
 
 export interface UsageEndpoint {
   readonly host: string;

@@ -1,4 +1,4 @@
-import { parseDuration } from "./duration.js";
+import { parseDuration } from "../../lib/base/index.js";
 
 /** When a CronJob is due. The grammar and the error messages are those of robfig/cron, which Kubernetes uses. */
 export type CronSchedule =

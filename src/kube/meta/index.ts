@@ -1,9 +1,9 @@
+export { formatDuration, parseDuration } from "../../lib/base/index.js";
 export * from "./addons.js";
 export * from "./amounts.js";
 export * from "./cloud.js";
 export * from "./cron.js";
 export * from "./devices.js";
-export * from "./duration.js";
 export * from "./endpoints.js";
 export * from "./field-error.js";
 export * from "./field-selector.js";

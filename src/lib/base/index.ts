@@ -17,6 +17,7 @@ export {
   utf8Text,
 } from "./bytes.js";
 export { crc32c, crc32cOfLatin1 } from "./crc32c.js";
+export { formatDuration, parseDuration } from "./duration.js";
 export type { Family, Labels, MetricType } from "./exposition.js";
 export { counter, counters, EXPOSITION_TYPE, familiesText, gauge, sampleLine } from "./exposition.js";
 export { filled } from "./filled.js";

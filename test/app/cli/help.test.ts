@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { expect, test } from "vitest";
-import { FIRST_STEPS, HELP } from "../../../src/app/cli/help.js";
 import type { Out } from "../../../src/app/cli/out.js";
-import { buildProgram, runProgram } from "../../../src/app/cli/program.js";
+import { FIRST_STEPS, HELP } from "../../../src/app/cli/program/help.js";
+import { buildProgram, runProgram } from "../../../src/app/cli/program/program.js";
 import { PLAIN } from "../../../src/app/cli/style.js";
 import { effectiveKeys, shippedCluster } from "../../../src/app/cluster/index.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { keyRange, kvJson, leaseOf, parseCompare, parseOperation, raw, shellWords } from "../../../src/app/cli/kv-values.js";
+import { keyRange, kvJson, leaseOf, parseCompare, parseOperation, raw, shellWords } from "../../../src/app/cli/kv/values.js";
 import { leaseId, utf8 } from "../../../src/lib/base/index.js";
 import { prefixEnd } from "../../../src/store/etcd/api/index.js";
 

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { refuseContainers, useKubeconfig } from "../../../src/app/cli/platform.js";
-import { replaceFile, withPatience } from "../../../src/app/cluster/durable-file.js";
-import { isDetached } from "../../../src/app/cluster/spawn.js";
+import { replaceFile, withPatience } from "../../../src/app/cluster/directory/durable-file.js";
+import { isDetached } from "../../../src/app/cluster/processes/spawn.js";
 
 test.each([
   ["linux", "/data/a b", "export KUBECONFIG='/data/a b'"],

@@ -2,11 +2,11 @@ import { describe, expect, test } from "vitest";
 import { CliError, ERRORS, EXIT, toCliError } from "../../../src/app/cli/errors.js";
 import { errorText } from "../../../src/app/cli/out.js";
 import { killText, readyBlock, statusJson, statusText, statusWide } from "../../../src/app/cli/printers.js";
+import { stateOf } from "../../../src/app/cli/status/ls.js";
+import { holds, unknownNote } from "../../../src/app/cli/status/wait.js";
 import { memberColour, PLAIN, styleFor, table, textWidth } from "../../../src/app/cli/style.js";
-import { logLine } from "../../../src/app/cli/up-report.js";
+import { logLine } from "../../../src/app/cli/up/report.js";
 import { explain } from "../../../src/app/cli/verbs/explain.js";
-import { stateOf } from "../../../src/app/cli/verbs/ls.js";
-import { holds, unknownNote } from "../../../src/app/cli/verbs/wait.js";
 import { ConfigError, type LinkState, type MasterStatus, shippedCluster } from "../../../src/app/cluster/index.js";
 import { askEverywhere, type ClusterView, type MemberView, quorumOf } from "../../../src/app/cluster/members/index.js";
 

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { flagLayer, settingsOfUp } from "../../../src/app/cli/settings.js";
-import { waitingSettings } from "../../../src/app/cli/up-plan.js";
+import { waitingSettings } from "../../../src/app/cli/up/plan.js";
 
 test("a flag overrides its variable, and paths begin in the working directory", () => {
   const env = { TRIMAST_GRPC_SERVER: "grpc-js", TRIMAST_NODES: "2", TRIMAST_ROLES: "" };

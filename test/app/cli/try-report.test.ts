@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { junitOfNoVerdict } from "../../../src/app/cli/try-report.js";
+import { junitOfNoVerdict } from "../../../src/app/cli/try/report.js";
 
 test("a JUnit report has only characters that XML allows", () => {
   const text = junitOfNoVerdict([], "a\uFFFF\uFFFE\u0001<\u{1F600}");

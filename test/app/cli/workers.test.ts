@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { whyNotRestartable } from "../../../src/app/cli/machines/workers.js";
-import { releaseOf } from "../../../src/app/cli/node-releases.js";
+import { releaseOf } from "../../../src/app/cli/nodes/node-releases.js";
 import { findStrandedClaims } from "../../../src/app/node-process/drain.js";
 import type { Node, PersistentVolume } from "../../../src/kube/api/index.js";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { ensurePki, kubeconfigPath } from "../../../src/app/cluster/index.js";
-import { contextName } from "../../../src/app/cluster/kubeconfig.js";
+import { contextName } from "../../../src/app/cluster/pki/kubeconfig.js";
 
 const root = mkdtempSync(join(tmpdir(), "trimast-kubeconfig-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

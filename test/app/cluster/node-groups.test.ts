@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { lowestFree, nextFirst, rangeText } from "../../../src/app/cluster/node-groups.js";
+import { lowestFree, nextFirst, rangeText } from "../../../src/app/cluster/processes/node-groups.js";
 
 const ranges = (text: string) =>
   text === "" ? [] : text.split(" ").map((part) => ({ first: Number(part.split("+")[0]), count: Number(part.split("+")[1]) }));

@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileS
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { openLog } from "../../../src/app/cluster/spawn.js";
+import { openLog } from "../../../src/app/cluster/processes/spawn.js";
 
 let dataDir = "";
 let file = "";

@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { askMemberOf } from "../../../src/app/cli/ask-member.js";
-import { planUp } from "../../../src/app/cli/up-plan.js";
+import { planUp } from "../../../src/app/cli/up/plan.js";
+import { STORE_MEMBER } from "../../../src/app/cluster/directory/paths.js";
 import {
   CLUSTER_LIMITS,
   futureBeginning,
@@ -16,7 +17,6 @@ import {
   updateClusterFile,
   waitForClock,
 } from "../../../src/app/cluster/index.js";
-import { STORE_MEMBER } from "../../../src/app/cluster/paths.js";
 import { createNodeLog } from "../../../src/lib/host/node/index.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { until } from "../../kit/until.js";

@@ -3,7 +3,7 @@ import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { planUp } from "../../../src/app/cli/up-plan.js";
+import { planUp } from "../../../src/app/cli/up/plan.js";
 import { Supervisor } from "../../../src/app/cluster/index.js";
 
 let dataDir = "";

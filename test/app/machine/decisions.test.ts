@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { movedAddress, usualAddress } from "../../../src/app/machine/address.js";
-import { admit } from "../../../src/app/machine/admission.js";
-import { readJoinRequest, refuseName } from "../../../src/app/machine/join-protocol.js";
+import { admit } from "../../../src/app/machine/join/admission.js";
+import { readJoinRequest, refuseName } from "../../../src/app/machine/join/protocol.js";
 import { refuseRecovery } from "../../../src/app/machine/recovery.js";
 import { unitText } from "../../../src/app/machine/systemd.js";
 import { mayChange, nextVoteChange, type Seat } from "../../../src/app/machine/votes.js";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { followFiles, readFiles } from "../../../src/app/master/api-files.js";
+import { followFiles, readFiles } from "../../../src/app/master/api/api-files.js";
 import { SILENT } from "../../../src/app/master/memory/index.js";
 import { familiesText } from "../../../src/lib/base/index.js";
 import { TestCa } from "../../kit/certificates.js";

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { readBackup, verifyBackup } from "../../../src/app/master/backup-file.js";
-import type { BackupRecord } from "../../../src/app/master/backup-record.js";
+import { readBackup, verifyBackup } from "../../../src/app/backups/read/backup-file.js";
+import type { BackupRecord } from "../../../src/app/backups/read/backup-record.js";
 import { crc32c } from "../../../src/lib/base/index.js";
 
 const directory = mkdtempSync(join(tmpdir(), "trimast-test-"));
@@ -21,7 +21,7 @@ const numbers = (...values: number[]): Buffer => Buffer.concat(values.map((v) =>
 const pair = (key: string, value: string): Buffer =>
   record(2, Buffer.concat([Buffer.of(0, key.length), Buffer.from(key + value, "latin1")]));
 
-/** As drawn in master/old-backup.ts, written independently of it. */
+/** As drawn in backups/read/old-backup.ts, written independently of it. */
 function backup(records: readonly Buffer[]): Buffer {
   const body = Buffer.concat([Buffer.from("trimast-backup 1\n"), ...records]);
   const padded = Buffer.concat([body, Buffer.alloc((512 - (body.length % 512)) % 512)]);

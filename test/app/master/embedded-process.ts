@@ -1,4 +1,4 @@
-import { planUp } from "../../../src/app/cli/up-plan.js";
+import { planUp } from "../../../src/app/cli/up/plan.js";
 import { withoutApi } from "../../../src/app/cluster/index.js";
 import { runMaster } from "../../../src/app/master/index.js";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { shippedCluster } from "../../../src/app/cluster/index.js";
-import { identityOf } from "../../../src/app/master/join.js";
+import { identityOf } from "../../../src/app/master/start/identity.js";
 import { hexId, index, NO_MEMBER, present, term } from "../../../src/lib/base/index.js";
 import type { Disk } from "../../../src/lib/host/index.js";
 import { createNodeDisk, createNodeLog } from "../../../src/lib/host/node/index.js";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { connect, type TLSSocket } from "node:tls";
 import { expect, test, vi } from "vitest";
 import { ensurePki, readPki } from "../../../src/app/cluster/index.js";
-import { followCertificates, UsedKeys } from "../../../src/app/master/renewed.js";
+import { followCertificates, UsedKeys } from "../../../src/app/master/api/renewed.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { listen } from "../../../src/lib/http/index.js";
 import { until } from "../../kit/until.js";

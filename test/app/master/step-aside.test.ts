@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ownEndpoint } from "../../../src/app/master/api.js";
+import { ownEndpoint } from "../../../src/app/master/api/api.js";
 import {
   ASK_AGAIN_MS,
   DISK_GRACE_MS,
@@ -7,7 +7,7 @@ import {
   type Others,
   StepAside,
   UNKNOWN_WATCH_MS,
-} from "../../../src/app/master/step-aside.js";
+} from "../../../src/app/master/api/step-aside.js";
 import type { Sickness } from "../../../src/store/etcd/member/index.js";
 import { ManualClock } from "../../kube/client/manual-clock.js";
 import { silent } from "../../kube/client/scripted.js";

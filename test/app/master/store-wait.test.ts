@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type StoreWait, untilStoreAnswers } from "../../../src/app/master/store-wait.js";
+import { type StoreWait, untilStoreAnswers } from "../../../src/app/master/api/store-wait.js";
 import { EtcdError, RemoteError } from "../../../src/store/etcd/api/index.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { until } from "../../kit/until.js";

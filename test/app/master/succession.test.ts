@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { inheritRecoveries } from "../../../src/app/machine/index.js";
-import { decodeStanding, encodeStanding, type Standing } from "../../../src/app/master/standing.js";
-import { canElect, succeeds, vouches } from "../../../src/app/master/succession-rules.js";
+import { decodeStanding, encodeStanding, type Standing } from "../../../src/app/master/start/standing.js";
+import { canElect, succeeds, vouches } from "../../../src/app/master/start/succession-rules.js";
 
 const recovered = (clusterId: string, ageMs: number, ...ancestors: string[]) => ({ clusterId, recovery: { ageMs, ancestors } });
 

@@ -4,7 +4,7 @@ import { Agent, get } from "node:https";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { temporaryPki } from "../../../src/app/cluster/index.js";
-import { Front } from "../../../src/app/master/front.js";
+import { Front } from "../../../src/app/master/api/front.js";
 import { type MemoryMember, openInMemory, SILENT } from "../../../src/app/master/memory/index.js";
 import { type RunningApiServer, startApiServer } from "../../../src/control-plane/apiserver/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";

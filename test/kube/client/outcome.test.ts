@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { freeName } from "../../../src/app/machine/node-names.js";
-import { requestCertificate } from "../../../src/app/node-process/certificates.js";
+import { freeName } from "../../../src/app/machine/join/node-names.js";
+import { requestCertificate } from "../../../src/app/node-process/identity/certificates.js";
 import { createNamed } from "../../../src/control-plane/controllers/shared/create.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { deleteByName, NotSentError, outcomeOf, RestClient, repeatIfUnknown, TransportError } from "../../../src/kube/client/index.js";

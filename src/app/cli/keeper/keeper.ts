@@ -4,7 +4,7 @@ import { bundled, refOf } from "../../cluster/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";
-import type { UpFlags } from "../up-plan.js";
+import type { UpFlags } from "../up/plan.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
 /** A process beside this one that outlives it just long enough to clean up, also after SIGKILL. */

@@ -4,7 +4,7 @@ import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../
 import { fixText, toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
-import type { UpFlags } from "../up-plan.js";
+import type { UpFlags } from "../up/plan.js";
 import { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "./directory.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
@@ -32,7 +32,7 @@ async function runCluster(flags: UpFlags): Promise<void> {
     tell({ kind: "failed", code, message, fix: fixText(fix, "run") });
   };
   const joined = (nodes: Promise<void>): void => void nodes.then(() => tell({ kind: "ready" }), failed);
-  await (await import("../verbs/up.js")).up(own, out, { signal: ending.signal, joined }).catch(failed);
+  await (await import("../up/up.js")).up(own, out, { signal: ending.signal, joined }).catch(failed);
 }
 
 function endGuarded(): void {

@@ -3,7 +3,7 @@ import { CLUSTER_LIMITS, type RecoveryFacts } from "../../cluster/index.js";
 import { asOldMasters, inheritRecoveries } from "../../machine/index.js";
 import { type BackupOrigin, readOrigin } from "../../master/index.js";
 import { CliError } from "../errors.js";
-import { wholeNumber } from "../kv-values.js";
+import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";
 import type { OwnMaster } from "./place.js";

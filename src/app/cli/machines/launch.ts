@@ -17,7 +17,7 @@ import { changeRecovery, hasSystemd, installUnit, serviceProcesses, UNIT, untilA
 import { withClient } from "../../node-process/index.js";
 import { CliError, EXIT } from "../errors.js";
 import { asTyped, quoted } from "../hints.js";
-import { isReady } from "../node-releases.js";
+import { isReady } from "../nodes/node-releases.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ok, warn } from "../style.js";

@@ -2,19 +2,15 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { filled, hexId } from "../../../lib/base/index.js";
 import { SILENT } from "../../../lib/host/index.js";
-import { listBackups, saveBackup } from "../../backups/index.js";
+import { type ClusterBackup, hasOtherKeys, listBackups, placeKeys, readClusterBackup, saveBackup } from "../../backups/index.js";
 import {
-  type ClusterBackup,
   FrontRefused,
-  hasOtherKeys,
   holdsMemberData,
   MACHINE_FORMAT,
   type MachineFile,
   type MasterStatus,
   masterDirectory,
-  placeKeys,
   type RecoveryFacts,
-  readClusterBackup,
   readMachineFile,
   readStartRecord,
   writeMachineFile,

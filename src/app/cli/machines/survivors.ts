@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ClusterBackup, type ClusterFile, type MasterStatus, placeKeys, prepareCertificates } from "../../cluster/index.js";
+import { type ClusterBackup, placeKeys } from "../../backups/index.js";
+import { type ClusterFile, type MasterStatus, prepareCertificates } from "../../cluster/index.js";
 import { askForMembers, refuseRecovery } from "../../machine/index.js";
 import { askMemberOf } from "../ask-member.js";
 import { CliError } from "../errors.js";

@@ -3,7 +3,7 @@ import { type HttpsOptions, repeatIfUnknown } from "../../../kube/client/index.j
 import { NODE_ANNOTATIONS } from "../../cluster/index.js";
 import { type ClusterView, pollUntil } from "../../cluster/members/index.js";
 import { withClient } from "../../node-process/index.js";
-import { isReady, REAL_NODES, releaseOf } from "../node-releases.js";
+import { isReady, REAL_NODES, releaseOf } from "../nodes/node-releases.js";
 import type { Out } from "../out.js";
 import type { Restartable } from "../rolling-restart.js";
 import { warn } from "../style.js";

@@ -2,13 +2,13 @@ import { EtcdError, GRPC, isUnavailable } from "../../../store/etcd/api/index.js
 import { RemoteAdmin, RemoteError, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 import { isConfirmed } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { endpointsOf, explained, type KvFlags, remotesFor } from "../kv/kv.js";
 import { FINISH_UPGRADE_TIMEOUT_MS, KV_TIMEOUT_MS, UPGRADE_BACKUP_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf, pick } from "../resolve.js";
 import { ok, warn } from "../style.js";
 import { clusterIn } from "../view.js";
 import { durationOf } from "./faults.js";
-import { endpointsOf, explained, type KvFlags, remotesFor } from "./kv.js";
 
 export interface FinishUpgradeFlags extends KvFlags {
   readonly yes?: boolean;

@@ -11,12 +11,12 @@ import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumO
 import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
+import { apart, killOne } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { type KillFacts, killText, quorumLines } from "../printers.js";
 import { dataDirOf, masterName } from "../resolve.js";
 import { ok } from "../style.js";
 import { clusterIn, observe, refOfMember } from "../view.js";
-import { apart, killOne } from "./container-nodes.js";
 
 export interface KillFlags {
   readonly dataDir?: string;

@@ -51,16 +51,16 @@ import { isConfirmed } from "../confirm.js";
 import { removeContext } from "../context/context.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
+import { apart, startThese } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { masterNames, ownDataDirOf } from "../resolve.js";
+import { discardVolumes } from "../restore/staged-volumes.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
-import { discardVolumes } from "../staged-volumes.js";
 import { Started } from "../started.js";
 import { warnOfStored } from "../stored-warnings.js";
 import { ok, warn } from "../style.js";
 import { clusterIn, observe } from "../view.js";
-import { apart, startThese } from "./container-nodes.js";
 
 export interface LifeFlags {
   readonly dataDir?: string;

@@ -23,6 +23,7 @@ import { AdmissionRefused } from "../../machine/index.js";
 import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
+import { explained, type KvFlags, userOf } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { isQuorumLost } from "../quorum-lost.js";
@@ -33,7 +34,6 @@ import { Started } from "../started.js";
 import { ok, warn } from "../style.js";
 import { clusterIn } from "../view.js";
 import { durationOf } from "./faults.js";
-import { explained, type KvFlags, userOf } from "./kv.js";
 import { start } from "./lifecycle.js";
 
 export interface RejoinFlags extends KvFlags {

@@ -17,6 +17,7 @@ import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { apiUrlOf, readAdmin } from "../machines/admin.js";
 import { findWorkers } from "../machines/workers.js";
+import { apart, restartThese } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf, masterName, masterNames } from "../resolve.js";
@@ -24,7 +25,6 @@ import { type Restartable, restartInTurn } from "../rolling-restart.js";
 import { Started } from "../started.js";
 import { warnOfStored } from "../stored-warnings.js";
 import { clusterIn, observe, observeEverywhere } from "../view.js";
-import { apart, restartThese } from "./container-nodes.js";
 import { explaining, type LifeFlags, membersAmong, startWhatIsDown, withConfig } from "./lifecycle.js";
 
 /** Restarts masters and nodes. With --rolling and no names, all run what is installed afterwards: that is how a cluster is upgraded. */

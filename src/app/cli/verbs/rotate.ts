@@ -4,12 +4,12 @@ import { type News, RotationRefused, rotateKeys, type Wait } from "../../rotatio
 import { type Kind, type Phase, ROTATION_LIMITS } from "../../rotation/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
+import { endpointsOf, explained, type KvFlags, remotesFor } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
 import { clusterIn } from "../view.js";
 import { durationOf } from "./faults.js";
-import { endpointsOf, explained, type KvFlags, remotesFor } from "./kv.js";
 
 export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {
   readonly until?: Phase;

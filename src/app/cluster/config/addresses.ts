@@ -1,9 +1,9 @@
 import { filled } from "../../../lib/base/index.js";
 import { isSecure } from "../../../lib/host/index.js";
-import { shippedCluster } from "../shipped.js";
 import type { ClusterSpec, MasterSpec } from "../spec.js";
 import { SettingsRefused } from "./error.js";
 import type { Provenance } from "./layers.js";
+import { shippedCluster } from "./shipped.js";
 
 export const peersOf = ({ masters }: ClusterSpec): string =>
   masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");

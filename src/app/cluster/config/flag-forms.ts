@@ -1,6 +1,6 @@
 import { CIPHER_SUITES, type TlsVersion } from "../../../lib/host/index.js";
-import { parseGoDuration } from "../duration.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
+import { parseGoDuration } from "./duration.js";
 import { type FlagForm, Refusal } from "./key.js";
 
 const form = <T>(kind: FlagForm<T>["kind"], read: FlagForm<T>["read"]): FlagForm<T> => ({ kind, read });

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { filled } from "../../../lib/base/index.js";
-import { LOOPS } from "../components.js";
 import type { ClusterSpec, GrpcAdapter, ServingSettings } from "../spec.js";
 import { rolesIn } from "../spec.js";
+import { LOOPS } from "./components.js";
 import { DEFAULT_STORE } from "./keys.js";
 
 /** The settings of one source, flat, so that a source overrides another key by key. Names, store addresses and TLS stay with the masters. */

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { isSecure } from "../../../lib/host/index.js";
-import { COMPONENTS, ROLES } from "../components.js";
 import { isLoopback } from "../loopback.js";
 import type { ClusterSpec } from "../spec.js";
 import { type Addresses, restartAddresses } from "./addresses.js";
+import { COMPONENTS, ROLES } from "./components.js";
 import { changedKeys } from "./effective.js";
 import { SettingsRefused } from "./error.js";
 import { nameInFile } from "./keys.js";

@@ -1,4 +1,4 @@
-import { COMPONENTS } from "../components.js";
+import { COMPONENTS } from "./components.js";
 import type { JsonSchema, Key, Keys } from "./key.js";
 import { FILE } from "./keys.js";
 

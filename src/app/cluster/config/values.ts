@@ -2,10 +2,10 @@ import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { CIPHER_SUITES, type TlsVersion } from "../../../lib/host/index.js";
-import { ROLES, type Role, refuseRoles } from "../components.js";
-import { parseDuration } from "../duration.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
 import { isLoopback } from "../loopback.js";
+import { ROLES, type Role, refuseRoles } from "./components.js";
+import { parseDuration } from "./duration.js";
 import { type JsonSchema, Refusal, type Scalar, type ValueType } from "./key.js";
 
 /** One value; numbers and switches count as the text that they were written as. */

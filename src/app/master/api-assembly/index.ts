@@ -1,6 +1,6 @@
 import { type ApiServerOptions, type Auditor, type RunningApiServer, startApiServer } from "../../../control-plane/apiserver/index.js";
 import type { Disposers } from "../../../lib/host/index.js";
-import { type Files, followFiles } from "../api-files.js";
+import { type Files, followFiles } from "../api/api-files.js";
 
 export interface ApiConfig extends ApiServerOptions {
   readonly audit?: Auditor | undefined;

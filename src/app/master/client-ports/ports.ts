@@ -19,7 +19,7 @@ import {
   wireServer,
 } from "../../../store/etcd/rpc/index.js";
 import type { MasterSpec, ServingSettings } from "../../cluster/index.js";
-import { headerTrace } from "../header-trace.js";
+import { headerTrace } from "../api/header-trace.js";
 import { type HandleHttp, httpListener, notFound, pagesOnly } from "../http.js";
 import type { Security } from "../security.js";
 

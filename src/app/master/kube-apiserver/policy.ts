@@ -12,7 +12,7 @@ import { readKubeconfig } from "../../../kube/client/index.js";
 import type { Host } from "../../../lib/host/index.js";
 import { readText } from "../../../lib/host/text/index.js";
 import { FLAGS, FlagError, type FlagName, type Flags } from "../../apiserver-flags/index.js";
-import { admissionOf } from "../admission.js";
+import { admissionOf } from "../api/admission.js";
 import { between, blame, fromFile, oneOf } from "./values.js";
 
 const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(

@@ -6,11 +6,11 @@ import { DelayedTask, type Disposers, endpointOf, type Log, startOrUnwind } from
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../lib/host/node/index.js";
 import { readText } from "../../../lib/host/text/index.js";
 import { FlagError, type FlagName, type Flags } from "../../apiserver-flags/index.js";
+import { type Files, readFiles } from "../api/api-files.js";
+import type { ApiHost } from "../api/api-settings.js";
+import { connectStore } from "../api/store-wait.js";
 import { type ApiConfig, assembleApi } from "../api-assembly/index.js";
-import { type Files, readFiles } from "../api-files.js";
-import type { ApiHost } from "../api-settings.js";
 import { privilegedClient, standaloneControllers } from "../loops/index.js";
-import { connectStore } from "../store-wait.js";
 import { authenticationOf } from "./authentication.js";
 import { admissionFrom, auditorOf, authorizersOf } from "./policy.js";
 import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";

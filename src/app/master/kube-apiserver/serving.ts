@@ -9,7 +9,7 @@ import { hostPort } from "../../../lib/http/index.js";
 import { selfSigned } from "../../../lib/pki/index.js";
 import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switch } from "../../apiserver-flags/index.js";
 import { replaceFile } from "../../cluster/index.js";
-import { advertisedBy, identityOf } from "../api.js";
+import { advertisedBy, identityOf } from "../api/api.js";
 import { between, blame, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
 
 const PORT_MAX = 65_535;

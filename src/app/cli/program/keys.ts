@@ -1,0 +1,28 @@
+import { type Command, Option } from "commander";
+import type { ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { choosesCluster } from "../which-cluster.js";
+
+type Done = (code: ExitCode) => void;
+
+/** The commands that give out credentials and replace the cluster's keys. */
+export function addKeys(program: Command, out: Out, done: Done): void {
+  choosesCluster(program.command("kubeconfig"))
+    .option("--for <user>", "the user's name, as RBAC and the audit log show it")
+    .option("--ttl <duration>", "how long it is valid, such as 8h or 90d", "30d")
+    .option("--role <name>", "the ClusterRole that it gets, such as view, edit or admin", "cluster-admin")
+    .option("--namespace <name>", "grant the role in this namespace only")
+    .option("--server <url>", "the API's address in the kubeconfig (default: the cluster's)")
+    .action(async (flags) => done(await (await import("../verbs/kubeconfig.js")).kubeconfig(flags, out)));
+  const rotate = program.command("rotate");
+  const more = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+  for (const kind of ["tokens", "authority"] as const)
+    choosesCluster(rotate.command(kind))
+      .addOption(new Option("--until <phase>", "pause after this phase; repeat the command to go on").choices(["trust", "sign"]))
+      .option("--grace <duration>", "time for pods to read new tokens or CAs (default: 90s if there are real nodes)")
+      .option("--timeout <duration>", "how long a phase waits for a master or node", "10m")
+      .option("--skip-node <name>", "do not wait for this node; may be repeated", more)
+      .option("--user <name[:password]>", "user of the store, if authentication is on (or TRIMAST_USER)")
+      .option("--password-file <file>", "read the password from a file; - is standard input")
+      .action(async (flags) => done(await (await import("../verbs/rotate.js")).rotate(kind, flags, out)));
+}

@@ -1,0 +1,123 @@
+import { type Command, Option } from "commander";
+import type { ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { choosesCluster } from "../which-cluster.js";
+
+type Done = (code: ExitCode) => void;
+const kv = () => import("../kv/kv.js");
+const snapshot = () => import("../restore/snapshot.js");
+const restore = () => import("../restore/restore.js");
+const many = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+
+/** For machines without etcdctl: the same commands, the same output. */
+export function addStore(program: Command, out: Out, done: Done): void {
+  const store = program.command("kv");
+  addKeys(store, out, done);
+  addLeases(store.command("lease"), out, done);
+  addSnapshots(program.command("snapshot"), out, done);
+  addImport(program, out, done);
+  addUpkeep(program, out, done);
+}
+
+function addUpkeep(program: Command, out: Out, done: Done): void {
+  const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
+  withConnection(program.command("verify"), { dataDir: "a cluster's directory, or one member's (default: .trimast)" })
+    .addOption(output())
+    .action(async (flags) => done(await (await import("../status/verify.js")).verify(flags, out)));
+  withConnection(program.command("finish-upgrade"), { timeout: "60s" })
+    .option("-y, --yes", "do not ask")
+    .addOption(output())
+    .action(async (flags) => done(await (await import("../verbs/finish-upgrade.js")).finishUpgrade(flags, out)));
+}
+
+function connected(command: Command): Command {
+  return withConnection(command).addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "value"]));
+}
+export function withConnection(
+  command: Command,
+  { dataDir = "cluster whose endpoints are used (default: .trimast)", timeout = "5s" } = {},
+): Command {
+  return choosesCluster(command, dataDir)
+    .option("--endpoints <list>", "client addresses (default: those of the data directory, or TRIMAST_ENDPOINTS)")
+    .option("--timeout <duration>", `request timeout (default: ${timeout})`)
+    .option("--user <name[:password]>", "user, if authentication is on (or TRIMAST_USER)")
+    .option("--password <password>", "password of --user (or TRIMAST_PASSWORD)")
+    .option("--password-file <file>", "read the password from a file; - is standard input")
+    .option("--cacert <file>", "CA certificate (default: that of the data directory's cluster)")
+    .option("--cert <file>", "client certificate")
+    .option("--key <file>", "key of the client certificate")
+    .option("--insecure-skip-tls-verify", "do not verify the server's certificate");
+}
+const ranged = (command: Command): Command =>
+  connected(command).option("--prefix", "all keys with this prefix").option("--from-key", "all keys from this one on");
+
+function addKeys(store: Command, out: Out, done: Done): void {
+  ranged(store.command("get <key> [rangeEnd]"))
+    .option("--rev <revision>", "as of this revision")
+    .option("--limit <n>", "maximum number of keys")
+    .option("--keys-only", "without values")
+    .option("--count-only", "print only the number of keys")
+    .option("--serializable", "this member's own view, also without a quorum")
+    .action(async (key, end, flags) => done(await (await kv()).get(key, end, flags, out)));
+  connected(store.command("put <key> [value]"))
+    .option("--lease <id>", "attach to a lease (hexadecimal)")
+    .option("--prev-kv", "print the previous value")
+    .action(async (key, value, flags) => done(await (await kv()).put(key, value, flags, out)));
+  ranged(store.command("del <key> [rangeEnd]"))
+    .option("--prev-kv", "print the previous value")
+    .action(async (key, end, flags) => done(await (await kv()).del(key, end, flags, out)));
+  ranged(store.command("watch <key> [rangeEnd]"))
+    .option("--rev <revision>", "from this revision on")
+    .option("--prev-kv", "print previous values too")
+    .action(async (key, end, flags) => done(await (await kv()).watch(key, end, flags, out)));
+  connected(store.command("txn"))
+    .option("--if <compare>", 'such as version(a)=0, mod(a)>5, value(a)="x"', many)
+    .option("--then <operation>", "put KEY VALUE, get KEY or del KEY", many)
+    .option("--else <operation>", "the same when a comparison fails", many)
+    .action(async (flags) => done(await (await kv()).txn(flags, out)));
+}
+
+function addLeases(lease: Command, out: Out, done: Done): void {
+  connected(lease.command("grant <ttl>")).action(async (ttl, flags) => done(await (await kv()).leaseGrant(ttl, flags, out)));
+  connected(lease.command("revoke <id>")).action(async (id, flags) => done(await (await kv()).leaseRevoke(id, flags, out)));
+  connected(lease.command("keep-alive <id>"))
+    .option("--once", "one time only")
+    .action(async (id, flags) => done(await (await kv()).leaseKeepAlive(id, flags, out)));
+  connected(lease.command("ttl <id>"))
+    .option("--keys", "with the keys attached")
+    .action(async (id, flags) => done(await (await kv()).leaseTtl(id, flags, out)));
+  connected(lease.command("list")).action(async (flags) => done(await (await kv()).leaseList(flags, out)));
+}
+
+function addSnapshots(command: Command, out: Out, done: Done): void {
+  connected(command.command("save <file>"))
+    .option("--volumes", "the files of PVCs too, into FILE.volumes")
+    .action(async (file, flags) => done(await (await snapshot()).save(file, flags, out)));
+  command
+    .command("status <file>")
+    .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]))
+    .action(async (file, flags) => done(await (await snapshot()).fileStatus(file, flags, out)));
+  newCluster(command.command("restore <file>").requiredOption("--data-dir <dir>", "where `up --data-dir` will find it"))
+    .option("--from <path>", "roles, nodes, ports and keys: a data directory, or a file FILE.cluster (default: the one beside the backup)")
+    .option(
+      "--bump-revision <n>",
+      "raise the revision by this amount, for clients that saw newer ones (default: 1000000000 for Kubernetes; 0: none)",
+    )
+    .option("--mark-compacted", "with --bump-revision: watchers of older revisions must list again")
+    .action(async (file, flags) => done(await (await restore()).restore(file, flags, out)));
+}
+
+function newCluster(command: Command): Command {
+  return command
+    .option("--config <file>", "the configuration of the new cluster")
+    .option("--masters <n>", "1, 3 or 5")
+    .option("--ports <auto>", "auto: free ports instead of those that the cluster had")
+    .option("--name <name>", "only this member (the others are restored elsewhere, from the same file)");
+}
+
+function addImport(program: Command, out: Out, done: Done): void {
+  newCluster(program.command("import <etcd-data-dir>"))
+    .option("--data-dir <dir>", "directory of the new cluster (default: .trimast)")
+    .option("--wal-dir <dir>", "that etcd's WAL directory, if not in the directory")
+    .action(async (directory, flags) => done(await (await restore()).importData(directory, flags, out)));
+}

@@ -1,0 +1,66 @@
+import { type ClusterView, hasQuorum, isUnknown, pollUntil } from "../../cluster/members/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { WAIT_TIMEOUT_MS } from "../limits.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { ok } from "../style.js";
+import { durationOf } from "../verbs/faults.js";
+import { observeEverywhere } from "../view.js";
+
+export const CONDITIONS = ["quorum", "leader", "ready"] as const;
+export type Condition = (typeof CONDITIONS)[number];
+export interface WaitFlags {
+  readonly for: Condition;
+  readonly timeout?: string;
+  readonly dataDir?: string;
+}
+
+/** quorum: a majority is up; leader: and there is a leader; ready: every master is up, and each that reports its state follows and is not sick. */
+export function holds(condition: Condition, view: ClusterView): boolean {
+  switch (condition) {
+    case "quorum":
+      return hasQuorum(view.quorum);
+    case "leader":
+      return view.quorum.leader !== null;
+    case "ready":
+      return (
+        view.quorum.leader !== null &&
+        view.members.every(
+          (m) =>
+            m.state === "removed" ||
+            (m.state === "connected" && m.status === undefined) ||
+            (m.status?.leader === view.quorum.leader && m.status.sickness === undefined),
+        )
+      );
+  }
+}
+
+/** Names the members elsewhere that did not report their state, such as those that require a login. */
+export function unknownNote(view: ClusterView | undefined): string {
+  const names = (view?.members ?? []).filter((m) => isUnknown(m) || (m.state === "connected" && m.status === undefined)).map((m) => m.name);
+  return names.length === 0 ? "" : `; the state of ${names.join(", ")} is unknown from here`;
+}
+
+export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const timeoutMs = durationOf(flags.timeout, "--timeout") ?? WAIT_TIMEOUT_MS;
+  const began = performance.now();
+  let latest: ClusterView | undefined;
+  const view = await pollUntil(timeoutMs, async () => {
+    latest = await observeEverywhere(dataDir).catch((error: unknown) => {
+      // Not started yet is what one waits for.
+      if (error instanceof CliError && error.code === "TE0201") return undefined;
+      throw error;
+    });
+    return latest && holds(flags.for, latest) ? latest : undefined;
+  });
+  if (!view) throw new CliError("TE0402", `no ${flags.for} within ${timeoutMs} ms${unknownNote(latest)}`);
+  const { up, members, leader, term } = view.quorum;
+  out.print(
+    ok(
+      out.style,
+      `${flags.for} after ${Math.round(performance.now() - began)} ms: ${up} of ${members} up, leader ${leader ?? "none"}, term ${term}${unknownNote(view)}`,
+    ),
+  );
+  return EXIT.done;
+}

@@ -1,0 +1,406 @@
+import { appendFileSync, mkdirSync } from "node:fs";
+import { refOf } from "../../../lib/host/process/index.js";
+import {
+  livingMasters,
+  readClusterFile,
+  updateClusterFile,
+  updateIfRoom,
+  withMaster,
+  withoutSupervisor,
+} from "../directory/cluster-file.js";
+import type { ClusterFile, MasterProcess } from "../directory/formats.js";
+import { logDirectory, logPath, supervisorSocketPath } from "../directory/paths.js";
+import { isRemovedMaster } from "../directory/started.js";
+import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, LOG_TAIL_LINES, RESTART_MS_MAX, RESTART_MS_MIN, STOP_MS_MAX } from "../limits.js";
+import { prepareCertificates } from "../pki/machine-pki.js";
+import type { ClusterSpec } from "../spec.js";
+import { MasterFailed, MastersEnded, NotReadyInTime } from "../start-failures.js";
+import { controlPost } from "./control-client.js";
+import type { MasterFailure, MasterMessage, MasterProgram, NamesRequest, StopRequest } from "./control-protocol.js";
+import { type ControlServer, serveControl } from "./control-server.js";
+import { type DashboardAt, openDashboard } from "./dashboard.js";
+import { type FrontSocket, openApis, openFront } from "./front.js";
+import { turnOver } from "./own-log.js";
+import { signal } from "./process-state.js";
+import { type SpawnedMaster, spawnMaster } from "./spawn.js";
+
+export interface SupervisorOptions {
+  readonly dataDir: string;
+  readonly cluster: ClusterSpec;
+  readonly origin: string;
+  /** Stored with `cluster`, if the caller has resolved that anew. */
+  readonly facts?: Pick<ClusterFile, "provenance" | "startedBy">;
+  readonly attached: boolean;
+  /** A master that dies is started again. */
+  readonly restart: boolean;
+  readonly onEvent: (event: SupervisorEvent) => void;
+  /** Set if a master starts others on behalf of a command. */
+  readonly lent?: Lent | undefined;
+}
+export interface Lent {
+  /** The socket that masters share; it stays open here. */
+  readonly frontFd: number;
+  readonly program: MasterProgram;
+}
+
+export type SupervisorEvent =
+  | { readonly kind: "spawned"; readonly name: string; readonly pid: number }
+  | { readonly kind: "listening"; readonly name: string }
+  | { readonly kind: "leader"; readonly name: string; readonly leader: string; readonly term: number }
+  | { readonly kind: "line"; readonly name: string; readonly text: string }
+  | { readonly kind: "failed"; readonly name: string; readonly failure: MasterFailure }
+  | {
+      readonly kind: "exited";
+      readonly name: string;
+      readonly code: number | null;
+      readonly signal: string | null;
+      readonly wanted: boolean;
+    }
+  | { readonly kind: "restarting"; readonly name: string; readonly inMs: number }
+  | { readonly kind: "stopping" };
+
+interface Run {
+  readonly process: SpawnedMaster;
+  /** As the cluster's file names it. */
+  readonly entry: MasterProcess;
+  state: "spawned" | "awaitingSnapshot" | "listening" | "serving";
+  /** A start does not wait for this master's API, which begins with `serveAll`. */
+  readonly defersApi: boolean;
+  leader: string;
+  term: number;
+  isExitExpected: boolean;
+  readonly tail: string[];
+  failure: MasterFailure | undefined;
+}
+
+const isListening = ({ state }: Run): boolean => state === "listening" || state === "serving";
+
+/** Open sockets that a master is started with, by number. */
+interface Inherited {
+  readonly front: number | undefined;
+  readonly api: number | undefined;
+  readonly page: DashboardAt | undefined;
+}
+
+/** Starts masters as processes and follows their state. */
+export class Supervisor {
+  readonly #options: SupervisorOptions;
+  readonly #runs = new Map<string, Run>();
+  readonly #waiting = new Set<() => void>();
+  readonly #restartMs = new Map<string, number>();
+  #control: ControlServer | undefined;
+  #front: FrontSocket | undefined;
+  #dashboard: DashboardAt | undefined;
+  /** The sockets of masters that defer their API. */
+  #apis: ReadonlyMap<string, FrontSocket> = new Map();
+  #stopping = false;
+  #started = 0;
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
+  }
+
+  get running(): readonly string[] {
+    return [...this.#runs.keys()].sort();
+  }
+  pidOf(name: string): number | undefined {
+    return this.#runs.get(name)?.process.pid;
+  }
+  /** Where the dashboard is. */
+  get dashboard(): string | undefined {
+    return this.#dashboard?.url;
+  }
+  /** From the masters' last reports; "" when there is no leader. */
+  get leader(): { readonly name: string; readonly term: number } {
+    let best = { name: "", term: 0 };
+    for (const run of this.#runs.values()) if (run.leader !== "" && run.term >= best.term) best = { name: run.leader, term: run.term };
+    return best;
+  }
+
+  /**
+   * Before the first start: certificates and kubeconfig, and the socket that all masters of that start inherit. `inTurn`: the first of these has its
+   * API at once, the others when `serveAll` is called. They have the processors to themselves until then.
+   */
+  async prepareApi(inTurn: readonly string[] = []): Promise<void> {
+    const { cluster, dataDir } = this.#options;
+    // What can throw comes before the first socket is opened.
+    prepareCertificates(dataDir, cluster, cluster.masters);
+    const file = readClusterFile(dataDir);
+    const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
+    const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && livingMasters(file).length > 0 });
+    this.#front = await opening;
+    this.#dashboard = await page;
+    if (this.#front !== undefined) this.#apis = await openApis(cluster, this.#members(inTurn).slice(1));
+  }
+
+  /** Processes first, everything else afterwards: a start waits for nothing that it does not need. */
+  start(names: readonly string[]): void {
+    // A rolling restart that was under way must not start what a stop has just ended.
+    if (this.#stopping) return;
+    const front = this.#front;
+    const apis = this.#apis;
+    [this.#front, this.#apis] = [undefined, new Map()];
+    const page = this.#dashboard;
+    this.#dashboard = page && { url: page.url };
+    const missing = this.#members(names).filter((n) => !this.#runs.has(n));
+    try {
+      for (const name of missing) this.#spawn(name, { front: front?.fd ?? this.#options.lent?.frontFd, api: apis.get(name)?.fd, page });
+      this.#started = Math.max(this.#started, missing.length);
+      this.#record([...this.#runs.values()].map(({ entry }) => entry));
+    } catch (error) {
+      // On a full disk, for example. Attached masters end with this process; `down` would not find the others.
+      if (!this.#options.attached) for (const name of missing) this.kill(name, "SIGKILL");
+      throw error;
+    } finally {
+      for (const socket of [front, ...apis.values()]) socket?.close();
+      page?.socket?.close();
+    }
+  }
+
+  /** Takes orders from other processes while it is attached. */
+  async listen(onStop: () => void): Promise<void> {
+    if (!this.#options.attached) return;
+    const socket = supervisorSocketPath(this.#options.dataDir);
+    this.#control = await serveControl(socket, {
+      "POST /start": (body) => this.start(this.#known((body as NamesRequest).names)),
+      "POST /expect": (body) => this.#expect((body as NamesRequest).names),
+      "POST /stop": () => {
+        setImmediate(onStop);
+        return { masters: this.#runs.size };
+      },
+      "GET /ping": () => ({ pid: process.pid }),
+    });
+    updateClusterFile(
+      this.#options.dataDir,
+      (file) => file && { ...file, supervisor: { ...refOf(process.pid), socket, restart: this.#options.restart } },
+    );
+  }
+
+  /** Starts the API on the masters that deferred it. */
+  serveAll(): void {
+    for (const { defersApi, process } of this.#runs.values()) if (defersApi) process.serve();
+  }
+
+  /** Resolves when all that were started listen and most know a leader; rejects with why the first one could not start. */
+  ready(timeoutMs: number): Promise<void> {
+    const majority = Math.floor(this.#members(this.#options.cluster.masters.map((m) => m.name)).length / 2) + 1;
+    return new Promise((resolve, reject) => {
+      const done = (settle: () => void): void => {
+        clearTimeout(timer);
+        this.#waiting.delete(look);
+        settle();
+      };
+      const look = (): void => {
+        const failed = [...this.#runs.values()].find((r) => r.failure !== undefined);
+        if (failed?.failure) return done(() => reject(new MasterFailed(failed.process.name, failed.failure as MasterFailure)));
+        const runs = [...this.#runs.values()];
+        if (runs.length < majority && !this.#stopping && this.#started >= majority)
+          return done(() => reject(new MastersEnded(runs.length)));
+        const led = runs.filter((r) => r.leader !== "").length;
+        if (runs.every((r) => r.state === "serving" || (r.state === "listening" && r.defersApi)) && led >= majority) done(resolve);
+      };
+      const waiting = () => this.running.filter((name) => this.#runs.get(name)?.state === "awaitingSnapshot");
+      const timer = setTimeout(() => done(() => reject(new NotReadyInTime(timeoutMs, waiting()))), timeoutMs);
+      this.#waiting.add(look);
+      look();
+    });
+  }
+
+  /** All stop at once, without transferring leadership between masters that stop. After a time limit they are killed. */
+  async stop(): Promise<number> {
+    const runs = [...this.#runs.values()];
+    this.#options.onEvent({ kind: "stopping" });
+    this.#stopping = true;
+    for (const run of runs) {
+      run.isExitExpected = true;
+      signal(refOf(run.process.pid), "SIGCONT");
+      const body: StopRequest = { transfer: false };
+      controlPost(run.process.socket, "/stop", body).catch(() => run.process.kill("SIGTERM"));
+    }
+    const deadline = setTimeout(() => this.killAll(), STOP_MS_MAX);
+    await this.#until(() => this.#runs.size === 0);
+    clearTimeout(deadline);
+    await this.#control?.close();
+    updateIfRoom(this.#options.dataDir, (file) => file && withoutSupervisor(file));
+    return runs.length;
+  }
+
+  killAll(): void {
+    this.#stopping = true;
+    for (const run of this.#runs.values()) run.process.kill("SIGKILL");
+  }
+
+  kill(name: string, how: NodeJS.Signals): void {
+    const run = this.#runs.get(name);
+    if (!run) return;
+    run.isExitExpected = true;
+    run.process.kill(how);
+  }
+
+  /** Daemons go on without this process. */
+  release(): void {
+    for (const run of this.#runs.values()) run.process.release();
+  }
+
+  // ---------------------------------------------------------------- one master
+
+  #spawn(name: string, { front, api, page }: Inherited): void {
+    const { dataDir, cluster, attached } = this.#options;
+    const process = spawnMaster(
+      name,
+      {
+        dataDir,
+        cluster,
+        attached,
+        ...(front === undefined ? {} : { frontFd: front }),
+        apiFd: api,
+        program: this.#options.lent?.program,
+        joinsFront: front !== undefined && front === this.#options.lent?.frontFd,
+        dashboard: page && { url: page.url, fd: page.socket?.fd },
+      },
+      {
+        message: (message) => this.#message(name, message),
+        line: (text) => this.#line(name, text),
+        exit: (code, by) => this.#exited(name, code, by),
+      },
+    );
+    this.#runs.set(name, {
+      process,
+      entry: { ...refOf(process.pid), name, socket: process.socket },
+      state: "spawned",
+      defersApi: api !== undefined,
+      leader: "",
+      term: 0,
+      isExitExpected: false,
+      tail: [],
+      failure: undefined,
+    });
+    this.#options.onEvent({ kind: "spawned", name, pid: process.pid });
+  }
+
+  #message(name: string, message: MasterMessage): void {
+    const run = this.#runs.get(name);
+    if (!run) return;
+    switch (message.kind) {
+      case "listening":
+        run.state = this.#options.cluster.front === undefined ? "serving" : "listening";
+        this.#restartMs.delete(name);
+        this.#options.onEvent({ kind: "listening", name });
+        break;
+      case "waiting":
+        run.state = "awaitingSnapshot";
+        break;
+      case "serving":
+        run.state = "serving";
+        break;
+      case "leader":
+        run.leader = message.leader;
+        run.term = message.term;
+        this.#options.onEvent({ kind: "leader", name, leader: message.leader, term: message.term });
+        break;
+      case "failed":
+        run.failure = message.failure;
+        this.#options.onEvent({ kind: "failed", name, failure: message.failure });
+        break;
+    }
+    this.#look();
+  }
+
+  #line(name: string, text: string): void {
+    const run = this.#runs.get(name);
+    run?.tail.push(text);
+    if (run && run.tail.length > LOG_TAIL_LINES) run.tail.shift();
+    this.#writeLog(name, text);
+    this.#options.onEvent({ kind: "line", name, text });
+  }
+
+  #writeLog(name: string, text: string): void {
+    try {
+      mkdirSync(logDirectory(this.#options.dataDir), { recursive: true, mode: DIRECTORY_MODE });
+      const file = logPath(this.#options.dataDir, name);
+      appendFileSync(file, `${text}\n`, { mode: FILE_MODE });
+      turnOver(file);
+    } catch {
+      // A log that cannot be written must not stop the masters.
+    }
+  }
+
+  #exited(name: string, code: number | null, by: NodeJS.Signals | null): void {
+    const run = this.#runs.get(name);
+    if (!run) return;
+    if (!isListening(run) && run.failure === undefined && !run.isExitExpected) {
+      const failure: MasterFailure = { code: "other", message: run.tail.slice(-3).join("\n") || `ended with ${by ?? `code ${code}`}` };
+      run.failure = failure;
+      this.#options.onEvent({ kind: "failed", name, failure });
+      this.#look();
+    }
+    this.#runs.delete(name);
+    const wanted = run.isExitExpected || code === 0 || this.#stopping;
+    this.#options.onEvent({ kind: "exited", name, code, signal: by, wanted });
+    this.#look();
+    if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
+  }
+
+  #restartLater(name: string): void {
+    const inMs = this.#restartMs.get(name) ?? RESTART_MS_MIN;
+    this.#restartMs.set(name, Math.min(RESTART_MS_MAX, inMs * 2));
+    this.#options.onEvent({ kind: "restarting", name, inMs });
+    setTimeout(() => this.#startAgain(name), inMs);
+  }
+  /** On a full disk a start fails. That must not end this process, because attached masters end with it. */
+  #startAgain(name: string): void {
+    try {
+      this.start([name]);
+    } catch (error) {
+      this.#line(name, `cannot be started again: ${(error as Error).message}`);
+      this.#restartLater(name);
+    }
+  }
+
+  // ---------------------------------------------------------------- cluster membership and cluster.json
+
+  /** Without those that were removed from the cluster. */
+  #members(names: readonly string[]): readonly string[] {
+    return names.filter((name) => !isRemovedMaster(this.#options.dataDir, name));
+  }
+
+  #known(names: readonly string[]): readonly string[] {
+    const known = this.#options.cluster.masters.map((m) => m.name);
+    const unknown = names.find((n) => !known.includes(n));
+    if (unknown !== undefined) throw new Error(`no master named ${unknown}`);
+    return names;
+  }
+
+  /** These are about to be stopped on purpose: no alarm, no restart. */
+  #expect(names: readonly string[]): void {
+    for (const name of this.#known(names)) {
+      const run = this.#runs.get(name);
+      if (run) run.isExitExpected = true;
+    }
+  }
+
+  #record(started: readonly MasterProcess[]): void {
+    const { cluster, origin, facts, dataDir } = this.#options;
+    updateClusterFile(dataDir, (before) => {
+      const page = this.#dashboard === undefined ? {} : { dashboard: this.#dashboard.url };
+      const file: ClusterFile = { formatVersion: 1, masters: [], ...before, spec: cluster, origin, ...facts, ...page };
+      return started.reduce(withMaster, file);
+    });
+  }
+
+  #look(): void {
+    for (const look of [...this.#waiting]) look();
+  }
+
+  #until(holds: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const look = (): void => {
+        if (!holds()) return;
+        this.#waiting.delete(look);
+        resolve();
+      };
+      this.#waiting.add(look);
+      setTimeout(look, EXIT_POLL_MS);
+    });
+  }
+}

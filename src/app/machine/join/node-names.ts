@@ -1,0 +1,31 @@
+import { type CertificateSigningRequest, RESOURCES } from "../../../kube/api/index.js";
+import { deleteByName, isNotFound, type RestClient, repeatIfUnknown } from "../../../kube/client/index.js";
+import { bindingName, bindingObject, canBind, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
+import { REVOKED_KEYS_MAX } from "../limits.js";
+
+export const unlessMissing = (error: unknown): Promise<undefined> =>
+  isNotFound(error) ? Promise.resolve(undefined) : Promise.reject(error);
+const bindingsOf = (client: RestClient) => client.resource(RESOURCES.configMaps, NODE_BINDINGS.namespace);
+const bindingOf = (client: RestClient, node: string) => bindingsOf(client).get(bindingName(node)).catch(unlessMissing).then(readBinding);
+
+/** Whether a machine has joined under this name with a token. Its Node may not exist. */
+export async function isNameBound(client: RestClient, node: string): Promise<boolean> {
+  return canBind(node) && (await bindingOf(client, node)).keys.length > 0;
+}
+
+/** Revokes all client certificates of this node, and lets another machine take its name. */
+export async function freeName(client: RestClient, node: string): Promise<void> {
+  if (!canBind(node)) return;
+  const before = await bindingOf(client, node);
+  await repeatIfUnknown(async (mayBeStored) => {
+    const { keys, wasRemoved, revokedKeys } = mayBeStored ? await bindingOf(client, node) : before;
+    // The earlier try is stored. Any key that is bound now belongs to the name's next owner.
+    if (mayBeStored && wasRemoved && before.keys.every((key) => revokedKeys.includes(key))) return;
+    const freed = bindingObject(node, { keys: [], wasRemoved: true, revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX) });
+    await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
+  });
+  // A pending request would be taken for one of the name's next owner.
+  const requests = client.resource<CertificateSigningRequest>(RESOURCES.certificateSigningRequests);
+  for (const { metadata, spec, status } of (await requests.listAll()).items)
+    if (spec.username === `system:node:${node}` && !status?.certificate) await deleteByName(requests, metadata.name);
+}

@@ -1,0 +1,67 @@
+import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
+import { type EndpointSlice, RESOURCES } from "../../../kube/api/index.js";
+import {
+  findReady,
+  type HttpsOptions,
+  httpsTransport,
+  loopbackTransport,
+  loopbackUser,
+  RestClient,
+  serversOf,
+} from "../../../kube/client/index.js";
+import type { Host } from "../../../lib/host/index.js";
+import type { Others } from "./step-aside.js";
+
+export interface OtherMastersOptions {
+  readonly api: Pick<RunningApiServer, "server">;
+  readonly clock: Host["clock"];
+  /** URLs of their APIs in the cluster's file, as it was at this master's start. */
+  readonly configured: readonly string[];
+  /** This master's URL, if it is among the endpoints of `kubernetes`. These then name masters that were added later. */
+  readonly listedAs: string | undefined;
+  /** Read at each use: certificates are renewed in place. */
+  readonly tls: Pick<HttpsOptions, "ca" | "cert" | "key">;
+}
+
+const AGENT = "kube-apiserver";
+
+/** The APIs of the other masters, at their own addresses: a master that is cut off learns nothing over its peer links. */
+export class OtherMasters {
+  readonly #options: OtherMastersOptions;
+  #ready: string | undefined;
+
+  constructor(options: OtherMastersOptions) {
+    this.#options = options;
+  }
+
+  async ask(): Promise<Others> {
+    const { configured, tls } = this.#options;
+    const servers = [...new Set([...configured, ...(await this.#listed())])];
+    if (servers.length === 0) return "alone";
+    // Each request costs a handshake, so one is enough while that master stays ready.
+    if (this.#ready !== undefined && (await findReady([this.#ready], tls)).ready !== undefined) return "ready";
+    const { ready, silent } = await findReady(servers, tls);
+    this.#ready = ready;
+    if (ready !== undefined) return "ready";
+    return silent.length > 0 ? "unknown" : "none";
+  }
+
+  /** Does `work` through the master that was ready last; nothing if there is none. */
+  async through(work: (client: RestClient) => Promise<void>): Promise<void> {
+    if (this.#ready === undefined) return;
+    const { tls, clock } = this.#options;
+    const client = new RestClient({ transport: httpsTransport({ ...tls, server: this.#ready }), clock, userAgent: AGENT });
+    await work(client).finally(() => client.close());
+  }
+
+  async #listed(): Promise<readonly string[]> {
+    const { api, clock, listedAs } = this.#options;
+    if (listedAs === undefined) return [];
+    const identity = loopbackUser("system:apiserver", ["system:masters"]);
+    const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
+    const slices = new RestClient({ transport, clock, userAgent: AGENT }).resource<EndpointSlice>(RESOURCES.endpointSlices, "default");
+    // A list of version 0 never asks the store.
+    const list = await slices.list({ resourceVersion: "0", fieldSelector: "metadata.name=kubernetes" }).catch(() => undefined);
+    return (list?.items ?? []).flatMap(serversOf).filter((server) => server !== listedAs);
+  }
+}

@@ -1,0 +1,100 @@
+import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
+import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
+
+/** Between two rounds of requests to the other masters. Only a sick master sends them. */
+export const ASK_AGAIN_MS = 250;
+/** A disk counts as stalled sooner than a member counts as behind, and one slow write is no reason to move all clients. */
+export const DISK_GRACE_MS = 1_000;
+/** If no ready master is found in this time, clients get GOAWAY: they may reach masters that this one does not. */
+export const GOAWAY_MS = 300;
+/** How often watches are ended while a master that may be healthy does not answer. */
+export const UNKNOWN_WATCH_MS = 5_000;
+/** The same while the others are known to be sick or down. Source: kube-apiserver ends watches about so long after its etcd's leader. */
+export const NO_QUORUM_WATCH_MS = 30_000;
+
+/** What the other masters answered. `none`: each is down or not ready. `alone`: there are no others. */
+export type Others = "ready" | "none" | "unknown" | "alone";
+
+export interface StepAsideOptions {
+  readonly health: MemberHealth;
+  readonly host: Pick<Host, "clock" | "log">;
+  /** Never rejects, and ends in a bounded time. */
+  readonly askOthers: () => Promise<Others>;
+  readonly stepAside: (why: Sickness) => void;
+  readonly comeBack: () => void;
+  /** Asks clients to connect again, but goes on serving. */
+  readonly sendAway: (what: { readonly endsWatches: boolean }) => void;
+}
+
+/** Decides when a master leaves its clients to the others: while it is sick and one of them is ready. */
+export class StepAside {
+  readonly #options: StepAsideOptions;
+  readonly #asking: DelayedTask;
+  readonly #observer: { stop(): void };
+  #episode: { watchesEndedMs: number; goaway: Timer | undefined } | undefined;
+  #isAside = false;
+
+  constructor(options: StepAsideOptions) {
+    this.#options = options;
+    const { clock, log } = options.host;
+    const failed = ({ message }: Error): void => log.error("cannot step aside", { why: message });
+    this.#asking = new DelayedTask({ clock, failed, againMs: ASK_AGAIN_MS, run: () => this.#ask() });
+    this.#observer = options.health.onChange(() => this.#changed());
+    this.#changed();
+  }
+  stop(): void {
+    this.#observer.stop();
+    this.#asking.stop();
+    this.#endEpisode();
+  }
+
+  #changed(): void {
+    const { health, host } = this.#options;
+    if (health.sickness === undefined) {
+      this.#endEpisode();
+      this.#comeBack("this master is healthy");
+      return;
+    }
+    this.#episode ??= { watchesEndedMs: host.clock.monotonicMs(), goaway: undefined };
+    this.#asking.after(health.sickness === "diskStalled" ? DISK_GRACE_MS : 0);
+  }
+  #endEpisode(): void {
+    this.#episode?.goaway?.cancel();
+    this.#episode = undefined;
+  }
+
+  async #ask(): Promise<boolean> {
+    const { health, host, askOthers, sendAway } = this.#options;
+    const episode = this.#episode;
+    if (episode === undefined) return true;
+    episode.goaway ??= host.clock.after(GOAWAY_MS, () => sendAway({ endsWatches: false }));
+    const others = await askOthers();
+    if (episode !== this.#episode || health.sickness === undefined) return true;
+    if (others !== "unknown") episode.goaway.cancel();
+    if (others === "alone") return true;
+    const nowMs = host.clock.monotonicMs();
+    if (others === "ready") {
+      episode.watchesEndedMs = nowMs;
+      this.#stepAside(health.sickness);
+      return false;
+    }
+    this.#comeBack("no other master is ready");
+    if (nowMs - episode.watchesEndedMs < (others === "unknown" ? UNKNOWN_WATCH_MS : NO_QUORUM_WATCH_MS)) return false;
+    episode.watchesEndedMs = nowMs;
+    sendAway({ endsWatches: true });
+    return false;
+  }
+
+  #stepAside(why: Sickness): void {
+    if (this.#isAside) return;
+    this.#isAside = true;
+    this.#options.host.log.warn("the API steps aside: another master is ready", { why });
+    this.#options.stepAside(why);
+  }
+  #comeBack(why: string): void {
+    if (!this.#isAside) return;
+    this.#isAside = false;
+    this.#options.host.log.info("the API serves again", { why });
+    this.#options.comeBack();
+  }
+}

@@ -1,0 +1,35 @@
+import { type ClusterId, clusterId, hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
+import type { Disk } from "../../../lib/host/index.js";
+import { IDENTITY_FILE } from "../../cluster/index.js";
+
+export const WAL_DIRECTORY = "wal";
+
+export interface Ids {
+  readonly id: MemberId;
+  readonly clusterId: ClusterId;
+}
+/** identity.json. Every release takes the ids from it, so earlier ones start a restored directory too. */
+export interface StoredIds extends Ids {
+  /** Of a restored member: the cluster id that its configuration gives a new cluster. */
+  readonly founders?: ClusterId;
+  /** Set by `rejoin`: the learner promotes itself when it has caught up. */
+  readonly wantsVote?: boolean;
+}
+
+export async function readIdentityFile(disk: Disk): Promise<StoredIds | "absent" | "damaged"> {
+  const bytes = await disk.readFile(IDENTITY_FILE);
+  if (bytes === undefined) return "absent";
+  try {
+    const value = JSON.parse(utf8Text(bytes)) as { id: string; clusterId: string; founders?: string; wantsVote?: boolean };
+    const founders = value.founders === undefined ? {} : { founders: clusterId(BigInt(`0x${value.founders}`)) };
+    const vote = value.wantsVote ? { wantsVote: true } : {};
+    return { id: memberId(BigInt(`0x${value.id}`)), clusterId: clusterId(BigInt(`0x${value.clusterId}`)), ...founders, ...vote };
+  } catch {
+    return "damaged";
+  }
+}
+
+export function writeIdentity(disk: Disk, { id, clusterId: cluster, founders, wantsVote }: StoredIds): Promise<void> {
+  const value = { id: hexId(id), clusterId: hexId(cluster), founders: founders === undefined ? undefined : hexId(founders), wantsVote };
+  return disk.replaceFile(IDENTITY_FILE, utf8(JSON.stringify(value)));
+}

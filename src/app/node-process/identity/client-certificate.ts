@@ -1,0 +1,47 @@
+// The cluster binds a node's name to its key, so a key is on disk before a request names it.
+import type { HttpsOptions } from "../../../kube/client/index.js";
+import { CURRENT_KEY_ANNOTATION } from "../../../kube/meta/index.js";
+import { publicKeyHash } from "../../../lib/pki/index.js";
+import { withClient } from "../with-client.js";
+import { CertificateRefused, keptPair, nodeSubject, type Pair, requestCertificate } from "./certificates.js";
+
+export const CLIENT = keptPair("node");
+/** A new key, until its certificate has arrived or was refused. */
+const NEXT = keptPair("node-next");
+/** Approval takes a moment where controllers do it; a person may be slower, and the node asks again when it is started again. */
+const ISSUED_MS_MAX = 120_000;
+
+export interface NodePlace {
+  readonly name: string;
+  readonly directory: string;
+}
+
+/** Requests a certificate for the node's current key, or for a new one, and saves it. */
+export async function requestPair(as: HttpsOptions, { name, directory }: NodePlace, which: "current" | "new"): Promise<Pair> {
+  const current = which === "current" ? CLIENT.readKey(directory) : undefined;
+  const wanted = {
+    signerName: "kubernetes.io/kube-apiserver-client-kubelet",
+    names: nodeSubject(name),
+    purpose: "client auth",
+    key: current ?? NEXT.readKey(directory) ?? NEXT.createKey(directory),
+    annotations: as.key === undefined ? {} : { [CURRENT_KEY_ANNOTATION]: publicKeyHash(as.key) },
+    waitMs: ISSUED_MS_MAX,
+  } as const;
+  const pair = await withClient(as, "kubelet", (client) => requestCertificate(client, wanted)).catch((error: unknown) => {
+    if (error instanceof CertificateRefused && current === undefined) NEXT.removeKey(directory);
+    throw error;
+  });
+  CLIENT.write(directory, pair);
+  NEXT.removeKey(directory);
+  return pair;
+}
+
+/** A join prefers a new key, which a free name takes. So does a node whose last request for one may have been approved. */
+export async function requestWithToken(as: HttpsOptions, place: NodePlace & { readonly isJoining?: boolean }): Promise<Pair> {
+  const { directory, isJoining } = place;
+  if (!isJoining && NEXT.readKey(directory) === undefined) return requestPair(as, place, "current");
+  return requestPair(as, place, "new").catch((error: unknown) => {
+    if (!(error instanceof CertificateRefused) || CLIENT.readKey(directory) === undefined) throw error;
+    return requestPair(as, place, "current").catch((again: unknown) => Promise.reject(again instanceof CertificateRefused ? error : again));
+  });
+}

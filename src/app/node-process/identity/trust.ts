@@ -1,0 +1,134 @@
+import { X509Certificate } from "node:crypto";
+import { type ConfigMap, RESOURCES } from "../../../kube/api/index.js";
+import { type HttpsOptions, InformerFactory, type InformerFactoryOptions, isNotFound } from "../../../kube/client/index.js";
+import { NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../../kube/meta/index.js";
+import { DelayedTask } from "../../../lib/host/index.js";
+import { findIssuer, publicKeyHash, readBundle } from "../../../lib/pki/index.js";
+import type { ServingCertificate } from "../serving.js";
+import { withClient } from "../with-client.js";
+import { isKept, keepBundle, replaceKey } from "./credentials.js";
+
+/** Pauses between attempts double from the first to the second. */
+const RETRY_MS = 500;
+const RETRY_MS_MAX = 15_000;
+/** The first attempts fail as a matter of course, while certificates are issued. */
+const QUIET_ATTEMPTS = 3;
+const PATCHES_AT_ONCE = 20;
+
+export interface NodeTrustOptions extends InformerFactoryOptions {
+  /** Of `client`. Its CA bundle and certificate are replaced in place. */
+  readonly access: HttpsOptions;
+  readonly kubeconfig: string;
+  /** The Nodes that this process confirms for. */
+  readonly names: readonly string[];
+  /** `access.ca` has changed. */
+  readonly trusted: (ca: string) => void;
+  /** Absent for hollow nodes, which keep nothing. */
+  readonly real?: {
+    readonly name: string;
+    readonly directory: string;
+    readonly serving: Pick<ServingCertificate, "issued" | "replace">;
+    /** Resolves when all pods have new tokens and the current CA bundle. */
+    readonly renewVolumes: () => Promise<void>;
+  };
+}
+
+/** Follows the CA bundle that the cluster publishes, and does a node's part of `trimast rotate`. */
+export class NodeTrust {
+  readonly #o: NodeTrustOptions;
+  readonly #informers: InformerFactory;
+  readonly #task: DelayedTask;
+  #published: ConfigMap | undefined;
+  /** The last bundles that were taken from the ConfigMap, and given to `trusted`. */
+  #adopted: string | undefined;
+  #announced: string | undefined;
+  #confirmed: string | undefined;
+  #failures = 0;
+
+  constructor(options: NodeTrustOptions) {
+    this.#o = options;
+    const failed = ({ message }: Error): void => options.log.debug("cannot report a problem with the cluster's keys", { why: message });
+    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: RETRY_MS_MAX, run: () => this.#attempt() });
+    const see = (map: ConfigMap): void => {
+      this.#published = map;
+      this.#failures = 0;
+      this.#task.after(0);
+    };
+    this.#informers = new InformerFactory(options);
+    this.#informers
+      .of<ConfigMap>(RESOURCES.configMaps, { namespace: NODE_TRUST.namespace, fieldSelector: `metadata.name=${NODE_TRUST.name}` })
+      .addHandlers({ add: see, update: (_before, map) => see(map) });
+    this.#informers.start();
+  }
+  stop(): Promise<void> {
+    this.#task.stop();
+    return this.#informers.stop();
+  }
+
+  async #attempt(): Promise<boolean> {
+    const { log, names } = this.#o;
+    const requested = this.#published?.metadata.annotations?.[ROTATION_ANNOTATION];
+    try {
+      await this.#followBundle();
+      if (requested !== undefined && requested !== this.#confirmed) await this.#confirm(JSON.parse(requested) as RotationRequest);
+      this.#confirmed = requested;
+    } catch (error) {
+      const { message } = error as Error;
+      this.#task.after(Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** this.#failures));
+      if (++this.#failures === QUIET_ATTEMPTS) log.warn("cannot follow the cluster's keys", { why: message });
+      if (this.#failures >= QUIET_ATTEMPTS && requested !== undefined)
+        await this.#annotate(names.slice(0, 1), { [ROTATION_PROBLEM_ANNOTATION]: message });
+    }
+    return true;
+  }
+
+  async #followBundle(): Promise<void> {
+    const { access, kubeconfig, real, trusted } = this.#o;
+    const ca = this.#published?.data?.["ca.crt"];
+    if (access.ca === undefined) return;
+    if (ca && ca !== this.#adopted && ca !== access.ca) {
+      // A bundle from a restored backup or a lagging master would lock this node out for good.
+      const { servers, ...rest } = access;
+      // Without `servers`, a refused handshake does not count against the master.
+      await withClient({ ...rest, ca, server: servers?.current ?? rest.server }, "kubelet", (client) =>
+        client.json({ method: "GET", path: "/version" }),
+      );
+      if (real !== undefined) keepBundle({ kubeconfig, directory: real.directory }, ca);
+      Object.assign(access, { ca });
+    }
+    this.#adopted = ca;
+    if (access.ca !== this.#announced) trusted(access.ca);
+    this.#announced = access.ca;
+  }
+
+  async #confirm({ step, phase, authority }: RotationRequest): Promise<void> {
+    const { access, names, real } = this.#o;
+    if (authority !== undefined) {
+      const bundle = readBundle(access.ca ?? "");
+      const next = bundle.filter((one) => publicKeyHash(one) === authority);
+      if (next.length === 0) throw new Error("it does not trust the new CA yet");
+      if (access.cert === undefined) throw new Error("its kubeconfig has no client certificate: join it again with a token");
+      if (phase !== "trust") await this.#replaceCertificates(next);
+      if (phase === "drop" && bundle.length > next.length) throw new Error("it still trusts the old CA");
+    }
+    await real?.renewVolumes();
+    await this.#annotate(names, { [ROTATION_ANNOTATION]: step, [ROTATION_PROBLEM_ANNOTATION]: null });
+  }
+  async #replaceCertificates(next: readonly X509Certificate[]): Promise<void> {
+    const { access, kubeconfig, real } = this.#o;
+    const isOld = (cert: string | undefined): boolean => cert !== undefined && findIssuer(new X509Certificate(cert), next) === undefined;
+    if (isOld(real?.serving.issued)) real?.serving.replace();
+    if (isOld(access.cert) && real !== undefined && isKept(access, real)) await replaceKey(access, real);
+    if (isOld(access.cert)) throw new Error(`its certificate is of the old CA: replace ${kubeconfig} with a master's kubeconfig`);
+    if (isOld(real?.serving.issued)) throw new Error("it waits for a serving certificate: kubectl get csr");
+  }
+
+  async #annotate(names: readonly string[], annotations: Readonly<Record<string, string | null>>): Promise<void> {
+    const nodes = this.#o.client.resource(RESOURCES.nodes);
+    const patch = (name: string): Promise<unknown> =>
+      nodes.patch(name, "merge", { metadata: { annotations } }).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
+    for (let at = 0; at < names.length; at += PATCHES_AT_ONCE) await Promise.all(names.slice(at, at + PATCHES_AT_ONCE).map(patch));
+  }
+}
