@@ -13,12 +13,14 @@ const BACK_MS_MAX = 600_000;
 const SPARE_MS_MAX = 30_000;
 const POLL_MS = 250;
 
+type End = "deleted" | { readonly release: string | null };
+
 /** A way to restart one process: by this command, by a master's service, or by a worker's. */
 export interface Restartable {
   readonly name: string;
   readonly restart: () => Promise<unknown>;
   /** Polled until it returns the new process's release, or null for an unknown one. Without it, `restart` has waited. */
-  readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | { readonly release: string | null }>;
+  readonly progress?: (beganMs: number) => Promise<"silent" | "starting" | End>;
 }
 
 interface Run {
@@ -35,8 +37,12 @@ export async function restartInTurn(processes: readonly Restartable[], run: Run)
     if (run.keepsQuorum) await waitUntilSpare(one.name, run);
     const beganMs = performance.now();
     await one.restart();
-    const release = await waitUntilBack(one, beganMs, run);
-    const runs = release === null ? "" : `, and runs ${release}`;
+    const end = await waitUntilBack(one, beganMs, run);
+    if (end === "deleted") {
+      out.complain(warn(out.errorStyle, `${one.name} was deleted meanwhile`));
+      continue;
+    }
+    const runs = end.release === null ? "" : `, and runs ${end.release}`;
     out.print(ok(out.style, `${one.name} restarted${runs}   ${Math.round(performance.now() - beganMs)} ms`));
   }
 }
@@ -55,16 +61,16 @@ async function waitUntilSpare(name: string, { dataDir, started, out }: Run): Pro
     });
 }
 
-async function waitUntilBack({ name, progress }: Restartable, beganMs: number, { started }: Run): Promise<string | null> {
+async function waitUntilBack({ name, progress }: Restartable, beganMs: number, { started }: Run): Promise<End> {
   let heardMs = performance.now();
   const poll = async () => {
     started.check();
     const state = (await progress?.(beganMs)) ?? { release: null };
     if (state === "starting") heardMs = performance.now();
-    return typeof state === "object" || performance.now() - heardMs > SILENT_MS_MAX ? state : undefined;
+    return (state !== "silent" && state !== "starting") || performance.now() - heardMs > SILENT_MS_MAX ? state : undefined;
   };
   const state = await pollUntil(BACK_MS_MAX, poll, POLL_MS);
-  if (typeof state === "object") return state.release;
+  if (typeof state === "object" || state === "deleted") return state;
   throw new CliError("TE0402", `${name} has not come back: those after it were not restarted`, {
     fix: "see its log: journalctl -u trimast on its machine, or the folder logs of the data directory",
   });

@@ -107,6 +107,8 @@ async function ofInit(): Promise<void> {
   await until("a takes a write", () => fleet.trimast("a", "kv", "put", "a", "1"));
   await fleet.stop("a");
   expect(await type(["up", "--detach"])).toContain("TE1001 /var/lib/trimast belongs to the service");
+  expect(await type(["import", "etcd"])).toContain("TE1001 /var/lib/trimast belongs to the service");
+  expect(await type(["snapshot", "restore", "b.db", "--data-dir", "/var/lib/trimast"])).toContain("fix:  trimast recover --from");
   expect(await type(["start", "--all", "--data-dir", "other"])).toContain("fix:  trimast up --data-dir other");
   const texts = await Promise.all([["status"], ["heal"], ["kill", "a"], ["dashboard"]].map(type));
   writeFileSync(join(fleet.dataDir("a"), "cluster.json"), "{");

@@ -1,5 +1,5 @@
 import { type Node, RESOURCES } from "../../../kube/api/index.js";
-import { type HttpsOptions, repeatIfUnknown } from "../../../kube/client/index.js";
+import { type HttpsOptions, isNotFound, repeatIfUnknown } from "../../../kube/client/index.js";
 import { NODE_ANNOTATIONS } from "../../cluster/index.js";
 import { type ClusterView, pollUntil } from "../../cluster/members/index.js";
 import { withClient } from "../../node-process/index.js";
@@ -46,9 +46,14 @@ function byAnnotation(admin: HttpsOptions, before: Node): Restartable {
   return {
     name,
     restart: () =>
-      withClient(admin, "trimast", (client) => repeatIfUnknown(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch))),
+      withClient(admin, "trimast", (client) => repeatIfUnknown(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch))).catch(
+        (error: unknown) => isNotFound(error) || Promise.reject(error),
+      ),
     progress: async () => {
-      const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(() => before);
+      const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
+        (error: unknown) => (isNotFound(error) ? undefined : before),
+      );
+      if (node === undefined) return "deleted";
       const release = releaseOf(node);
       // After a rollback the annotation stays as it was.
       if (runOf(node) === runOf(before) && release !== null) return "silent";

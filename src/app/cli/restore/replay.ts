@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { SILENT } from "../../../lib/host/index.js";
 import { BackupUnreadable } from "../../backups/index.js";
 import {
   type ClusterSpec,
@@ -36,11 +37,10 @@ export async function replay(file: string, flags: ReplayFlags, out: Out): Promis
   if (!isUnused(dataDir)) throw new CliError("TE0602", `${dataDir} exists, and a recording is replayed into a new directory`);
   const spec = await stillCluster();
   const [master] = spec.masters;
-  const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
   const name = master?.name ?? "";
   const facts = await restoreInto(dataDir, [name], async (restoration) => {
     const { replayRecording } = await import("../../master/index.js");
-    const member = { cluster: spec, name, dataDir: join(dataDir, name), log, stageOnly: true };
+    const member = { cluster: spec, name, dataDir: join(dataDir, name), log: SILENT, stageOnly: true };
     const replayed = await replayRecording({ ...member, file, toRevision }).catch(notReplayed);
     restoration.publish();
     writeStartRecord(member.dataDir, { id: replayed.memberId, clusterId: replayed.clusterId });

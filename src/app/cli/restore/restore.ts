@@ -1,8 +1,12 @@
 import { join } from "node:path";
 import { filled } from "../../../lib/base/index.js";
+import { SILENT } from "../../../lib/host/index.js";
 import { BackupUnreadable, hasOtherKeys, placeKeys } from "../../backups/index.js";
 import {
+  advise,
   CLUSTER_LIMITS,
+  clusterKindOf,
+  isMachineDirectory,
   isSpread,
   livingMasters,
   readClusterFile,
@@ -18,7 +22,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
-import { masterName } from "../resolve.js";
+import { masterName, ownDataDirOf } from "../resolve.js";
 import { warnAll } from "../stored-warnings.js";
 import { ok } from "../style.js";
 import { lostSettings, planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "./plan.js";
@@ -52,7 +56,12 @@ export async function restore(file: string, flags: RestoreFlags, out: Out): Prom
 }
 
 /** The data directory of a real etcd becomes a cluster that is a store, as that etcd was. */
-export async function importData(etcdDirectory: string, flags: RestoreFlags & { readonly walDir?: string }, out: Out): Promise<ExitCode> {
+export async function importData(
+  etcdDirectory: string,
+  typed: Partial<RestoreFlags> & { readonly walDir?: string },
+  out: Out,
+): Promise<ExitCode> {
+  const flags = { ...typed, dataDir: ownDataDirOf(typed.dataDir, {}) };
   const write: Write = async (member) => {
     const { importEtcd } = await import("../../master/index.js");
     const imported = await importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory: flags.walDir }).catch(notImported);
@@ -83,8 +92,7 @@ async function begin(plan: RestorePlan, flags: Beginning, write: Write, out: Out
   refuseTarget(dataDir, plan, names);
   const lines = await restoreInto(dataDir, names, async (restoration) => {
     const volumes = await volumesOf(plan, flags);
-    const log = { debug() {}, info() {}, warn() {}, error() {}, with: () => log };
-    const common = { cluster: plan.spec, log, stageOnly: true, ...filled({ replaces: replacedCluster(plan, flags) }) };
+    const common = { cluster: plan.spec, log: SILENT, stageOnly: true, ...filled({ replaces: replacedCluster(plan, flags) }) };
     const members = new Map<string, Awaited<ReturnType<Write>>>();
     for (const name of names) members.set(name, await write({ ...common, name, dataDir: join(dataDir, name) }));
     restoration.publish();
@@ -114,6 +122,10 @@ function replacedCluster({ spec }: RestorePlan, { dataDir, name }: Beginning): s
 }
 
 function refuseTarget(dataDir: string, plan: RestorePlan, names: readonly string[]): void {
+  if (isMachineDirectory(dataDir))
+    throw new CliError("TE1001", `${dataDir} belongs to the service of trimast init or join`, {
+      fix: `${advise("allDataLost", clusterKindOf(dataDir))}; for a second cluster, name another --data-dir`,
+    });
   const before = readClusterFile(dataDir);
   if (before && livingMasters(before).length > 0) throw new CliError("TE0206", `masters run in ${dataDir}`);
   const mark = readMark(dataDir);

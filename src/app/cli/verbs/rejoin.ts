@@ -1,4 +1,5 @@
 import { filled, hexId, present } from "../../../lib/base/index.js";
+import { EtcdError } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 import {
   advise,
@@ -19,7 +20,7 @@ import {
   refuseUnfinishedRestore,
 } from "../../cluster/index.js";
 import { MasterStuck, startMasters } from "../../cluster/members/index.js";
-import { AdmissionRefused } from "../../machine/index.js";
+import { AdmissionRefused, untilAccepted } from "../../machine/index.js";
 import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
@@ -65,17 +66,29 @@ export async function rejoin(name: string, flags: RejoinFlags, out: Out): Promis
     if (done.removedId !== undefined) out.print(ok(out.style, `removed member ${done.removedId}`));
     if (done.setAside !== undefined) out.print(ok(out.style, `the earlier data of ${name} is kept in ${done.setAside}`));
     out.print(ok(out.style, `${name} is member ${done.id} of cluster ${done.clusterId}`));
+    if (target.isLocal) {
+      const code = await start([name], { dataDir }, out);
+      started.check();
+      if (code === EXIT.done) await promote(api, done.id, out);
+      return code;
+    }
   } finally {
     for (const { api } of clients) api.close();
-  }
-  if (target.isLocal) {
-    const code = await start([name], { dataDir }, out);
-    started.check();
-    return code;
   }
   const config = flags.config === undefined ? "" : ` --config ${quoted(flags.config)}`;
   out.print(`    next: start its service, or trimast master --name ${name} --data-dir ${quoted(dataDir)}${config}`);
   return EXIT.done;
+}
+
+/** A master takes its vote by itself, but an attached `up` may have started it from an earlier release, which does not. */
+async function promote(api: RemoteEtcd, id: string, out: Out): Promise<void> {
+  await untilAccepted(async (context) => {
+    const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);
+    if (learner !== undefined) await api.memberPromote(context, learner.id);
+  }).catch((error: Error) => {
+    if (error instanceof EtcdError && error.code === "notLearner") return;
+    out.complain(warn(out.errorStyle, `it has no vote yet: ${error.message}   fix: if that lasts, etcdctl member promote ${id}`));
+  });
 }
 
 async function targetOf(name: string, flags: RejoinFlags): Promise<Target> {

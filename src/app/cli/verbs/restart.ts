@@ -3,7 +3,9 @@ import { findReady } from "../../../kube/client/index.js";
 import { filled, present } from "../../../lib/base/index.js";
 import { RemoteAdmin } from "../../../store/etcd/rpc/client/index.js";
 import {
+  advise,
   argumentsPath,
+  clusterKindOf,
   endForSuccessors,
   isHealthy,
   isMachineDirectory,
@@ -84,16 +86,17 @@ function isRunByServices(dataDir: string, { file, members }: ClusterView): boole
   return isMachineDirectory(dataDir) || (isOnNetwork(file.spec) && members.some(isOfService));
 }
 
-/** A master is back when it is as healthy as before, and then serves the API. */
+/** A master is back when it is healthy and serves the API. One that was not cannot become so before the next ones have brought a quorum. */
 function asRestartable(dataDir: string, before: MemberView, restart: () => Promise<void>): Restartable {
   const { name } = before;
   const progress: Restartable["progress"] = async (beganMs) => {
     const { file, members } = await observeEverywhere(dataDir);
+    const needsOthers = !isHealthy(before.status) && !members.some((m) => isHealthy(m.status));
     const status = members.find((m) => m.name === name)?.status;
     if (status === undefined || status.upMs >= performance.now() - beganMs) return "silent";
     const api = apiUrlOf(file.spec, before);
     const serves = async (): Promise<boolean> => api === undefined || (await findReady([api], readAdmin(dataDir))).ready !== undefined;
-    return !isHealthy(before.status) || (isHealthy(status) && (await serves())) ? { release: status.version ?? null } : "starting";
+    return needsOthers || (isHealthy(status) && (await serves())) ? { release: status.version ?? null } : "starting";
   };
   return { name, restart, progress };
 }
@@ -102,11 +105,11 @@ function asRestartable(dataDir: string, before: MemberView, restart: () => Promi
 function byService(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
   if (status === undefined)
     throw new CliError("TE0203", `${name} does not answer: nothing was restarted`, {
-      fix: `start it; if it is gone for good: trimast remove ${name}`,
+      fix: `${advise("mastersDown", clusterKindOf(dataDir))}; for one that is gone for good, trimast status shows what to do`,
     });
   if (status.service === undefined)
     throw new CliError("TE0203", `${name} runs an earlier release, or not under a service: nothing was restarted`, {
-      fix: "systemctl restart trimast, on one machine after the other",
+      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other`,
     });
   return async () => {
     const tls = tlsFor({}, [clientUrl], { dataDir, file: clusterIn(dataDir) });
