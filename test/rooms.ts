@@ -691,6 +691,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/text",
       "store/etcd/member",
       "faults/table",
+      "lib/base/ip",
     ],
     node: true,
   },

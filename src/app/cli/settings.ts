@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import {
   CLUSTER_WIDE,
   type ClusterFile,
+  type ClusterSpec,
   GRPC_ADAPTERS,
   isMastersCount,
   type Layer,
@@ -112,4 +113,13 @@ export async function settingsOfMaster(flags: SettingFlags, stored?: Omit<Cluste
   const isOther = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
   const { origin, wanted } = await wantedCluster(flags, isOther ? stored : undefined);
   return { origin, ...resolveSpec({ way: "master", wanted, isFile: wanted !== stored?.spec, flags: flagLayer(flags, OF_MASTER), stored }) };
+}
+
+/** Once it is on record, encryption cannot simply be taken out again. So a file with a mistake must fail before that. */
+export async function checkNewEncryption({ encryptionConfig, loops }: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
+  if (encryptionConfig === undefined || loops === undefined || last?.encryptionConfig !== undefined) return;
+  const { checkEncryptionFile } = await import("../master/index.js");
+  await checkEncryptionFile(encryptionConfig).catch(({ message }: Error) => {
+    throw new CliError("TE0104", message, { fix: `correct ${encryptionConfig}` });
+  });
 }

@@ -1,6 +1,7 @@
 export { BackupUnreadable } from "../backups/index.js";
 export type { MasterArguments } from "../cluster/index.js";
 export { DirectoryLocked, DirectoryNotEmpty } from "../cluster/index.js";
+export { checkEncryptionFile } from "./api/encryption-check.js";
 export { type ServeRemote, serveRemote } from "./api/remote-api.js";
 export { StoreAway } from "./api/store-wait.js";
 export { MasterFaults } from "./faults/index.js";

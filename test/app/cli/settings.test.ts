@@ -18,7 +18,7 @@ test.each([
   [{ grpcServer: "h3" }, {}, "--grpc-server h3: write wire or grpc-js"],
   [{}, { TRIMAST_GRPC_SERVER: "x" }, "TRIMAST_GRPC_SERVER x: write wire or grpc-js"],
   [{ containerNodes: "0" }, {}, "--container-nodes 0: a number of nodes from 1 to"],
-  ...["a:6443", "https://a", "0.0.0.0", "::", "10.0.0.256", "*.a", ""].map(
+  ...["a:6443", "https://a", "0.0.0.0", "::", "::ffff:0.0.0.0", "fe80::1%eth0", "10.0.0.256", "*.a", ""].map(
     (name) => [{ tlsSan: [name] }, {}, "write a host name"] as const,
   ),
 ] as const)("%j %j is refused, with its source", (flags, env, text) => expect(() => flagLayer(flags, undefined, env)).toThrow(text));

@@ -70,6 +70,8 @@ const hasEffect = (command: readonly string[]) => () =>
   test("keys that are added later count, and an unknown one is refused", async () => {
     const { at, args, start } = await clusterOf(command);
     expect((await start({})).seen).toEqual([false, false, false]);
+    // The start after this one shows that no encryption has come on record.
+    expect(await at.run(args({ encryptionConfig: "c.yaml" }))).toMatchObject({ code: 1, stderr: expect.stringContaining("c.yaml") });
     expect(await start({ ...SET, mirrorOf: "x" })).toEqual({
       seen: [true, true, true],
       stderr: expect.stringContaining("registry: mirrorOf"),
@@ -82,10 +84,23 @@ const isGone = (command: readonly string[]) => () =>
     const { at, args, start } = await clusterOf(command);
     expect((await start({ ...SET, encryptionConfig: "enc.yaml" })).seen).toEqual([true, true, true]);
     expect(await at.run(args({}))).toMatchObject({ code: 2, stderr: expect.stringContaining("unset: [encryptionConfig]") });
+    const restore = ["snapshot", "restore", "b.db", "--from", "d", "--name", "m1", "--config", "c.yaml", "--data-dir", "r"];
+    expect((await at.run(restore)).stderr).toContain("unset: [encryptionConfig]");
     const stderr = expect.stringContaining("tlsSan, encryptionConfig, disableAdmissionPlugins, allowedOrigins");
     expect(await start({ unset: "encryptionConfig" })).toEqual({ seen: [false, false, false], stderr });
     expect(await at.done("config", "print", ...D)).toMatch(/disableAdmissionPlugins +\(unset/);
   });
+
+test("a master's --roles is not remembered, and the encryption that it adds to a directory is", async () => {
+  const { at, args, start } = await clusterOf(MASTER);
+  await start({});
+  const { spec, masters } = at.clusterFile("d");
+  const { seen } = await during(at, [...args({ encryptionConfig: "enc.yaml" }), "--roles", "store"], async () => {
+    expect(at.clusterFile("d").masters).not.toEqual(masters);
+    return at.clusterFile("d").spec;
+  });
+  expect(seen).toEqual({ ...spec, encryptionConfig: at.path("enc.yaml") });
+});
 
 async function etcdOf() {
   const at = workshop();

@@ -39,7 +39,7 @@ import {
 import { refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../data-directory.js";
 import { CliError } from "../errors.js";
 import { pick } from "../resolve.js";
-import { flagLayer } from "../settings.js";
+import { checkNewEncryption, flagLayer } from "../settings.js";
 
 export interface PlaceFlags {
   readonly dataDir?: string;
@@ -169,7 +169,9 @@ export async function ownMaster(dataDir: string, machine: MachineFile, listed?: 
 export async function checkSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<readonly string[]> {
   if (settings === undefined) return [];
   const sources = { masters: [masterAt(settings, name, address)], last: rememberedCluster(dataDir, true)?.spec };
-  return (await resolveMachine(settings, settingsPath(dataDir), sources)).warnings;
+  const { spec, warnings } = await resolveMachine(settings, settingsPath(dataDir), sources);
+  await checkNewEncryption(spec, sources.last);
+  return warnings;
 }
 
 /** cluster.json is only a copy here: a damaged one is written again. */

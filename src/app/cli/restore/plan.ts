@@ -24,7 +24,7 @@ import { CliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import { pick } from "../resolve.js";
 import { placeSchedulerConfig } from "../scheduler-config.js";
-import { type ClusterFlags, isAutoPorts, namesCluster, settingsOfMaster, wantedCluster } from "../settings.js";
+import { type ClusterFlags, isAutoPorts, namesCluster, type Settled, settingsOfMaster, wantedCluster } from "../settings.js";
 import { ok, type Style, warn } from "../style.js";
 
 export interface RestoreFlags extends ClusterFlags {
@@ -54,7 +54,7 @@ export async function planRestore(file: string, flags: RestoreFlags): Promise<Re
   const wantsAuto = isAutoPorts(pick(flags.ports, "ports", {}));
   const source = sourceOf(file, flags);
   // One of several is started by `master`, which takes its addresses from the configuration alone.
-  if (flags.name !== undefined) return { ...(await settingsOfMaster(flags)), source };
+  if (flags.name !== undefined) return { ...(await settingsOfOne(flags, source?.backup.spec)), source };
   const stored = source && !namesCluster(flags) ? { ...source.backup, origin: source.path } : undefined;
   const { origin, ...cluster } = await wantedCluster(flags, stored);
   const resolved = resolveSpec({
@@ -66,6 +66,14 @@ export async function planRestore(file: string, flags: RestoreFlags): Promise<Re
   });
   const spec = wantsAuto ? await withFreePorts(resolved.spec) : resolved.spec;
   return { spec, origin, source, provenance: provenanceOf(spec, { ...resolved, ...(wantsAuto && { ports: "auto" }) }) };
+}
+
+/** Its first start finds no record of the backup's encryption, so a file that lacks it is refused here. */
+async function settingsOfOne(flags: RestoreFlags, before: ClusterSpec | undefined): Promise<Settled> {
+  const settled = await settingsOfMaster(flags);
+  if (before?.encryptionConfig === undefined || settled.spec.loops === undefined) return settled;
+  const spec = { ...settled.spec, encryptionConfig: before.encryptionConfig };
+  return settingsOfMaster(flags, { spec, origin: settled.origin, provenance: provenanceOf(spec, settled) });
 }
 
 /** What a cluster keeps on other masters. Without its encryption, old Secrets would be unreadable, and new ones stored in plain text. */

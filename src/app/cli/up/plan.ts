@@ -19,7 +19,7 @@ import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
 import { pick } from "../resolve.js";
 import { schedulerNotes } from "../scheduler-config.js";
-import { flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
+import { checkNewEncryption, flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
@@ -51,6 +51,7 @@ export async function planUp(dataDir: string, before: ClusterFile | undefined, f
     throw new CliError("TE0002", "--images is for nodes that run containers", { fix: "add --runtime containers" });
   // A file that the directory has known may be gone: its copy stands in.
   if (spec.schedulerConfig !== before?.spec.schedulerConfig) await schedulerNotes(spec.schedulerConfig);
+  await checkNewEncryption(spec, before?.spec);
   const keepsPorts = wantsAuto && settled.ports === "fixed" && !isApiNew && spec === listening;
   const warnings = [
     ...settled.warnings,

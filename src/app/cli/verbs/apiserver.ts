@@ -4,20 +4,22 @@ import { filled } from "../../../lib/base/index.js";
 import {
   apiNames,
   type ClusterSpec,
+  clusterKindOf,
   ensurePki,
   kubeconfigPath,
   masterDirectory,
   type Pki,
+  peersOf,
+  readClusterConfig,
   readClusterFile,
-  readMachineFile,
 } from "../../cluster/index.js";
 import { readTls } from "../client-tls.js";
 import { refuseForeignFiles } from "../data-directory.js";
 import { CliError, type ExitCode } from "../errors.js";
-import { ownMaster } from "../machines/place.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ownDataDirOf } from "../resolve.js";
+import { warnAll } from "../stored-warnings.js";
 import { ok } from "../style.js";
 
 export interface ApiserverFlags {
@@ -32,13 +34,14 @@ export interface ApiserverFlags {
 const NO_MASTERS = { masters: [] };
 
 /** The settings with which the directory's masters would start. Throws if they cannot be read: defaults would store Secrets in plain text. */
-async function readSpec(dataDir: string): Promise<ClusterSpec | undefined> {
-  const machine = readMachineFile(dataDir);
-  if (machine?.role === "worker")
-    throw new CliError("TE1001", `${dataDir} belongs to a worker, which lacks the cluster's settings`, {
-      fix: "repeat the command on a master",
-    });
-  return machine === undefined ? readClusterFile(dataDir)?.spec : (await ownMaster(dataDir, machine, [])).spec;
+async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefined> {
+  const file = readClusterFile(dataDir);
+  if (file === undefined || file.provenance !== undefined || clusterKindOf(dataDir) !== "master") return file?.spec;
+  // Earlier releases recorded only the first start of `master`.
+  const config = existsSync(file.origin) ? await readClusterConfig(file.origin).catch(() => undefined) : undefined;
+  if (config !== undefined && peersOf(config) === peersOf(file.spec)) return config;
+  warnAll([`${file.origin} cannot be read, and the directory's settings may be older   fix: restart one of its masters first`], out);
+  return file.spec;
 }
 
 /** An apiserver by itself in front of a store elsewhere: a quorum of ours, or a real etcd. Runs until a signal ends it. */
@@ -48,7 +51,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;
   if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, NO_MASTERS);
-  const spec = await readSpec(dataDir);
+  const spec = await readSpec(dataDir, out);
   const settings = { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
   // The directory's masters use the same certificate, so a renewal must keep their names.
   const masters = spec?.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));

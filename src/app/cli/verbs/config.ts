@@ -11,7 +11,7 @@ import { resolveMachine, settingsPath } from "../../machine/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf, pick } from "../resolve.js";
-import { type ClusterFlags, flagName, namesCluster, type Settled, settingsOfMaster, settingsOfUp } from "../settings.js";
+import { type ClusterFlags, flagName, namesCluster, type Settled, settingsOfMaster, settingsOfUp, wantedCluster } from "../settings.js";
 import { warnAll } from "../stored-warnings.js";
 import { paint, table } from "../style.js";
 
@@ -28,10 +28,10 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
   warnAll(warnings, out);
   const keys = effectiveKeys(spec);
   if (flags.output === "json") {
-    // The specification's own fields stay for programs that read them.
+    // The fields of the file, or of the directory, stay for programs that read them.
     const settings = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
-    const roles = origins.roles === "file" ? settings["roles"] : undefined;
-    out.print(JSON.stringify({ ...spec, roles, settings }, undefined, 2));
+    const { wanted } = await wantedCluster(flags, readClusterFile(dataDir));
+    out.print(JSON.stringify({ ...wanted, settings }, undefined, 2));
     return EXIT.done;
   }
   const named = pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env);

@@ -1,10 +1,9 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { present } from "../../../lib/base/index.js";
+import { filled, present } from "../../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../../lib/host/node/index.js";
 import {
-  argumentsPath,
   type ClusterFile,
+  clusterKindOf,
   controlSocketPath,
   isSpread,
   type MasterSpec,
@@ -26,7 +25,7 @@ import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 import { masterName, ownDataDirOf } from "../resolve.js";
 import { keepSchedulerConfig, schedulerNotes } from "../scheduler-config.js";
-import { type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
+import { checkNewEncryption, type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
 import { warnAll } from "../stored-warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
 
@@ -93,7 +92,9 @@ export async function startError(name: string, error: unknown): Promise<CliError
 
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   // The configuration is at hand: it stands in for a cluster.json that is lost.
-  const settled = await settingsOfMaster(flags, rememberedCluster(dataDir, true));
+  const stored = rememberedCluster(dataDir, true);
+  const settled = await settingsOfMaster(flags, stored);
+  await checkNewEncryption(settled.spec, stored?.spec);
   const { spec, origin: from } = settled;
   if (spec.loops !== undefined) await schedulerNotes(spec.schedulerConfig);
   const name = masterName(spec, flags.name);
@@ -107,13 +108,13 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   return { ...settled, mine, spread: isSpread(spec, mine) };
 }
 
-/** A directory of `up`, which leaves the arguments of its masters there, goes on remembering what `up` made. */
+/** A shared directory goes on remembering what `up` made, and is not changed by one master's flags. Its encryption is always recorded, for the next start to guard. */
 function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
-  const { spec, origin, spread, mine } = planned;
-  const isOfUp = file?.startedBy === undefined ? existsSync(argumentsPath(dataDir, mine.name)) : file.startedBy === "up";
-  const othersServeApi = mine.apiUrl === undefined && spec.masters.length > 1 && planned.origins.roles === "flag";
-  if (file !== undefined && !spread && (isOfUp || othersServeApi)) return file;
-  return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
+  const { spec, origin, spread, origins } = planned;
+  const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
+  if (file === undefined || spread || !(changesRoles || clusterKindOf(dataDir) === "up"))
+    return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
+  return { ...file, spec: { ...file.spec, ...filled({ encryptionConfig: spec.encryptionConfig }) } };
 }
 
 function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Planned): void {

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import { placeOfUrl } from "../../../lib/base/index.js";
+import { parseIp, plainBytes } from "../../../lib/base/ip/index.js";
 import { CIPHER_SUITES, type TlsVersion } from "../../../lib/host/index.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
 import { isLoopback } from "../loopback.js";
@@ -120,10 +121,12 @@ export const someOf = (choices: readonly string[]): ValueType<readonly string[]>
     const unknown = names.find((name) => !choices.includes(name));
     return unknown === undefined ? names : new Refusal(`${unknown}: write some of ${choices.join(", ")}`);
   });
-const isHost = (host: string): boolean =>
-  isIP(host) === 0
-    ? host.length <= 253 && host.split(".").every((label) => DNS_LABEL.test(label)) && URL.canParse(`https://${host}`)
-    : /[1-9a-f]/.test(host) && !host.includes("%");
+function isHost(host: string): boolean {
+  const ip = isIP(host) === 0 ? undefined : parseIp(host);
+  // A listener on the unspecified address, however it is spelled, would be on all.
+  if (ip !== undefined) return plainBytes(ip).some((byte) => byte !== 0);
+  return host.length <= 253 && host.split(".").every((label) => DNS_LABEL.test(label)) && URL.canParse(`https://${host}`);
+}
 export const hosts = list<readonly string[]>(TEXTS, (written) => {
   const names = written.flatMap((name) => name.toLowerCase().split(","));
   const wrong = names.find((name) => !isHost(name));
