@@ -62,7 +62,7 @@ test.skipIf(lacks(missingForNodeCluster()))(
       return fleet.log("b", 100_000).includes("only the node runs");
     });
     await until("the pod is evicted", async () => (await podStatus("reason")) === "Evicted");
-    expect((await fleet.exec("b", fleet.command("status"))).text).toMatch(/is full.*the master starts by itself/);
+    expect((await fleet.exec("b", fleet.command("status"))).text).toMatch(/is full.*the service starts by itself/);
 
     await kubectl("delete", "pod/filler", "pvc/data", "--timeout=60s");
     await fleet.expectMembers("b", 1, 1);
