@@ -132,7 +132,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const isFull = freeBytes < FREE_DISK_BYTES_MIN;
   if (isFull) {
     const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
-    broken.push({ what, fix: `free some space there; then ${advise("mastersDown", kind)}` });
+    broken.push({ what, fix: isService ? advise("diskFull", kind) : `free some space there; then ${advise("mastersDown", kind)}` });
   }
   const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
   if (unfinished !== undefined) broken.push(unfinished);
