@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { planUp } from "../../../src/app/cli/up/plan.js";
-import { Supervisor } from "../../../src/app/cluster/index.js";
+import { isAlive, refOf, Supervisor } from "../../../src/app/cluster/index.js";
+import { until } from "../../kit/until.js";
 
 let dataDir = "";
 beforeEach(() => {
@@ -34,6 +35,25 @@ test("a start is over when one master has its API, and clients of the others wai
     const answers = Promise.all([spec.front, ...spec.masters.map((m) => m.apiUrl)].map((url) => statusOf(url ?? "")));
     supervisor.serveAll();
     expect(await answers).toEqual([200, 200, 200, 200]);
+  } finally {
+    await supervisor.stop();
+  }
+});
+
+test("a master is started although its supervisor has not yet heard of its end", async () => {
+  const { spec, origin } = await planUp(dataDir, undefined, { masters: "1", roles: "store", ports: "auto" });
+  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
+  supervisor.start(["m1"]);
+  try {
+    await supervisor.ready(60_000);
+    const first = refOf(supervisor.pidOf("m1") ?? 0);
+    supervisor.kill("m1", "SIGKILL");
+    // Without a turn of the event loop, the exit event cannot arrive.
+    for (let polls = 0; isAlive(first) && polls < 6_000; polls++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    supervisor.start(["m1"]);
+    await until("its end is noticed", () => supervisor.pidOf("m1") !== first.pid);
+    expect(supervisor.running).toEqual(["m1"]);
+    await supervisor.ready(60_000);
   } finally {
     await supervisor.stop();
   }

@@ -21,7 +21,7 @@ import { type ControlServer, serveControl } from "./control-server.js";
 import { type DashboardAt, openDashboard } from "./dashboard.js";
 import { type FrontSocket, openApis, openFront } from "./front.js";
 import { turnOver } from "./own-log.js";
-import { signal } from "./process-state.js";
+import { processState, signal } from "./process-state.js";
 import { type SpawnedMaster, spawnMaster } from "./spawn.js";
 
 export interface SupervisorOptions {
@@ -69,6 +69,8 @@ interface Run {
   leader: string;
   term: number;
   isExitExpected: boolean;
+  /** A start was requested between the end of the process and its exit event. */
+  startsAtExit?: true;
   readonly tail: string[];
   failure: MasterFailure | undefined;
 }
@@ -142,6 +144,8 @@ export class Supervisor {
     [this.#front, this.#apis] = [undefined, new Map()];
     const page = this.#dashboard;
     this.#dashboard = page && { url: page.url };
+    // A command sees a process end before its parent does.
+    for (const [name, run] of this.#runs) if (names.includes(name) && processState(run.entry) === "gone") run.startsAtExit = true;
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
       for (const name of missing) this.#spawn(name, { front: front?.fd ?? this.#options.lent?.frontFd, api: apis.get(name)?.fd, page });
@@ -338,7 +342,8 @@ export class Supervisor {
     const wanted = run.isExitExpected || code === 0 || this.#stopping;
     this.#options.onEvent({ kind: "exited", name, code, signal: by, wanted });
     this.#look();
-    if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
+    if (run.startsAtExit) this.#startAgain(name);
+    else if (!wanted && this.#options.restart && !this.#stopping) this.#restartLater(name);
   }
 
   #restartLater(name: string): void {
