@@ -7,7 +7,7 @@ import type { Out } from "../out.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
 const PREFIX = "trimast-run-";
-/** Names the cleanup process's process: the proof that a directory is a cleanup process's, and whether it is still in use. */
+/** Names the cleanup process that owns the directory, which also shows whether it is still in use. */
 const OWNER_FILE = "keeper";
 /** Processes that are being killed may still write there. */
 const REMOVE_RETRIES = 5;

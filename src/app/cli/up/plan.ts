@@ -40,8 +40,8 @@ export interface Plan extends Settled {
 export async function planUp(dataDir: string, before: ClusterFile | undefined, flags: UpFlags): Promise<Plan> {
   const settled = await settingsOfUp(flags, before);
   const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
-  const isApiNew = before?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || settled.ports === "auto");
-  const placed = isApiNew ? await (before === undefined ? withFreePorts : withFreeApiPorts)(settled.spec) : settled.spec;
+  const needsFreePorts = before?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || settled.ports === "auto");
+  const placed = needsFreePorts ? await (before === undefined ? withFreePorts : withFreeApiPorts)(settled.spec) : settled.spec;
   const listening = withListen(placed, flags);
   const spec = before !== undefined && wantsAuto ? await withoutTakenPorts(listening) : listening;
   const outside = offLoopback(spec.masters).find((url) => !offLoopback(before?.spec.masters ?? []).includes(url));
@@ -52,7 +52,7 @@ export async function planUp(dataDir: string, before: ClusterFile | undefined, f
   // A file that the directory has known may be gone: its copy stands in.
   if (spec.schedulerConfig !== before?.spec.schedulerConfig) await schedulerNotes(spec.schedulerConfig);
   await checkNewEncryption(spec, before?.spec);
-  const keepsPorts = wantsAuto && settled.ports === "fixed" && !isApiNew && spec === listening;
+  const keepsPorts = wantsAuto && settled.ports === "fixed" && !needsFreePorts && spec === listening;
   const warnings = [
     ...settled.warnings,
     ...(keepsPorts ? ["--ports auto: the directory remembers its ports, and they are free; they stay"] : []),

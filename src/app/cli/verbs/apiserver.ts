@@ -33,12 +33,12 @@ export interface ApiserverFlags {
 
 const NO_MASTERS = { masters: [] };
 
-/** The settings with which the directory's masters would start. Throws if they cannot be read: defaults would store Secrets in plain text. */
+/** The settings with which the directory's masters would start. Defaults would store Secrets in plain text. */
 async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefined> {
   const file = readClusterFile(dataDir);
   if (file === undefined || file.provenance !== undefined || clusterKindOf(dataDir) !== "master") return file?.spec;
   // Earlier releases recorded only the first start of `master`.
-  const config = existsSync(file.origin) ? await readClusterConfig(file.origin).catch(() => undefined) : undefined;
+  const config = await readClusterConfig(file.origin).catch(() => undefined);
   if (config !== undefined && peersOf(config) === peersOf(file.spec)) return config;
   warnAll([`${file.origin} cannot be read, and the directory's settings may be older   fix: restart one of its masters first`], out);
   return file.spec;

@@ -68,7 +68,7 @@ export function provenanceOf(spec: ClusterSpec, { origins, ports }: Pick<Provena
 }
 
 export function storedOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
-  // No flag sets these, and every release has replaced them whole with those of a file.
+  // No flag sets these, and a grant must never outlive its line in the file.
   if (key === "store" || key === "serving") return "file";
   if (key === "grpcServer") return "chosen";
   return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";

@@ -1,15 +1,15 @@
 import type { MasterArguments, ServiceCommand } from "../../cluster/index.js";
 
-/** `identityFromData`: existing data identifies the member, whatever the configuration says. */
-export type StartKind = {
-  readonly identityFromData: boolean;
-} /** `trimast etcd` and embedded stores: no cluster directory, so no backups, renewals or rotations. */ & (
+type StartedBy =
+  /** `trimast etcd` and embedded stores: no cluster directory, so no backups, renewals or rotations. */
   | { readonly kind: "standalone"; readonly clusterDir?: undefined }
   /** Started by `up`, `start` or `init`. It stays down when it ends. */
   | { readonly kind: "command"; readonly clusterDir: string }
   /** A service manager starts it again. Only programs leave out the directory. */
-  | { readonly kind: "service"; readonly command: ServiceCommand; readonly clusterDir: string | undefined }
-);
+  | { readonly kind: "service"; readonly command: ServiceCommand; readonly clusterDir: string | undefined };
+
+/** `identityFromData`: existing data identifies the member, whatever the configuration says. */
+export type StartKind = StartedBy & { readonly identityFromData: boolean };
 
 /** The form that programs and the arguments files of every release have. */
 export type StartFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
