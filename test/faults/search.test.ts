@@ -9,6 +9,7 @@ import {
   learnReference,
   omissionsOf,
   type Phase,
+  PLAN_KINDS,
   plansFor,
   type Reference,
   surplusDeletions,
@@ -169,7 +170,9 @@ describe("plans", () => {
     some.flatMap(({ actions }) => actions.flatMap((action) => ("fault" in action ? [action.fault] : [])));
 
   test("try every fault of the table, and each is valid", () => {
-    expect(new Set([...plans, ...storePlans].map(({ kind }) => kind))).toEqual(new Set(FAULT_KINDS));
+    expect(new Set([...plans, ...storePlans].map(({ kind }) => kind))).toEqual(
+      new Set([...FAULT_KINDS, "down", "restart", "pause", "second-fault"]),
+    );
     const problems = faultsOf([...plans, ...storePlans]).map((fault) =>
       problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }),
     );
@@ -177,7 +180,7 @@ describe("plans", () => {
   });
 
   test("aim at the n-th write of an object, if every run made it, and never at a Lease", () => {
-    const kills = faultsOf(plans).filter(({ kind }) => kind === "kill");
+    const kills = faultsOf(plans.filter(({ kind }) => kind === "kill"));
     expect(kills.map(({ verb, name, skip }) => [verb, name, skip])).toEqual([
       ["delete", "default/a", 0],
       ["create", undefined, 0],
@@ -196,6 +199,12 @@ describe("plans", () => {
       "its watch of secrets is silent during steps 1 to 2, then expires",
       "it restarts at the end, and its lists show the moment before it deleted secrets/default/a",
     ]);
+  });
+
+  test("have one of each family before the second of any, and none twice", () => {
+    const families = plans.map(({ kind }) => PLAN_KINDS[kind].family);
+    expect(families.slice(0, new Set(families).size)).toEqual([...new Set(families)]);
+    expect(new Set(plans.map(({ actions }) => JSON.stringify(actions))).size).toBe(plans.length);
   });
 
   test("send no client back in time that reads consistently", () => {

@@ -1,5 +1,5 @@
 import { type Armed, FaultRefused, type Injector } from "../../faults/injector/index.js";
-import { type ClientFault, type FaultKind, isFaultKind, rowOf } from "../../faults/table/index.js";
+import { type ClientFault, type FaultKind, isFaultKind, killsClient, rowOf } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import type { Masters } from "./masters.js";
 import { type Duration, millisecondsOf } from "./world.js";
@@ -28,7 +28,7 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   const unknown = Object.keys(options).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) throw new TypeError(`a fault has no field "${unknown}": its fields are ${FIELDS.join(", ")}`);
   const { store, object: name, delay, for: lasts, kill, ...rest } = options;
-  if ((options.kind === "kill") !== (kill !== undefined))
+  if (killsClient(options.kind) !== (kill !== undefined))
     throw new TypeError('the fault "kill" needs a function `kill` that ends the client, and no other takes one');
   const { api, needs } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined };
   const side = store || api === undefined ? "store" : "api";

@@ -1,9 +1,18 @@
 import type { Armed } from "../../faults/injector/index.js";
-import type { Action, Cue, Plan, PlannedFault } from "../../faults/search/index.js";
-import { LEASES, rowOf } from "../../faults/table/index.js";
+import {
+  type Action,
+  type Cue,
+  earlyReadiness,
+  type Finding,
+  isSameWatch,
+  type Plan,
+  type PlannedFault,
+} from "../../faults/search/index.js";
+import { killsClient, LEASES, rowOf } from "../../faults/table/index.js";
 import { atHit } from "../testing/inside/index.js";
 import { Copy } from "./copies.js";
-import { STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
+import { cordonNodes, type Damage, damageChild } from "./damage.js";
+import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
 import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
 
 /** Carries out the actions of one plan, each at its cue. */
@@ -11,7 +20,14 @@ export class Director {
   /** Started by the plan, while the first copy still runs. */
   second: Copy | undefined;
   /** The plan has taken away what the program stands on, so that it is right to exit. */
-  excusesExit = false;
+  excusesExit: boolean;
+  /** The run ends when the program has repaired this. */
+  damage: Damage | undefined;
+  /** What only this plan can show. */
+  finding: Finding | undefined;
+  isPaused = false;
+  /** What the plan keeps up over the end of a step, besides held events. */
+  withheld: "program" | "nodes" | undefined;
   /** Why the run says nothing about the program. */
   spoiled: string | undefined;
   readonly #stage: Stage;
@@ -22,6 +38,8 @@ export class Director {
   #held: Armed | undefined;
   /** A delay whose time begins when the step does. */
   #delay: { readonly armed: Armed; readonly forMs: number } | undefined;
+  /** A watch is still held, so that its successor meets the second fault before any event. */
+  #again: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly isBack: boolean } | undefined;
   #hasActed = false;
   #takeoverMs: number | undefined;
 
@@ -29,18 +47,19 @@ export class Director {
     this.#stage = stage;
     this.#copy = copy;
     this.#plan = plan;
+    this.excusesExit = plan?.excusesExit === true;
   }
 
   get hasHit(): boolean {
-    return this.#hasActed || this.#armed.some(({ hits }) => hits > 0);
+    return this.#hasActed || this.damage !== undefined || this.#armed.some(({ hits }) => hits > 0);
   }
-  /** Events are held back over the end of a step. */
+  /** Events, the program or its pods are held back over the end of a step. */
   get isHolding(): boolean {
-    return this.#held !== undefined;
+    return (this.#held ?? this.withheld) !== undefined;
   }
   /** A fault is under way that will end by itself. */
   get isBusy(): boolean {
-    return this.#work.size > 0 || this.#takeoverMs !== undefined || this.#hasRunningTimer;
+    return this.#work.size > 0 || (this.#takeoverMs ?? this.#again) !== undefined || this.#hasRunningTimer;
   }
   get hasTimedFault(): boolean {
     return this.#delay !== undefined || this.#hasRunningTimer;
@@ -70,7 +89,7 @@ export class Director {
   }
   /** A step waits for the program, which cannot see it. */
   async releaseEarly(): Promise<void> {
-    const release = this.#plan?.actions.find((action) => action.do === "release");
+    const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
     if (release !== undefined) await this.#carryOut(release);
   }
   async finish(): Promise<void> {
@@ -87,10 +106,27 @@ export class Director {
         this.#held = this.#set({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
         return;
       case "release":
-        if (this.#held === undefined) return;
-        this.#set(action.fault);
-        this.#stage.injector.end(this.#held.id);
-        this.#held = undefined;
+        return this.#release(action);
+      case "stop":
+      case "cordon":
+        this.#hasActed = true;
+        this.withheld = action.do === "stop" ? "program" : "nodes";
+        return void (await this.#during(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true)));
+      case "start":
+      case "uncordon":
+        return this.#giveBack(action.do === "uncordon" ? action.owners : []);
+      case "restart":
+        this.#hasActed = true;
+        return this.#copy.restart("is killed");
+      case "pause":
+        return atHit(this.#stage.injector, this.#set(action.fault), () => this.#during(this.#pause()));
+      case "resume":
+        return this.#setPaused(false);
+      case "delete child":
+      case "edit child":
+      case "fail pod":
+      case "evict pod":
+        await this.#during(damageChild(this.#stage, action).then((damage) => (this.damage = damage)));
         return;
       case "time travel":
         return this.#travel(action.resource, action.nth);
@@ -99,6 +135,48 @@ export class Director {
       case "end lease":
         return this.#endLease(action.nth);
     }
+  }
+
+  #release({ fault, again }: Extract<Action, { readonly do: "release" }>): void {
+    const held = this.#held;
+    if (held === undefined) return;
+    this.#held = undefined;
+    this.#set(fault);
+    const { nowMs, base, injector } = this.#stage;
+    if (again === undefined) injector.end(held.id);
+    else this.#again = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, isBack: false };
+  }
+  #pollSecondFault(): void {
+    if (this.#again === undefined) return;
+    const { held, fault, atMs, isBack } = this.#again;
+    const { nowMs, watches, injector } = this.#stage;
+    if (!isBack && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
+      this.#again = { held, fault, atMs: nowMs + SECOND_FAULT_MS, isBack: true };
+    else if (nowMs >= atMs) {
+      this.#set(fault);
+      injector.end(held.id);
+      this.#again = undefined;
+    }
+  }
+  async #giveBack(owners: readonly string[]): Promise<void> {
+    const { withheld } = this;
+    this.withheld = undefined;
+    if (withheld === "program") await this.#copy.restart("was down");
+    if (withheld !== "nodes") return;
+    this.finding = earlyReadiness(owners, this.#stage.events, this.#stage.history.present);
+    await this.#during(cordonNodes(this.#stage, false));
+  }
+  /** No process can know that it was paused between a check of its Lease and a write. So only what such a write does to the state counts. */
+  async #pause(): Promise<void> {
+    this.#stage.excusedRule = "wrote without its Lease";
+    this.#setPaused(true);
+    await this.#startSecond();
+  }
+  #setPaused(isPaused: boolean): void {
+    if (this.isPaused === isPaused) return;
+    this.#copy.process?.setPaused(isPaused);
+    this.isPaused = isPaused;
+    this.#stage.disturb(`${PROGRAM} is ${isPaused ? "paused" : "resumed"}`);
   }
 
   #set(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
@@ -120,7 +198,7 @@ export class Director {
     const armed = this.#set(fault);
     const whenHit = (work: () => Promise<unknown>): void => atHit(injector, armed, () => this.#during(work()));
     // The answer is released when the program is dead, so that the next copy's writes do not wait behind it.
-    if (fault.kind === "kill") whenHit(() => this.#copy.restart("is killed", () => injector.end(armed.id)));
+    if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", () => injector.end(armed.id)));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (lastsMs !== undefined) whenHit(() => new Promise((resolve) => setTimeout(resolve, lastsMs)));
   }
@@ -164,6 +242,7 @@ export class Director {
   }
   /** Notices that the second copy has taken over, or never will. */
   poll(): void {
+    this.#pollSecondFault();
     this.second?.poll();
     if (this.#takeoverMs === undefined) return;
     const leads = this.#stage.events.some(

@@ -39,3 +39,9 @@ export const EVENTS_MAX = 200_000;
 export const OUTPUT_CHARS_MAX = 256 * 1024;
 /** Of a failed plan, in its report. */
 export const DIFFERENCES_MAX = 20;
+/** Only the first hits of a fault renew the patience: a client that retries against a lasting one would renew it for ever. */
+export const DISTURBING_HITS_MAX = 3;
+/** With a fault, a step and its rest may take so many times as long as without, on top of the limits of all their waits. */
+export const DEADLINE_FACTOR = 3;
+/** From a watch's return to the second fault: its client has read the response's head by then. */
+export const SECOND_FAULT_MS = 200;

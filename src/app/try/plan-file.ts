@@ -1,4 +1,4 @@
-import type { Action, Plan } from "../../faults/search/index.js";
+import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
 import { type ClientFault, isFaultKind, problemOf, rowOf } from "../../faults/table/index.js";
 import { isRecord } from "../../lib/base/index.js";
 import type { Scenario } from "./types.js";
@@ -35,10 +35,32 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   patienceMs: isCount,
   stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
 };
+const PLAN: Readonly<Record<keyof Plan, Check>> = {
+  kind: (value) => isPlanKind(String(value)),
+  text: isText,
+  actions: Array.isArray,
+  graceMs: (value) => value === undefined || isCount(value),
+  excusesExit: (value) => value === undefined || isFlag(value),
+};
 const ACTIONS: Readonly<Record<Action["do"], Readonly<Record<string, Check>>>> = {
   set: { fault: isFault, lastsMs: (value) => value === undefined || isCount(value) },
   hold: { watch: isWatch },
-  release: { fault: isFault },
+  release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
+  stop: {},
+  start: {},
+  restart: {},
+  pause: { fault: isFault },
+  resume: {},
+  cordon: {},
+  uncordon: { owners: isTexts },
+  "delete child": { id: isText },
+  "edit child": {
+    id: isText,
+    path: (value) => isTexts(value) && (value as unknown[]).length === 2,
+    value: (value) => isText(value) || isCount(value),
+  },
+  "fail pod": {},
+  "evict pod": {},
   "time travel": { resource: isText, nth: isCount },
   "second copy": {},
   "end lease": { nth: isCount },
@@ -58,7 +80,7 @@ export function parsePlanFile(text: string): PlanFile {
   checkFields(file, { formatVersion: (value) => value === FORMAT, scenario: isRecord, plan: isRecord }, "the file");
   const { scenario, plan } = file as PlanFile;
   checkFields(scenario, SCENARIO, "scenario");
-  checkFields(plan, { kind: (value) => isFaultKind(String(value)), text: isText, actions: Array.isArray }, "plan");
+  checkFields(plan, PLAN, "plan");
   for (const [i, action] of plan.actions.entries()) {
     const cue = isRecord(action) && "after" in action ? "after" : "before";
     const isStep: Check = (value) =>

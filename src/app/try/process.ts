@@ -82,6 +82,10 @@ export class GroupProcess {
       .slice(-TAIL_LINES);
   }
 
+  setPaused(isPaused: boolean): void {
+    if (process.platform === "win32") throw new Error("Windows cannot pause a process");
+    if (!hasEnded(this.#child) && this.#child.pid !== undefined) signalGroup(this.#child.pid, isPaused ? "SIGSTOP" : "SIGCONT");
+  }
   async kill(): Promise<void> {
     if (!hasEnded(this.#child)) this.#killGroup();
     await waitForEnd(this.#child);

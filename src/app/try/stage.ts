@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { ConductJudge } from "../../faults/conduct/index.js";
+import { ConductJudge, type Misconduct } from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
 import {
   type Finding,
@@ -15,7 +15,7 @@ import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown
 import { filled } from "../../lib/base/index.js";
 import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
 import { History } from "./history.js";
-import { BUSY_TIME_FACTOR, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
+import { BUSY_TIME_FACTOR, DISTURBING_HITS_MAX, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
 import { GroupProcess, RunLog } from "./process.js";
 import { SteadyClock } from "./steady-clock.js";
 import type { Scenario, Surroundings } from "./types.js";
@@ -59,6 +59,8 @@ export class Stage {
   /** When a fault last hit, or the program was started again. */
   disturbedMs: number | undefined;
   longestPauseMs = 0;
+  /** The plan makes it impossible to keep. */
+  excusedRule: Misconduct["rule"] | undefined;
   /** Of any kind and any user, on the API's socket. */
   requests = 0;
   readonly #started: Started & { readonly clock: SteadyClock };
@@ -206,11 +208,13 @@ export class Stage {
     this.events.push(event);
     this.failures.add(event, this.nowMs);
     const misconduct = this.#judge.judge(event);
-    if (misconduct !== undefined) this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
+    if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
+      this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
     // Reads and writes that change nothing are no activity: a program may poll.
     if ((event.kind === "watch opened" || event.kind === "sent") && !this.#isAboutLocks(event)) this.touch();
     if (event.kind !== "fault") return;
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
+    if ((fault?.hits ?? 0) > DISTURBING_HITS_MAX) return;
     this.disturb(
       `${fault === undefined ? event.fault : faultText(fault)} hits "${[event.verb, event.resource, event.name].filter(Boolean).join(" ")}"`,
     );

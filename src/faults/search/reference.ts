@@ -1,6 +1,7 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
 import { ABSENT, differences, type Lens } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
+import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, type Finding, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
@@ -16,7 +17,9 @@ export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly lens: Lens;
-  readonly maskedFields: number;
+  /** The fields that differ between the runs, as "OBJECT PATH". */
+  readonly masked: readonly string[];
+  readonly relations: Relations;
   /** Leader locks that are not Leases: their writes are no work of the program. */
   readonly locks: ReadonlySet<string>;
   /** The program ends by itself, so a failure is followed by another attempt, as with a Job. */
@@ -67,9 +70,9 @@ export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
       locks,
     ),
   );
-  const maskedFields = [...masks.values()].reduce((sum, paths) => sum + paths.size, 0);
+  const masked = [...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
-  return { kind: "agreed", reference: { runs, checkpoints, lens, maskedFields, locks, isJob } };
+  return { kind: "agreed", reference: { runs, checkpoints, lens, masked, relations: learnRelations(runs), locks, isJob } };
 }
 
 /** A key with a random part, such as a lock's, is known by its folder. */
@@ -98,12 +101,33 @@ const checkpointOf = ({ snapshot, watches }: Phase, all: readonly Phase[], locks
  * scaled away again. Returns whether a difference is such an omission.
  */
 export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
-  const [from = 0] = actions.flatMap((action) => (action.do === "hold" && "before" in action ? [action.before] : []));
-  const [to = 0] = actions.flatMap((action) => (action.do === "release" && "after" in action ? [action.after] : []));
+  const [from = 0] = actions.flatMap((action) =>
+    (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
+  );
+  const [to = 0] = actions.flatMap((action) =>
+    (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
+  );
   const before = run[from - 1]?.snapshot;
   const made = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
   const places = [...new Set(made.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
   return ({ object, isMissing }) => isMissing === true && places.some((place) => object.startsWith(place));
+}
+
+/**
+ * The watches that must be open after the last step. `life`: the events of the present process. A watch that it never had may be one that
+ * is opened on demand, and after a fault another candidate may wait for a lock.
+ */
+export function watchesOwed({ checkpoints }: Reference, life: readonly ClientEvent[]): readonly WatchTarget[] {
+  const last = checkpoints.at(-1);
+  const owed = [
+    ...(checkpoints[0]?.watches ?? []),
+    ...life.filter((event) => event.kind === "watch ended" && event.how !== "by the client"),
+  ];
+  const leased = [...(last?.snapshot.values() ?? [])].filter(({ isLeased }) => isLeased);
+  return (last?.watches ?? []).filter(
+    (watch) =>
+      owed.some((other) => isSameWatch(watch, other)) && !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
+  );
 }
 
 function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {

@@ -9,7 +9,7 @@ export const LATE_MS = 3_000;
 const OUTAGE_MS = 1_000;
 
 type Trigger = Omit<PlannedFault, "kind">;
-interface Aim {
+export interface Aim {
   readonly write: Write;
   /** "the n-th update of this object": a number among all requests would not hit the same write twice. */
   readonly trigger: Trigger;
@@ -20,6 +20,7 @@ interface Aim {
 
 const TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   kill: (write) => `killed after its ${write}`,
+  "kill-before": (write) => `killed before its ${write}, is stored`,
   "write-timeout": (write) => `its ${write}, is stored and answered with a timeout`,
   "write-cut": (write) => `its ${write}, is stored and its stream is reset`,
   "write-error": (write) => `its ${write}, fails`,
@@ -38,7 +39,7 @@ function triggerOf(write: Write, { lens }: Reference): Trigger {
 }
 
 /** The writes of the first run that the other runs made too. */
-function aimsOf(reference: Reference): readonly Aim[] {
+export function aimsOf(reference: Reference): readonly Aim[] {
   const { runs, locks } = reference;
   const stored = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),

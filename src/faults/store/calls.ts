@@ -44,7 +44,11 @@ export function userOf({ gate, portUser = ANONYMOUS_USER }: StoreParts, context:
 
 /** How long etcd lets a request wait for a leader, with its default election timeout. */
 const LEADER_WAIT_MS = 7_000;
-const REFUSALS: Partial<Record<FaultKind, EtcdCode>> = { "write-error": "timeoutLeaderFail", "write-throttle": "tooManyRequests" };
+const REFUSALS: Partial<Record<FaultKind, EtcdCode>> = {
+  "kill-before": "timeout",
+  "write-error": "timeoutLeaderFail",
+  "write-throttle": "tooManyRequests",
+};
 
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
@@ -133,6 +137,7 @@ export class FaultyCalls {
     if (write === undefined) return;
     const compared = comparedIn(write);
     const armed = this.#parts.injector.take("write", subject, (kind) => kind !== "write-conflict" || compared !== undefined);
+    if (armed?.fault.kind === "kill-before") await this.#hold(armed, context);
     const refusal = armed && REFUSALS[armed.fault.kind];
     if (refusal !== undefined) throw new EtcdError(refusal);
     if (armed === undefined || compared === undefined) return;

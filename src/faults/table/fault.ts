@@ -1,4 +1,4 @@
-import { FAULT_KINDS, type FaultKind, isFaultKind, rowOf, type Side } from "./kinds.js";
+import { FAULT_KINDS, type FaultKind, isFaultKind, killsClient, rowOf, type Side } from "./kinds.js";
 
 /** The user of requests without credentials, on both sides. */
 export const ANONYMOUS_USER = "system:anonymous";
@@ -105,7 +105,7 @@ function effectProblem({ kind, side, verb, name, times }: ClientFault): string |
   if (kind === "write-conflict" && verb !== undefined && !RIVALLED[side].includes(verb))
     return `no rival can make a ${verb} fail; ${kind} hits ${RIVALLED[side].join(", ")}`;
   if (name !== undefined && verb === "deletecollection") return "a deletecollection has no name";
-  if ((kind === "kill" || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
+  if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
   const lasts = kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone";
   return lasts && times !== undefined ? `${kind} lasts until it is healed, and has no count` : undefined;
 }

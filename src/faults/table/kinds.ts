@@ -29,6 +29,14 @@ export const FAULTS = {
     isOnce: true,
     holds: true,
   },
+  "kill-before": {
+    at: "write",
+    api: "its process is killed at a write, which is lost",
+    store: "its process is killed at a write, which is lost",
+    finds: "outside effects that are done twice",
+    isOnce: true,
+    holds: true,
+  },
   "kill-leader": {
     at: "stored write",
     api: "the Raft leader is killed after a write is stored, before the answer",
@@ -150,3 +158,4 @@ export type FaultKind = keyof typeof FAULTS;
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 export const isFaultKind = (text: string): text is FaultKind => Object.hasOwn(FAULTS, text);
 export const rowOf = (kind: FaultKind): FaultRow => FAULTS[kind];
+export const killsClient = (kind: string): boolean => kind === "kill" || kind === "kill-before";

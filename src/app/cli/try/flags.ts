@@ -1,6 +1,5 @@
 import { basename, dirname } from "node:path";
-import type { Plan } from "../../../faults/search/index.js";
-import { FAULT_KINDS, isFaultKind } from "../../../faults/table/index.js";
+import { FAMILIES, kindsNamed, type Plan } from "../../../faults/search/index.js";
 import { filled } from "../../../lib/base/index.js";
 import { readText } from "../../../lib/host/text/index.js";
 import { type PlanFile, parsePlanFile, parseSteps, type Scenario } from "../../try/index.js";
@@ -77,15 +76,18 @@ function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Scenario {
 
 function kindsIn(list: string | undefined, flag: string): readonly string[] | undefined {
   const kinds = list?.split(",").map((kind) => kind.trim());
-  const wrong = kinds?.find((kind) => !isFaultKind(kind));
-  if (wrong !== undefined) throw new CliError("TE0002", `${flag}: ${wrong} is no fault`, { fix: "trimast fault   lists the faults" });
-  return kinds;
+  const wrong = kinds?.find((kind) => kindsNamed(kind).length === 0);
+  if (wrong !== undefined)
+    throw new CliError("TE0002", `${flag}: ${wrong} is no fault`, {
+      fix: `name faults of docs/try.md, or families: ${FAMILIES.join(", ")}`,
+    });
+  return kinds?.flatMap(kindsNamed);
 }
 
 function chooser(flags: TryFlags, saved: PlanFile | undefined): TryRequest["choose"] {
   if (saved !== undefined) return () => [saved.plan];
-  const [only = FAULT_KINDS, except = []] = [kindsIn(flags.only, "--only"), kindsIn(flags.except, "--except")];
-  return (plans) => plans.filter(({ kind }) => only.includes(kind) && !except.includes(kind));
+  const [only, except = []] = [kindsIn(flags.only, "--only"), kindsIn(flags.except, "--except")];
+  return (plans) => plans.filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
 }
 
 /** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */

@@ -16,6 +16,7 @@ export interface TryReport {
 
 /** Of a failed plan, on the screen. `-o json` has more. */
 const DIFFERENCES_SHOWN = 3;
+const MASKS_SHOWN = 10;
 const VALUE_CHARS_MAX = 100;
 
 const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
@@ -23,12 +24,12 @@ const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResul
   results.filter((result) => result.verdict === verdict);
 
 function referenceFacts(reference: Reference) {
-  const { runs, locks, maskedFields } = reference;
+  const { runs, locks, masked } = reference;
   const writes = workOf(
     (runs[0] ?? []).flatMap(({ events }) => events),
     locks,
   ).length;
-  return { runs: runs.length, writes, watches: watchesOf(reference).length, maskedFields };
+  return { runs: runs.length, writes, watches: watchesOf(reference).length, maskedFields: masked.length, masked };
 }
 
 export function referenceLine(style: Style, reference: Reference): string {
@@ -37,7 +38,9 @@ export function referenceLine(style: Style, reference: Reference): string {
     maskedFields === 0
       ? ""
       : `; ${count(maskedFields, "field differs", "fields differ")} between them, and ${maskedFields === 1 ? "is" : "are"} not compared`;
-  return ok(style, `${runs} runs without faults agree: ${count(writes, "write")}, ${count(watches, "watch", "watches")}${masked}`);
+  const head = ok(style, `${runs} runs without faults agree: ${count(writes, "write")}, ${count(watches, "watch", "watches")}${masked}`);
+  const names = [...reference.masked.slice(0, MASKS_SHOWN), ...(maskedFields > MASKS_SHOWN ? ["... -o json has all"] : [])];
+  return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
 
 function differenceLines({ object, path, expected, actual }: Difference): readonly string[] {

@@ -5,6 +5,7 @@ import {
   type FaultView,
   faultText,
   isFaultKind,
+  killsClient,
   rowOf,
 } from "../../../faults/table/index.js";
 import { filled, nearest } from "../../../lib/base/index.js";
@@ -61,7 +62,7 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
         `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, and meet it. Give your client a name: kubectl --as NAME`,
       ),
     );
-  if (set.kind === "kill" || set.kind === "kill-leader") return killAtHit({ view, dataDir, set, victim }, out);
+  if (killsClient(set.kind) || set.kind === "kill-leader") return killAtHit({ view, dataDir, set, victim }, out);
   out.print(inDirectory(`    ${set.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
   return EXIT.done;
 }
@@ -113,9 +114,9 @@ function countOf(text: string | undefined, flag: string): number | undefined {
 
 function victimOf(kind: FaultKind, text: string | undefined): ProcessRef | undefined {
   const pid = countOf(text, "--pid");
-  if (kind !== "kill" && pid === undefined) return undefined;
+  if (!killsClient(kind) && pid === undefined) return undefined;
   const fix = "trimast fault --user NAME kill --pid PID";
-  if (kind !== "kill") throw new CliError("TE0001", `--pid is for the fault kill, not for ${kind}`, { fix });
+  if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill, not for ${kind}`, { fix });
   if (pid === undefined) throw new CliError("TE0001", "kill needs --pid: a master does not know the process of its client", { fix });
   const process_ = pid > 1 ? refOf(pid) : undefined;
   if (process_ === undefined || processState(process_) === "gone")

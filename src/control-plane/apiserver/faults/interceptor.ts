@@ -16,6 +16,7 @@ type Serve = (x: Exchange) => Promise<ApiResponse>;
 const RETRY_AFTER_SECONDS = 1;
 /** The messages name the injected fault, so that it is not mistaken for a real one. */
 const REFUSALS: Partial<Record<FaultKind, () => StatusError>> = {
+  "kill-before": () => internalError("injected by the fault kill-before"),
   "write-error": () => internalError("injected by the fault write-error"),
   "write-throttle": () => tooManyRequests("Too many requests, injected by the fault write-throttle", RETRY_AFTER_SECONDS),
 };
@@ -140,6 +141,7 @@ export class FaultInterceptor implements Interceptor {
     }
     const armed = this.#injector.take("write", subject, (kind) => kind !== "write-conflict" || (name !== "" && verb !== "create"));
     const { kind, delayMs } = armed?.fault ?? {};
+    if (kind === "kill-before") await armed?.ended(x.request.signal);
     const refusal = kind && REFUSALS[kind];
     if (refusal !== undefined) throw refusal();
     // An update would be refused after a rival's write, and nothing would be left to come back late.
