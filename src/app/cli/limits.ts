@@ -26,6 +26,8 @@ export const RECOVERY_MS_MAX = 3_000;
 export const TRY_DEFAULTS = { nodes: 3, quietMs: 1_000, patienceMs: 20_000, out: "try" } as const;
 /** The clusters of all jobs share one thread. */
 export const TRY_JOBS_MAX = 16;
+/** How often `--time-limit` is compared with the clock. */
+export const TRY_LIMIT_CHECK_MS = 200;
 export const TRY_NODES_MAX = 100;
 /** Between two progress lines for a pipe. */
 export const TRY_PROGRESS_MS = 15_000;

@@ -8,6 +8,8 @@ export const START_MS_MAX = 60_000;
 export const STEP_LIMIT_MS = 60_000;
 /** Held events are released after so many times the usual rest, if a step that has reached the cluster does not end. */
 export const STEP_WAITS_FACTOR = 2;
+/** For the EXIT traps of the steps, at the end of a run. */
+export const SHELL_EXIT_MS_MAX = 2_000;
 export const POLL_MS = 20;
 /** Cap on the time credited per poll, so that a stall of this process is not taken for idleness. */
 export const POLL_ELAPSED_MS_MAX = 30;

@@ -23,6 +23,11 @@ const isFault: Check = (value) => {
   const fault = value as unknown as ClientFault;
   return problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined;
 };
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+const isShell: Check = (value) => value === "sh" || value === "bash";
 
 const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   setup: isTexts,
@@ -34,6 +39,10 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   quietMs: isCount,
   patienceMs: isCount,
   stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
+  stepsShell: optional(isShell),
+  setupShell: optional(isShell),
+  beforeEach: optional(isText),
+  check: optional(isText),
 };
 const PLAN: Readonly<Record<keyof Plan, Check>> = {
   kind: (value) => isPlanKind(String(value)),

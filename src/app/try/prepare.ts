@@ -10,6 +10,7 @@ import {
 } from "../../faults/search/index.js";
 import { present } from "../../lib/base/index.js";
 import { temporaryPki } from "../cluster/index.js";
+import { filesAt, saveEvidence } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
 import { Run } from "./run.js";
 import { type Base, Stage } from "./stage.js";
@@ -67,7 +68,7 @@ export class Prepared {
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
       // Only now are the resources known that the steps or the program define.
-      this.invariants ??= checkedInvariants(stage);
+      this.invariants ??= await checkedInvariants(stage);
     } finally {
       await stage.close();
     }
@@ -97,7 +98,7 @@ async function setUp(base: Base): Promise<Base["image"]> {
       const command = await stage.startStep(step, `setup ${i + 1}`);
       await waitUntil(() => command.hasEnded || stage.isQuietFor(stepLimitOf(base.scenario)));
       if (command.hasSucceeded) continue;
-      const what = `line ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
+      const what = `step ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
       throw new NoVerdict(
         "input",
         what,
@@ -116,6 +117,7 @@ async function setUp(base: Base): Promise<Base["image"]> {
 const FIXES: Partial<Record<Finding["kind"], string>> = {
   step: "try the steps by hand: trimast run -- sh. One that is silent for long needs a higher --step-limit. What must be there before the program starts, such as CRDs, belongs in --setup",
   restless: "rest is --quiet without a change. Lower it below the period of the program's own writes, or raise --patience for long work",
+  check: "correct the check, or the program. State that an earlier run has left is for --before-each to reset",
   conduct: "fix that first: it needs no fault",
   invariant: "correct the invariant, or the program: it needs no fault to break it",
 };
@@ -127,10 +129,18 @@ async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
   const { kind, text } = outcome.finding;
   const fix = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
   if (kind === "died" && !run.hasStarted) throw new NoVerdict("start", `the program does not start: ${text}`, fix);
-  throw new NoVerdict("reference", `without any fault: ${text}`, FIXES[kind] ?? fix);
+  return failWithoutFaults(stage, text, FIXES[kind] ?? fix);
 }
 
-function checkedInvariants({ base, history, start }: Stage): Invariants | undefined {
+async function failWithoutFaults(stage: Stage, text: string, fix: string): Promise<never> {
+  const stem = stage.base.referenceFiles;
+  if (stem !== undefined) await saveEvidence(stage, stem, text);
+  const details = stem === undefined ? [] : [`look: trimast replay ${filesAt(stem).recording}      output: ${filesAt(stem).log}`];
+  throw new NoVerdict("reference", `without any fault: ${text}`, fix, details);
+}
+
+async function checkedInvariants(stage: Stage): Promise<Invariants | undefined> {
+  const { base, history, start } = stage;
   if (base.scenario.invariants.length === 0) return undefined;
   const invariants = compileInvariants(base.scenario.invariants, history.resources);
   if (typeof invariants === "string")
@@ -140,6 +150,6 @@ function checkedInvariants({ base, history, start }: Stage): Invariants | undefi
       "each resource is a list under its plural: pods.size() <= 3",
     );
   const broken = new InvariantChecker(invariants, start).check(history.changes);
-  if (broken !== undefined) throw new NoVerdict("reference", `without any fault: ${broken.text}`, FIXES.invariant ?? "");
+  if (broken !== undefined) return failWithoutFaults(stage, broken.text, FIXES.invariant ?? "");
   return invariants;
 }

@@ -21,6 +21,7 @@ import { durationText } from "../../faults/table/index.js";
 import { Copy } from "./copies.js";
 import { withoutVictim } from "./damage.js";
 import { Director } from "./director.js";
+import { runBeforeEach, runCheck } from "./hooks.js";
 import {
   DEADLINE_FACTOR,
   DIFFERENCES_MAX,
@@ -31,7 +32,7 @@ import {
   STEP_WAITS_FACTOR,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
-import type { GroupProcess } from "./process.js";
+import type { Command } from "./process.js";
 import type { Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import type { Outcome } from "./types.js";
@@ -85,7 +86,10 @@ export class Run {
 
   async play(): Promise<Outcome> {
     try {
+      await runBeforeEach(this.#stage);
       await this.#playSteps();
+      const failedCheck = await runCheck(this.#stage, (isDone) => this.#waitUntil(isDone));
+      if (failedCheck !== undefined) this.#end(failedCheck);
       return { kind: this.#reference === undefined || this.#director.hasHit ? "passed" : "not reached" };
     } catch (error) {
       if (error instanceof Ended) return error.outcome;
@@ -352,7 +356,7 @@ export class Run {
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }
 
-  #fail(kind: FindingKind, text: string, process: GroupProcess | undefined): never {
+  #fail(kind: FindingKind, text: string, process: Command | undefined): never {
     return this.#end({ kind, text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"), differences: [] });
   }
   #end(finding: Finding): never {

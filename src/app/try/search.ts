@@ -1,33 +1,30 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { writeFileSync } from "node:fs";
 import type { Difference, Finding, Plan } from "../../faults/search/index.js";
-import { CLUSTER_LIMITS } from "../cluster/index.js";
+import { filesAt, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
 import { planFileText } from "./plan-file.js";
 import type { Prepared } from "./prepare.js";
 import { Run } from "./run.js";
 import { Stage } from "./stage.js";
-import type { Outcome, PlanResult } from "./types.js";
+import type { Outcome, PlanResult, StoppedPlan } from "./types.js";
 
 export interface SearchOptions {
   /** Plans that are played side by side. */
   readonly jobs: number;
-  /** On `performance.now()`: no plan begins later. */
-  readonly untilMs: number;
   /** No plan begins after so many have failed. */
   readonly failuresMax: number;
-  /** For the files of failed plans, and their name there without an extension. */
-  readonly filesOf: (number: number) => { readonly directory: string; readonly name: string };
+  /** For the files of a plan: a path without an extension. */
+  readonly stemOf: (number: number) => string;
+  readonly stopped: (plan: StoppedPlan) => void;
   readonly finished: (result: PlanResult) => void;
 }
 
-/** Plays the plans in their order, as long as the limits allow. An interruption ends it with the results so far. */
+/** Plays the plans in their order, as long as the limits allow. The signal ends it, also the plans under way, with the results so far. */
 export async function playPlans(prepared: Prepared, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
   const { signal } = prepared.base;
   const results: PlanResult[] = [];
   const waiting = [...plans.entries()];
-  const mayGoOn = (): boolean =>
-    performance.now() < options.untilMs && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
+  const mayGoOn = (): boolean => !signal.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined && mayGoOn(); next = waiting.shift()) {
       const result = await judge(prepared, { number: next[0] + 1, plan: next[1] }, options);
@@ -50,31 +47,40 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
 async function judge(
   prepared: Prepared,
   { number, plan }: Pick<PlanResult, "number" | "plan">,
-  { filesOf }: SearchOptions,
+  { stemOf, stopped }: SearchOptions,
 ): Promise<PlanResult> {
-  const { directory, name } = filesOf(number);
-  const files = {
-    plan: join(directory, `${name}.json`),
-    recording: join(directory, `${name}.recording.gz`),
-    log: join(directory, `${name}.log`),
-  };
-  const keep = async (stage: Stage): Promise<void> => {
-    mkdirSync(directory, { recursive: true });
-    writeFileSync(files.plan, planFileText({ scenario: prepared.base.scenario, plan }));
-    writeFileSync(files.log, stage.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
-    await stage.cluster.record(files.recording);
-  };
+  const { scenario, signal } = prepared.base;
+  const stem = stemOf(number);
+  const files = filesAt(stem);
   const beganMs = performance.now();
-  const outcome = await playOnce(prepared, plan, keep);
+  const outcome = await playOnce(prepared, plan, {
+    failed: async (stage, { text }) => {
+      await saveEvidence(stage, stem, text);
+      writeFileSync(files.plan, planFileText({ scenario, plan }));
+    },
+    stopped: (stage) => {
+      saveLog(stage, stem, "none: the plan was stopped");
+      stopped({ number, plan, log: files.log });
+    },
+  });
   const result = { number, plan, outcome, tookMs: Math.round(performance.now() - beganMs) };
   if (outcome.kind !== "failed") return { ...result, verdict: outcome.kind };
-  const { differences } = outcome.finding;
+  try {
+    return { ...result, verdict: (await failsAgain(prepared, plan, outcome.finding)) ? "failed" : "unconfirmed", files };
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    return { ...result, verdict: "unconfirmed", isCutShort: true, files };
+  }
+}
+
+async function failsAgain(prepared: Prepared, plan: Plan, finding: Finding): Promise<boolean> {
+  const { differences } = finding;
   if (differences.length > 0 && differences.every(({ path }) => path !== "")) await prepared.recheck();
   for (let plays = 0; plays < CONFIRMATIONS_MAX; plays++) {
-    const again = await playOnce(prepared, plan, async () => {});
-    if (again.kind === "failed" && isSameAlarm(outcome.finding, again.finding)) return { ...result, verdict: "failed", files };
+    const again = await playOnce(prepared, plan);
+    if (again.kind === "failed" && isSameAlarm(finding, again.finding)) return true;
   }
-  return { ...result, verdict: "unconfirmed", files };
+  return false;
 }
 
 function isSameAlarm(first: Finding, second: Finding): boolean {
@@ -83,15 +89,21 @@ function isSameAlarm(first: Finding, second: Finding): boolean {
   return first.kind === second.kind && (first.differences.length === 0 || first.differences.some(isRepeated));
 }
 
-async function playOnce({ base, reference, invariants }: Prepared, plan: Plan, failed: (stage: Stage) => Promise<void>): Promise<Outcome> {
+/** Called while the run's cluster still exists. */
+interface Endings {
+  failed(stage: Stage, finding: Finding): Promise<void>;
+  stopped(stage: Stage): void;
+}
+
+async function playOnce({ base, reference, invariants }: Prepared, plan: Plan, endings?: Endings): Promise<Outcome> {
   const stage = await Stage.open(base, invariants);
   try {
     const outcome = await new Run(stage, { plan, reference }).play();
-    if (outcome.kind === "failed") {
-      stage.log.add("verdict", outcome.finding.text);
-      await failed(stage);
-    }
+    if (outcome.kind === "failed") await endings?.failed(stage, outcome.finding);
     return outcome;
+  } catch (error) {
+    if (base.signal.aborted) endings?.stopped(stage);
+    throw error;
   } finally {
     await stage.close();
   }

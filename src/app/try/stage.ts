@@ -1,3 +1,6 @@
+import { mkdtempSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ConductJudge, type Misconduct } from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
@@ -16,8 +19,10 @@ import { filled } from "../../lib/base/index.js";
 import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
 import { History } from "./history.js";
 import { BUSY_TIME_FACTOR, DISTURBING_HITS_MAX, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
-import { GroupProcess, RunLog } from "./process.js";
+import { type Command, GroupProcess, RunLog } from "./process.js";
+import { namesEndpoints, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
+import { shellFor } from "./steps.js";
 import type { Scenario, Surroundings } from "./types.js";
 
 /** The users of the program's copies. */
@@ -66,9 +71,11 @@ export class Stage {
   readonly #started: Started & { readonly clock: SteadyClock };
   readonly #judge = new ConductJudge();
   readonly #checker: InvariantChecker | undefined;
-  readonly #processes: GroupProcess[] = [];
+  readonly #processes: (GroupProcess | StepShell)[] = [];
   readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
   readonly #stops: { stop(): void }[];
+  #shell: StepShell | undefined;
+  #directory: string | undefined;
   #checked = 0;
   #polls = 0;
   #isBusy = false;
@@ -164,13 +171,26 @@ export class Stage {
   async startCopy(user: string): Promise<GroupProcess> {
     return this.#spawn(user, this.base.command, await this.#envOf(user));
   }
-  async startStep(step: string, name: string): Promise<GroupProcess> {
-    const env = await this.#envOf(undefined);
-    // Beside this variable, etcdctl refuses the flag.
-    const forEtcdctl = step.includes("--endpoints") ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+  /** A step that has failed can be started again: the shell is as it was before it. */
+  async startStep(step: string, name: string): Promise<Command> {
+    const { scenario, image, guard } = this.base;
+    const shell = image === undefined ? scenario.setupShell : scenario.stepsShell;
+    if (shell === undefined) return this.startCommand(step, name);
+    const options = { env: await this.#envOf(undefined), log: this.log, guard };
+    if (this.#shell === undefined) {
+      this.#shell = new StepShell(shell, this.log, (command, onOutput) => new GroupProcess(shell, command, { ...options, onOutput }));
+      this.#processes.push(this.#shell);
+    }
     this.log.add(name, `$ ${step}`);
-    const shell = process.platform === "win32" ? ["cmd", "/d", "/c"] : [step.includes("pipefail") ? "bash" : "sh", "-c"];
-    return this.#spawn(name, [...shell, step], { ...env, ...forEtcdctl });
+    return this.#shell.start(step, name);
+  }
+  /** As the administrator, in a shell of its own. */
+  async startCommand(text: string, name: string): Promise<Command> {
+    const env = await this.#envOf(undefined);
+    const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+    this.log.add(name, `$ ${text}`);
+    const shell = shellFor(text);
+    return this.#spawn(name, shell === undefined ? ["cmd", "/d", "/c", text] : [shell, "-c", text], { ...env, ...forEtcdctl });
   }
   async stopProcesses(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.kill()));
@@ -179,12 +199,15 @@ export class Stage {
     await this.stopProcesses();
     for (const { stop } of this.#stops) stop();
     await this.cluster.stop().finally(() => this.#started.clock.stop());
+    // What cannot be removed now is left to the cleanup process, which reports it.
+    if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
-  #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
+  async #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
     const env = this.#envs.get(user) ?? this.cluster.env(filled({ user }));
     this.#envs.set(user, env);
-    return env;
+    this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
+    return { ...(await env), TRIMAST_TRY_DIR: this.#directory };
   }
   #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv): GroupProcess {
     const started = new GroupProcess(name, command, { env, log: this.log, guard: this.base.guard });

@@ -1,6 +1,8 @@
 import type { Finding, Plan } from "../../faults/search/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 
+export type ShellName = "sh" | "bash";
+
 /** What a program is tried with. A plan's file has all of it, so that the plan can be played again from the file alone. */
 export interface Scenario {
   /** Shell commands, run once before the program's first start. */
@@ -20,6 +22,13 @@ export interface Scenario {
   readonly patienceMs: number;
   /** How long a step may run without any change in the cluster. Absent: see `stepLimitOf`. */
   readonly stepLimitMs?: number;
+  /** The shell that all steps of a run share. Absent, as in the plan files of 0.4.0 and on Windows: each step has its own. */
+  readonly stepsShell?: ShellName;
+  readonly setupShell?: ShellName;
+  /** A shell command that resets state outside the cluster, before the program's first start in each run. */
+  readonly beforeEach?: string;
+  /** A shell command that judges the end of each run. */
+  readonly check?: string;
 }
 
 export interface Surroundings {
@@ -29,6 +38,8 @@ export interface Surroundings {
   /** Ends the child's process group if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
+  /** Where a run without faults leaves its files if it fails: a path without an extension. */
+  readonly referenceFiles?: string;
 }
 
 /** `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's. */
@@ -46,8 +57,15 @@ export interface PlanResult {
   readonly outcome: Outcome;
   /** Of its first play. */
   readonly tookMs: number;
+  /** It failed once, and the search ended before it was played again. */
+  readonly isCutShort?: true;
   /** For a plan that has failed. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };
+}
+
+/** A plan that was under way when the search ended. */
+export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
+  readonly log: string;
 }
 
 /** There is nothing to compare with. `details` are lines. */

@@ -90,7 +90,7 @@ export interface Difference {
   readonly isMissing?: true;
 }
 
-export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step";
+export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step" | "check";
 export interface Finding {
   readonly kind: FindingKind;
   readonly text: string;

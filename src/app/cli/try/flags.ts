@@ -1,8 +1,8 @@
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { FAMILIES, kindsNamed, type Plan } from "../../../faults/search/index.js";
 import { filled } from "../../../lib/base/index.js";
 import { readText } from "../../../lib/host/text/index.js";
-import { type PlanFile, parsePlanFile, parseSteps, type Scenario } from "../../try/index.js";
+import { type PlanFile, parsePlanFile, parseSteps, type Scenario, shellFor } from "../../try/index.js";
 import { CliError } from "../errors.js";
 import { TRY_DEFAULTS, TRY_JOBS_MAX, TRY_NODES_MAX } from "../limits.js";
 import { durationOf } from "../verbs/faults.js";
@@ -10,6 +10,8 @@ import { durationOf } from "../verbs/faults.js";
 export interface TryFlags {
   readonly steps?: string;
   readonly setup?: string;
+  readonly beforeEach?: string;
+  readonly check?: string;
   readonly plan?: string;
   readonly invariant?: readonly string[];
   readonly nodes?: string;
@@ -34,12 +36,14 @@ export interface TryRequest {
   readonly choose: (plans: readonly Plan[]) => readonly Plan[];
   readonly jobs: number;
   readonly limitMs: number;
-  readonly filesOf: (number: number) => { readonly directory: string; readonly name: string };
+  /** Paths without an extension. */
+  readonly stemOf: (number: number) => string;
+  readonly referenceFiles: string;
 }
 
-function read<T>(file: string, flag: string, parse: (text: string) => T): T {
+async function read<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
   try {
-    return parse(readText(file));
+    return file === undefined ? undefined : await parse(readText(file));
   } catch (error) {
     throw new CliError("TE0002", `${flag} ${file}: ${(error as Error).message}`, { fix: "trimast try --help" });
   }
@@ -53,19 +57,31 @@ function wholeNumber(text: string | undefined, flag: string, [least, most]: read
   return value;
 }
 
-function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Scenario {
-  const steps = (file: string | undefined, flag: string) => (file === undefined ? undefined : read(file, flag, parseSteps));
+async function parseScript(text: string) {
+  const shell = shellFor(text);
+  return { shell, steps: await parseSteps(text, shell) };
+}
+
+async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise<Scenario> {
+  const setup = await read(flags.setup, "--setup", parseScript);
+  const script = await read(flags.steps, "--steps", parseScript);
   const controllers = flags.controllers === false ? false : (saved?.controllers ?? true);
   const scenario = {
-    setup: steps(flags.setup, "--setup") ?? saved?.setup ?? [],
-    steps: steps(flags.steps, "--steps") ?? saved?.steps ?? [],
+    setup: setup?.steps ?? saved?.setup ?? [],
+    steps: script?.steps ?? saved?.steps ?? [],
     invariants: flags.invariant ?? saved?.invariants ?? [],
     nodes: wholeNumber(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? saved?.nodes ?? TRY_DEFAULTS.nodes,
     controllers,
     restarts: flags.restart ?? saved?.restarts ?? false,
     quietMs: durationOf(flags.quiet, "--quiet") ?? saved?.quietMs ?? TRY_DEFAULTS.quietMs,
     patienceMs: durationOf(flags.patience, "--patience") ?? saved?.patienceMs ?? TRY_DEFAULTS.patienceMs,
-    ...filled({ stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs }),
+    ...filled({
+      stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs,
+      setupShell: setup?.shell ?? saved?.setupShell,
+      stepsShell: script?.shell ?? saved?.stepsShell,
+      beforeEach: flags.beforeEach ?? saved?.beforeEach,
+      check: flags.check ?? saved?.check,
+    }),
   };
   if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });
   if (scenario.quietMs === 0 || scenario.patienceMs < 2 * scenario.quietMs)
@@ -91,8 +107,8 @@ function chooser(flags: TryFlags, saved: PlanFile | undefined): TryRequest["choo
 }
 
 /** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */
-export function tryRequestOf(flags: TryFlags): TryRequest {
-  const saved = flags.plan === undefined ? undefined : read(flags.plan, "--plan", parsePlanFile);
+export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
+  const saved = await read(flags.plan, "--plan", parsePlanFile);
   const ofSearch = {
     "--steps": flags.steps,
     "--only": flags.only,
@@ -107,15 +123,14 @@ export function tryRequestOf(flags: TryFlags): TryRequest {
       fix: `leave ${surplus} out`,
     });
   // The files of a plan that is played again do not replace those that led here.
-  const again =
-    flags.plan === undefined
-      ? undefined
-      : { directory: flags.out ?? dirname(flags.plan), name: `${basename(flags.plan, ".json").replace(/-again$/, "")}-again` };
+  const again = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
+  const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
   return {
-    scenario: scenarioOf(flags, saved?.scenario),
+    scenario: await scenarioOf(flags, saved?.scenario),
     choose: chooser(flags, saved),
     jobs: wholeNumber(flags.jobs, "--jobs", [1, TRY_JOBS_MAX]) ?? 1,
     limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
-    filesOf: (number) => again ?? { directory: flags.out ?? TRY_DEFAULTS.out, name: String(number) },
+    stemOf: (number) => join(directory, again ?? String(number)),
+    referenceFiles: join(directory, "without-faults"),
   };
 }

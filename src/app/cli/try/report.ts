@@ -1,5 +1,5 @@
 import { type Difference, type Reference, watchesOf, workOf } from "../../../faults/search/index.js";
-import type { PlanResult, Scenario } from "../../try/index.js";
+import type { PlanResult, Scenario, StoppedPlan } from "../../try/index.js";
 import { quoted } from "../hints.js";
 import { age } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
@@ -10,6 +10,9 @@ export interface TryReport {
   readonly reference: Reference;
   /** Also those that were not played. */
   readonly plans: number;
+  /** Also those that flags have left out. */
+  readonly allPlans: number;
+  readonly stopped: readonly StoppedPlan[];
   readonly results: readonly PlanResult[];
   readonly tookMs: number;
 }
@@ -63,13 +66,25 @@ export function resultText(style: Style, result: PlanResult, { command, plans }:
   const { number, plan, verdict, files } = result;
   if (verdict === "passed" || verdict === "not reached") return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}`;
-  const note = verdict === "unconfirmed" ? "failed once, and not when it was played again" : "no verdict";
+  const again = result.isCutShort ? "the search ended before that was confirmed" : "not when it was played again";
+  const note = verdict === "unconfirmed" ? `failed once, and ${again}` : "no verdict";
   const next = files && [
     `again: trimast try --plan ${quoted(files.plan)} -- ${command.map(quoted).join(" ")}`,
     `look:  trimast replay ${quoted(files.recording)}      output: ${files.log}`,
   ];
   const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(next ?? []).map((line) => paint(style, "dim", line))];
   return [verdict === "failed" ? bad(style, head) : warn(style, `${head}: ${note}`), ...lines.map((line) => `      ${line}`)].join("\n");
+}
+
+const playedToEnd = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
+const isPartial = (report: TryReport): boolean => playedToEnd(report) < report.allPlans;
+function shareText(report: TryReport): string {
+  const played = playedToEnd(report);
+  return `partial run: ${played} of ${count(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
+}
+function partialLines(style: Style, report: TryReport): readonly string[] {
+  const stopped = report.stopped.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
+  return isPartial(report) ? [warn(style, shareText(report)), ...stopped] : [];
 }
 
 export function summaryText(style: Style, report: TryReport): string {
@@ -83,8 +98,8 @@ export function summaryText(style: Style, report: TryReport): string {
   const head =
     failed > 0
       ? bad(style, `${failed} of ${count(plans, "plan")} failed${tail}`)
-      : (passed > 0 ? ok : warn)(style, `${passed} of ${count(plans, "plan")} passed${tail}`);
-  return `${head}\n    ${paint(style, "dim", `not seen: effects outside the cluster${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`)}`;
+      : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${count(plans, "plan")} passed${tail}`);
+  return `${[...partialLines(style, report), head].join("\n")}\n    ${paint(style, "dim", `not seen: effects outside the cluster${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`)}`;
 }
 
 function medianMs(results: readonly PlanResult[]): number | undefined {
@@ -108,8 +123,11 @@ export function reportJson(report: TryReport) {
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
   return {
     verdict: failed > 0 ? "failed" : passed > 0 ? "passed" : "none",
+    partial: isPartial(report),
     reference: referenceFacts(reference),
     plans,
+    allPlans: report.allPlans,
+    stopped: report.stopped.map(({ number, plan, log }) => ({ number, fault: plan.kind, plan: plan.text, log })),
     played: results.length,
     passed,
     failed,
@@ -148,7 +166,7 @@ export function junitText(report: TryReport): string {
   return junitSuite(
     command,
     `tests="${results.length}" failures="${failures}" errors="0" skipped="${skipped}" time="${seconds(tookMs)}"`,
-    cases,
+    isPartial(report) ? [...cases, `    <system-out>${shareText(report)}</system-out>`] : cases,
   );
 }
 

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { plansFor } from "../../../faults/search/index.js";
-import { NoVerdict, type PlanResult, playPlans, prepare, REFERENCE_RUNS } from "../../try/index.js";
+import { NoVerdict, type PlanResult, playPlans, prepare, REFERENCE_RUNS, type StoppedPlan } from "../../try/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { CleanupProcess } from "../keeper/keeper.js";
-import { TRY_PROGRESS_MS } from "../limits.js";
+import { TRY_LIMIT_CHECK_MS, TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
 import { junitOfNoVerdict, junitText, progressText, referenceLine, reportJson, resultText, summaryText, type TryReport } from "./report.js";
@@ -13,7 +13,7 @@ const CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const
 
 /** Searches for faults that the program does not survive. */
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
-  const request = tryRequestOf(flags);
+  const request = await tryRequestOf(flags);
   const saveJunit = (text: string): void => {
     if (flags.junit === undefined) return;
     mkdirSync(dirname(flags.junit), { recursive: true });
@@ -55,13 +55,20 @@ interface Search {
 }
 
 async function search({ command, request, flags, cleanup, screen, signal }: Search): Promise<TryReport> {
-  const { scenario, choose, jobs, limitMs, filesOf } = request;
+  const { scenario, choose, jobs, limitMs, stemOf, referenceFiles } = request;
+  const overdue = new AbortController();
   const beganMs = performance.now();
   const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
   played(0);
   const prepared = await prepare(
     scenario,
-    { command, temporary: cleanup.directory, guard: (child) => cleanup.guard(child, true), signal },
+    {
+      command,
+      temporary: cleanup.directory,
+      guard: (child) => cleanup.guard(child, true),
+      signal: AbortSignal.any([signal, overdue.signal]),
+      referenceFiles,
+    },
     played,
   );
   const { reference } = prepared;
@@ -85,14 +92,19 @@ async function search({ command, request, flags, cleanup, screen, signal }: Sear
     showProgress();
   };
   showProgress();
+  const stopped: StoppedPlan[] = [];
+  const checkLimit = (): void => void (performance.now() >= untilMs && overdue.abort());
+  const timer = setInterval(checkLimit, TRY_LIMIT_CHECK_MS);
+  checkLimit();
   const results = await playPlans(prepared, plans, {
     jobs,
-    untilMs,
     failuresMax: flags.failFast ? 1 : Number.POSITIVE_INFINITY,
-    filesOf,
+    stemOf,
     finished,
-  });
-  return { command, scenario, reference, plans: plans.length, results, tookMs: performance.now() - beganMs };
+    stopped: (plan) => stopped.push(plan),
+  }).finally(() => clearInterval(timer));
+  const allPlans = flags.plan === undefined ? all.length : 1;
+  return { command, scenario, reference, plans: plans.length, allPlans, results, stopped, tookMs: performance.now() - beganMs };
 }
 
 /** Results, and below them one line of progress on standard error. A pipe gets that line now and then. */
