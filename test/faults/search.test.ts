@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import {
+  brokenRelations,
   compileInvariants,
   differences,
+  earlyReadiness,
   InvariantChecker,
   type Invariants,
   type Item,
@@ -209,6 +211,71 @@ describe("plans", () => {
 
   test("send no client back in time that reads consistently", () => {
     expect(plansFor(referenceOf(operator({}))).filter(({ kind }) => kind === "stale-list")).toEqual([]);
+  });
+});
+
+describe("under the masks", () => {
+  const secret = (name: string, password: string, n = 1) =>
+    object("secrets", name, { data: { password: btoa(password) } }, { uid: uid(n) });
+  const broken = (run: (n: number) => readonly (readonly Item[])[], rested: readonly Item[], present: readonly Item[]) => {
+    const { relations } = referenceOf((n) => run(n).map((items) => phase(items)));
+    return brokenRelations(relations, 1, snapshot(...present), snapshot(...rested)).map((d) => `${d.object} ${d.expected}`);
+  };
+  const pair = (one: string, other = one) => [secret("a", one), object("configmaps", "b", { data: { password: other } })];
+
+  test("random values that are equal stay equal, also between a Secret and plain text", () => {
+    const run = (n: number) => [[], pair(`random-${n}`)];
+    expect(broken(run, [], pair("random-x"))).toEqual([]);
+    expect(broken(run, [], pair("random-x", "random-y"))).toEqual(["configmaps/default/b equal to secrets/default/a data.password"]);
+  });
+
+  const holder = (n: number) => object(LEASES, "l", { spec: { holderIdentity: `copy-${n}` } });
+  test.each<[string, (n: number) => readonly (readonly Item[])[], number, number]>([
+    ["never changes", (n) => [[], [secret("a", `random-${n}`)]], 1, 1],
+    ["is of an object that was made again", (n) => [[], [secret("a", `random-${n}`)]], 2, 0],
+    ["changes without faults too", (n) => [[], [secret("a", `random-${n}`)], [secret("a", `other-${n}`)]], 1, 0],
+    ["is drawn at the start", (n) => [[secret("a", `random-${n}`)], [secret("a", `random-${n}`)]], 1, 0],
+    ["is a time", (n) => [[], [secret("a", `179000000${n}`)]], 1, 0],
+    ["names the leader", (n) => [[], [holder(n), secret("a", `by copy-${n}`)]], 1, 0],
+  ])("a change of a value that %s", (_, run, id, alarms) =>
+    expect(broken(run, [secret("a", "random-x")], [secret("a", "random-y", id)])).toHaveLength(alarms),
+  );
+
+  test("a status must be of the present generation, if it is without faults", () => {
+    const site = (generation: number, observedGeneration: number) => [
+      object("sites", "a", { status: { observedGeneration, conditions: [{ type: "Ready", observedGeneration }] } }, { generation }),
+    ];
+    expect([compare(() => site(2, 2), site(3, 3)), compare(() => site(2, 1), site(2, 2))]).toEqual([[], []]);
+    expect(compare(() => site(2, 2), site(2, 1))).toEqual(
+      ["status", "status.conditions[Ready]"].map(
+        (at) => `sites/default/a ${at}.observedGeneration: equal to metadata.generation -> behind metadata.generation`,
+      ),
+    );
+  });
+});
+
+describe("children", () => {
+  const ready = { status: { conditions: [{ type: "Ready", status: "True" }] } };
+  const below = (n: number) => ({ uid: uid(n + 1), ownerReferences: [{ uid: uid(n) }] });
+  const [site, set] = [object("sites", "a", ready, { uid: uid(1) }), object("sets", "a", { spec: { replicas: 1 } }, below(1))];
+  const pod = (body: object) => object("pods", "a-0", body, below(2));
+  const events = [
+    wrote("create", "default/a", { resource: "sets" }),
+    wrote("update", "default/a", { resource: "sites", subresource: "status" }),
+  ];
+  const plansWith = (resource: string) =>
+    plansFor(referenceOf(() => [phase([]), phase([site, set, pod(ready)], { events, watches: [{ side: "api", resource }] })])).filter(
+      ({ kind }) => PLAN_KINDS[kind].family === "children",
+    );
+
+  test("are deleted and edited only if the program watches their kind", () => {
+    expect(plansWith("sites").map(({ kind }) => kind)).toEqual(["pod-unready", "pod-fails", "pod-evicted"]);
+    expect(plansWith("sets").map(({ kind }) => kind)).toEqual(expect.arrayContaining(["child-deleted", "child-edited"]));
+  });
+  test("must run before their owner is ready", () => {
+    expect(plansWith("sites")[0]?.actions[1]).toMatchObject({ owners: [idOf(site)] });
+    const alarm = (body: object) => earlyReadiness([idOf(site)], events, snapshot(site, set, pod(body)))?.kind;
+    expect([alarm({}), alarm(ready)]).toEqual(["state", undefined]);
   });
 });
 

@@ -16,11 +16,19 @@ export interface Relations {
 /** Shorter values agree by chance. */
 const RANDOM_CHARS_MIN = 6;
 
+function fromBase64(text: string): string {
+  try {
+    return atob(text);
+  } catch {
+    return text;
+  }
+}
+
 const read = new WeakMap<Item, ReadonlyMap<string, string>>();
 /** A Secret's data is decoded, so that it relates to the same text elsewhere. */
 function valuesOf(item: Item): ReadonlyMap<string, string> {
   const decode = ([path, value]: readonly [string, string]) =>
-    [path, item.resource === "secrets" && path.startsWith("data.") ? atob(value) : value] as const;
+    [path, item.resource === "secrets" && path.startsWith("data.") ? fromBase64(value) : value] as const;
   const values = read.get(item) ?? new Map([...fieldsOf(item, (uid) => uid)].map(decode));
   read.set(item, values);
   return values;
