@@ -993,6 +993,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/process",
       "lib/host/programs",
       "store/etcd/api",
+      "lib/http",
     ],
     node: true,
   },

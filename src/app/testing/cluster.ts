@@ -58,7 +58,12 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
   const loops = options.loops === true ? LOOPS : options.loops || [];
-  const masters = await Masters.start(mastersOf(options, from), from?.store, { world, loops, injector, dial: dialNodes(() => nodes) });
+  const masters = await Masters.start(mastersOf(options, from), from?.store, {
+    world,
+    loops,
+    injector,
+    dial: dialNodes(() => nodes, world.dial),
+  });
   const [handle, etcd] = [apiFront(masters, world), storeFront(masters, world)];
   const ports = new Ports({ world, masters, injector, handle, etcd });
   const clientOf = (transport: Transport, own = clock): RestClient =>

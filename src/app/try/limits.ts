@@ -47,3 +47,6 @@ export const DISTURBING_HITS_MAX = 3;
 export const DEADLINE_FACTOR = 3;
 /** From a watch's return to the second fault: its client has read the response's head by then. */
 export const SECOND_FAULT_MS = 200;
+/** The runs without faults in a plan's file: as written, and before compression. Larger ones are left out. */
+export const CARRIED_BYTES_MAX = 256 * 1024;
+export const CARRIED_TEXT_BYTES_MAX = 16 * 1024 * 1024;

@@ -1,6 +1,7 @@
 import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
 import { type ClientFault, isFaultKind, problemOf, rowOf } from "../../faults/table/index.js";
 import { isRecord } from "../../lib/base/index.js";
+import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
 const FORMAT = 1;
@@ -8,6 +9,8 @@ const FORMAT = 1;
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
+  /** See `packReference`. */
+  readonly reference?: string | undefined;
 }
 
 export const planFileText = (file: PlanFile): string => `${JSON.stringify({ formatVersion: FORMAT, ...file }, undefined, 2)}\n`;
@@ -43,6 +46,8 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   setupShell: optional(isShell),
   beforeEach: optional(isText),
   check: optional(isText),
+  ignore: optional((value) => isTexts(value) && (value as string[]).every(isIgnoreRule)),
+  isolates: optional(isFlag),
 };
 const PLAN: Readonly<Record<keyof Plan, Check>> = {
   kind: (value) => isPlanKind(String(value)),
@@ -86,8 +91,12 @@ function checkFields(value: unknown, fields: Readonly<Record<string, Check>>, pa
 export function parsePlanFile(text: string): PlanFile {
   const file: unknown = JSON.parse(text);
   if (isRecord(file) && Number(file["formatVersion"]) > FORMAT) throw new SyntaxError("it was written by a newer Trimast");
-  checkFields(file, { formatVersion: (value) => value === FORMAT, scenario: isRecord, plan: isRecord }, "the file");
-  const { scenario, plan } = file as PlanFile;
+  checkFields(
+    file,
+    { formatVersion: (value) => value === FORMAT, scenario: isRecord, plan: isRecord, reference: optional(isText) },
+    "the file",
+  );
+  const { scenario, plan, reference } = file as PlanFile;
   checkFields(scenario, SCENARIO, "scenario");
   checkFields(plan, PLAN, "plan");
   for (const [i, action] of plan.actions.entries()) {
@@ -99,5 +108,5 @@ export function parsePlanFile(text: string): PlanFile {
     const known = isRecord(action) && Object.hasOwn(ACTIONS, action.do);
     checkFields(action, { do: () => known, [cue]: isStep, ...(known && ACTIONS[action.do]) }, `plan.actions[${i}]`);
   }
-  return { scenario, plan };
+  return { scenario, plan, reference };
 }

@@ -4,12 +4,16 @@ import {
   type Finding,
   InvariantChecker,
   type Invariants,
+  idOf,
   learnReference,
   type Phase,
   type Reference,
+  type Snapshot,
 } from "../../faults/search/index.js";
 import { present } from "../../lib/base/index.js";
 import { temporaryPki } from "../cluster/index.js";
+import type { Ground } from "./ci/carried.js";
+import { isIgnoredBy, namesObject } from "./ci/ignore.js";
 import { filesAt, saveEvidence } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
 import { Run } from "./run.js";
@@ -20,14 +24,18 @@ import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
 /** What the plans are played on, and compared with. */
 export class Prepared {
   readonly base: Base;
+  readonly ground: Ground;
   invariants: Invariants | undefined;
+  /** Also those that the steps or the program define. */
+  resources: readonly string[] = [];
   readonly #runs: (readonly Phase[])[] = [];
   #reference: Reference | undefined;
   #restMs: number;
   #isPeriodic = false;
   #rechecked: Promise<void> | undefined;
 
-  constructor(base: Base) {
+  constructor(base: Base, start: Snapshot) {
+    this.ground = { scenario: base.scenario, start, ca: base.keys.ca };
     this.base = base;
     this.#restMs = this.#longestRestMs;
   }
@@ -37,15 +45,21 @@ export class Prepared {
 
   /** Adds runs without faults to the reference. Throws NoVerdict. `played`: hears of each run that has ended. */
   async learn(played: (runs: number) => void = () => {}): Promise<void> {
-    for (let count = 1; count <= REFERENCE_RUNS; count++) {
-      await this.#addRun();
-      played(count);
-    }
-    const learned = learnReference([...this.#runs]);
+    const { scenario, isParallel } = this.base;
+    const addRun = (): Promise<void> => this.#addRun().then(() => played(this.#runs.length));
+    await addRun();
+    if (isParallel) await sideBySide(Array.from({ length: REFERENCE_RUNS - 1 }, addRun));
+    else for (let count = 1; count < REFERENCE_RUNS; count++) await addRun();
+    const learned = learnReference([...this.#runs], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
     if (learned.kind === "differ") {
       const what = `the runs without faults differ ${learned.phase === 0 ? "after the program's start" : `after step ${learned.phase}`}`;
       const fix = "if the program pauses in its work, raise --quiet; otherwise make the steps lead to one result";
-      throw new NoVerdict("reference", what, fix, learned.differences.slice(0, DIFFERENCES_MAX).map(differenceLine));
+      throw new NoVerdict(
+        "reference",
+        what,
+        isParallel ? `${fix}. ${PARALLEL_FIX}` : fix,
+        learned.differences.slice(0, DIFFERENCES_MAX).map(differenceLine),
+      );
     }
     this.#reference = learned.reference;
   }
@@ -68,6 +82,8 @@ export class Prepared {
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
       // Only now are the resources known that the steps or the program define.
+      this.resources = stage.history.resources;
+      checkIgnored(stage);
       this.invariants ??= await checkedInvariants(stage);
     } finally {
       await stage.close();
@@ -75,18 +91,37 @@ export class Prepared {
   }
 }
 
-/** Runs the setup once, and the program without faults. Throws NoVerdict. */
-export async function prepare(scenario: Scenario, surroundings: Surroundings, played: (runs: number) => void): Promise<Prepared> {
-  const empty = { ...surroundings, scenario, keys: temporaryPki(), image: undefined };
-  const prepared = new Prepared({ ...empty, image: await setUp(empty) });
-  await prepared.learn(played);
-  return prepared;
+const PARALLEL_FIX = "--jobs needs copies that share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
+
+/** Copies that disturb each other show here, where no fault can be blamed for it. */
+async function sideBySide(runs: readonly Promise<void>[]): Promise<void> {
+  const failed = (await Promise.allSettled(runs)).find((run) => run.status === "rejected");
+  if (failed?.reason instanceof NoVerdict) throw new NoVerdict("reference", `beside another run, ${failed.reason.message}`, PARALLEL_FIX);
+  if (failed !== undefined) throw failed.reason;
 }
+
+function checkIgnored({ base, history, start }: Stage): void {
+  const objects = [...history.resources, ...start.keys(), ...history.changes.map(({ item }) => idOf(item))];
+  // An object may exist only after a fault, so its resource is enough.
+  const wrong = base.scenario.ignore?.find(
+    (rule) => !objects.some((object) => namesObject(`${rule.split(/[/:]/)[0]}:*`, object) || namesObject(rule, object)),
+  );
+  if (wrong !== undefined)
+    throw new NoVerdict(
+      "input",
+      `--ignore ${wrong} names no resource and no key`,
+      "use the plural, as reports do: deployments:status.replicas",
+    );
+}
+
+/** Runs the setup. Throws NoVerdict. */
+export const prepare = (scenario: Scenario, surroundings: Surroundings): Promise<Prepared> =>
+  setUp({ ...surroundings, scenario, keys: temporaryPki(), image: undefined });
 
 const differenceLine = ({ object, expected, actual }: Difference): string => `${object}: ${expected} in one run, ${actual} in another`;
 
 /** The cluster that every run is a clone of. */
-async function setUp(base: Base): Promise<Base["image"]> {
+async function setUp(base: Base): Promise<Prepared> {
   const { setup, quietMs, patienceMs } = base.scenario;
   const stage = await Stage.open(base);
   const waitUntil = async (isDone: () => boolean): Promise<void> => {
@@ -108,7 +143,7 @@ async function setUp(base: Base): Promise<Base["image"]> {
     }
     const untilMs = stage.nowMs + patienceMs;
     await waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > untilMs);
-    return await stage.image();
+    return new Prepared({ ...base, image: await stage.image() }, new Map(stage.history.present));
   } finally {
     await stage.close();
   }

@@ -281,12 +281,14 @@ export class Run {
   #differences(): Finding["differences"] {
     const expected = this.#checkpoint?.snapshot;
     if (expected === undefined || this.#reference === undefined) return [];
-    const { lens, relations } = this.#reference;
+    const { lens, relations, isIgnored } = this.#reference;
     const [{ present }, { damage }] = [this.#stage.history, this.#director];
     if (damage !== undefined)
-      return differences(expected, withoutVictim(present, damage), lens).filter((one) => isUnrepaired(damage.action, one));
+      return differences(expected, withoutVictim(present, damage), lens).filter(
+        (one) => isUnrepaired(damage.action, one) && !isIgnored(one),
+      );
     const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#rested)];
-    return found.filter((one) => !this.#isOmission(one));
+    return found.filter((one) => !this.#isOmission(one) && !isIgnored(one));
   }
   /** No later step would show that a watch stays away. */
   async #expectWatches(): Promise<void> {

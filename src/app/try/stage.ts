@@ -16,9 +16,11 @@ import {
 } from "../../faults/search/index.js";
 import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown, type Subject } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
+import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
 import { History } from "./history.js";
 import { BUSY_TIME_FACTOR, DISTURBING_HITS_MAX, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
+import { Networks } from "./networks.js";
 import { type Command, GroupProcess, RunLog } from "./process.js";
 import { namesEndpoints, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
@@ -69,6 +71,7 @@ export class Stage {
   /** Of any kind and any user, on the API's socket. */
   requests = 0;
   readonly #started: Started & { readonly clock: SteadyClock };
+  readonly #networks = new Networks();
   readonly #judge = new ConductJudge();
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
@@ -104,8 +107,9 @@ export class Stage {
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let stage: Stage | undefined;
     const heard = (): void => void (stage && stage.requests++);
+    const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#networks.dial)(target, signal);
     const real = realWorld(keys);
-    const world = { ...real, clock: new SteadyClock(real.clock), temporary, heard };
+    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, heard };
     try {
       const started = await startIn(world, options, image);
       const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
@@ -178,7 +182,12 @@ export class Stage {
     if (shell === undefined) return this.startCommand(step, name);
     const options = { env: await this.#envOf(undefined), log: this.log, guard };
     if (this.#shell === undefined) {
-      this.#shell = new StepShell(shell, this.log, (command, onOutput) => new GroupProcess(shell, command, { ...options, onOutput }));
+      const enter = await this.#enter(shell, options.env);
+      this.#shell = new StepShell(
+        shell,
+        this.log,
+        (command, onOutput) => new GroupProcess(shell, [...enter, ...command], { ...options, onOutput }),
+      );
       this.#processes.push(this.#shell);
     }
     this.log.add(name, `$ ${step}`);
@@ -197,6 +206,7 @@ export class Stage {
   }
   async close(): Promise<void> {
     await this.stopProcesses();
+    await this.#networks.close();
     for (const { stop } of this.#stops) stop();
     await this.cluster.stop().finally(() => this.#started.clock.stop());
     // What cannot be removed now is left to the cleanup process, which reports it.
@@ -209,8 +219,13 @@ export class Stage {
     this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
     return { ...(await env), TRIMAST_TRY_DIR: this.#directory };
   }
-  #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv): GroupProcess {
-    const started = new GroupProcess(name, command, { env, log: this.log, guard: this.base.guard });
+  /** The setup is never isolated: it may have to download a chart. */
+  async #enter(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+    const { scenario, image } = this.base;
+    return scenario.isolates && image !== undefined ? this.#networks.enter(name === SECOND_COPY ? "second" : "first", env) : [];
+  }
+  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv): Promise<GroupProcess> {
+    const started = new GroupProcess(name, [...(await this.#enter(name, env)), ...command], { env, log: this.log, guard: this.base.guard });
     this.#processes.push(started);
     return started;
   }

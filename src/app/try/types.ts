@@ -29,6 +29,10 @@ export interface Scenario {
   readonly beforeEach?: string;
   /** A shell command that judges the end of each run. */
   readonly check?: string;
+  /** RESOURCE:PATH of what is not compared. */
+  readonly ignore?: readonly string[];
+  /** Each run has a network namespace. */
+  readonly isolates?: boolean;
 }
 
 export interface Surroundings {
@@ -40,6 +44,8 @@ export interface Surroundings {
   readonly signal: AbortSignal;
   /** Where a run without faults leaves its files if it fails: a path without an extension. */
   readonly referenceFiles?: string;
+  /** Runs are played side by side. */
+  readonly isParallel?: boolean;
 }
 
 /** `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's. */
@@ -52,8 +58,10 @@ export interface PlanResult {
   /** Its place in the order, from 1. */
   readonly number: number;
   readonly plan: Plan;
-  /** `unconfirmed`: it failed once, and not again. */
-  readonly verdict: Outcome["kind"] | "unconfirmed";
+  /** `unconfirmed`: it failed once, and not again. `accepted`: its alarm is in the file of accepted ones. */
+  readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
+  /** The number of a plan whose confirmed alarm has the same symptoms. This one was played only once. */
+  readonly sameAs?: number;
   readonly outcome: Outcome;
   /** Of its first play. */
   readonly tookMs: number;

@@ -17,6 +17,8 @@ export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly lens: Lens;
+  /** A difference that is no alarm. */
+  readonly isIgnored: (difference: Difference) => boolean;
   /** The fields that differ between the runs, as "OBJECT PATH". */
   readonly masked: readonly string[];
   readonly relations: Relations;
@@ -42,7 +44,7 @@ export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string
         write.outcome === "stored" && !isHousekeeping(write) && !write.changed.some(({ name }) => locks.has(writtenId(write, name))),
     );
 
-export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
+export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: Reference["isIgnored"] = () => false): Learned {
   const [first = []] = runs;
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
@@ -54,7 +56,10 @@ export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
   };
   for (const [phase, { snapshot }] of first.entries()) {
-    const found = runs.slice(1).flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens));
+    const found = runs
+      .slice(1)
+      .flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens))
+      .filter((one) => !isIgnored(one));
     const objects = found.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
     for (const difference of found)
@@ -72,7 +77,7 @@ export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
   );
   const masked = [...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
-  return { kind: "agreed", reference: { runs, checkpoints, lens, masked, relations: learnRelations(runs), locks, isJob } };
+  return { kind: "agreed", reference: { runs, checkpoints, lens, isIgnored, masked, relations: learnRelations(runs), locks, isJob } };
 }
 
 /** A key with a random part, such as a lock's, is known by its folder. */
@@ -146,7 +151,7 @@ const timesText = (count: number): string => (count === 0 ? "never deleted" : co
  * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:
  * one that missed a state rightly does less, and what it makes again for an owner that is gone is the garbage collector's to delete.
  */
-export function surplusDeletions({ runs, lens, locks }: Reference, events: readonly ClientEvent[]): Finding | undefined {
+export function surplusDeletions({ runs, lens, locks, isIgnored }: Reference, events: readonly ClientEvent[]): Finding | undefined {
   const allowed = runs.map((run) =>
     deletionsIn(
       run.flatMap((phase) => phase.events),
@@ -155,7 +160,8 @@ export function surplusDeletions({ runs, lens, locks }: Reference, events: reado
   );
   const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
     const most = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
-    return lens.isFixed(object) && count > most ? [{ object, path: "", expected: timesText(most), actual: timesText(count) }] : [];
+    const difference = { object, path: "", expected: timesText(most), actual: timesText(count) };
+    return lens.isFixed(object) && count > most && !isIgnored(difference) ? [difference] : [];
   });
   return found.length === 0
     ? undefined

@@ -203,8 +203,10 @@ describe("a step", () => {
   test("of the setup has the same limit", async () => {
     follow(taking(2 * PATIENCE_MS));
     const scenario = { ...SCENARIO, setup: ["slow"], steps: [] };
-    expect((await prepare(scenario, surroundings, () => {})).reference.runs).toHaveLength(3);
-    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings, () => {})).rejects.toThrow("does not end");
+    const prepared = await prepare(scenario, surroundings);
+    await prepared.learn();
+    expect(prepared.reference.runs).toHaveLength(3);
+    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings)).rejects.toThrow("does not end");
   });
 });
 

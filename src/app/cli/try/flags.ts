@@ -1,10 +1,20 @@
-import { basename, dirname, join } from "node:path";
+import { availableParallelism, totalmem } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
 import { FAMILIES, kindsNamed, type Plan } from "../../../faults/search/index.js";
 import { filled } from "../../../lib/base/index.js";
 import { readText } from "../../../lib/host/text/index.js";
-import { type PlanFile, parsePlanFile, parseSteps, type Scenario, shellFor } from "../../try/index.js";
+import {
+  AcceptedAlarms,
+  isIgnoreRule,
+  type PlanFile,
+  parsePlanFile,
+  parseSteps,
+  type Scenario,
+  shardOf,
+  shellFor,
+} from "../../try/index.js";
 import { CliError } from "../errors.js";
-import { TRY_DEFAULTS, TRY_JOBS_MAX, TRY_NODES_MAX } from "../limits.js";
+import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_NODES_MAX, TRY_SHARDS_MAX } from "../limits.js";
 import { durationOf } from "../verbs/faults.js";
 
 export interface TryFlags {
@@ -25,6 +35,10 @@ export interface TryFlags {
   readonly timeLimit?: string;
   readonly failFast?: boolean;
   readonly jobs?: string;
+  readonly isolate?: boolean;
+  readonly shard?: string;
+  readonly ignore?: readonly string[];
+  readonly accept?: string;
   readonly out?: string;
   readonly junit?: string;
   readonly output?: "text" | "json";
@@ -39,6 +53,9 @@ export interface TryRequest {
   /** Paths without an extension. */
   readonly stemOf: (number: number) => string;
   readonly referenceFiles: string;
+  readonly alarmsFile: string;
+  readonly accepted: AcceptedAlarms;
+  readonly saved: PlanFile | undefined;
 }
 
 async function read<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
@@ -81,13 +98,33 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
       stepsShell: script?.shell ?? saved?.stepsShell,
       beforeEach: flags.beforeEach ?? saved?.beforeEach,
       check: flags.check ?? saved?.check,
+      ignore: flags.ignore ?? saved?.ignore,
+      isolates: flags.isolate ?? saved?.isolates,
     }),
   };
   if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });
   if (scenario.quietMs === 0 || scenario.patienceMs < 2 * scenario.quietMs)
     throw new CliError("TE0002", "--quiet is more than 0, and --patience at least twice as long", { fix: "--quiet 1s --patience 20s" });
   if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);
+  const wrong = flags.ignore?.find((rule) => !isIgnoreRule(rule));
+  if (wrong !== undefined)
+    throw new CliError("TE0002", `--ignore ${wrong} is not RESOURCE:PATH`, { fix: "--ignore databases:status.attempts" });
+  if (scenario.isolates && process.platform !== "linux")
+    throw new CliError("TE0002", "--isolate needs Linux", { fix: `leave it out, or remove "isolates" from the plan's file` });
   return scenario;
+}
+
+function jobsOf(text: string | undefined): number {
+  if (text !== "auto") return wholeNumber(text, "--jobs", [1, TRY_JOBS_MAX]) ?? 1;
+  const bytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  return Math.min(TRY_JOBS_MAX, TRY_JOBS_PER_CPU * availableParallelism(), Math.ceil(bytes / TRY_JOB_BYTES));
+}
+
+function shardFilter(text = "1/1"): (plan: Plan) => boolean {
+  const [, own = 0, shards = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (own < 1 || own > shards || shards > TRY_SHARDS_MAX)
+    throw new CliError("TE0002", `--shard ${text} is not I/N, with I from 1 to N and N up to ${TRY_SHARDS_MAX}`, { fix: "--shard 1/4" });
+  return (plan) => shardOf(plan, shards) === own;
 }
 
 function kindsIn(list: string | undefined, flag: string): readonly string[] | undefined {
@@ -100,10 +137,10 @@ function kindsIn(list: string | undefined, flag: string): readonly string[] | un
   return kinds?.flatMap(kindsNamed);
 }
 
-function chooser(flags: TryFlags, saved: PlanFile | undefined): TryRequest["choose"] {
-  if (saved !== undefined) return () => [saved.plan];
+function chooser(flags: TryFlags): TryRequest["choose"] {
   const [only, except = []] = [kindsIn(flags.only, "--only"), kindsIn(flags.except, "--except")];
-  return (plans) => plans.filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
+  const isInShard = shardFilter(flags.shard);
+  return (plans) => plans.filter(isInShard).filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
 }
 
 /** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */
@@ -113,6 +150,7 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
     "--steps": flags.steps,
     "--only": flags.only,
     "--except": flags.except,
+    "--shard": flags.shard,
     "--jobs": flags.jobs,
     "--time-limit": flags.timeLimit,
     "--fail-fast": flags.failFast,
@@ -125,10 +163,18 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
   // The files of a plan that is played again do not replace those that led here.
   const again = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
   const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
+  const alarmsFile = join(directory, again === undefined ? "alarms.txt" : `${again}.alarms.txt`);
+  if (flags.accept !== undefined && resolve(flags.accept) === resolve(alarmsFile))
+    throw new CliError("TE0002", `--accept ${flags.accept} would be replaced by the next alarms`, {
+      fix: "copy its lines to a file of your own",
+    });
   return {
     scenario: await scenarioOf(flags, saved?.scenario),
-    choose: chooser(flags, saved),
-    jobs: wholeNumber(flags.jobs, "--jobs", [1, TRY_JOBS_MAX]) ?? 1,
+    choose: chooser(flags),
+    saved,
+    accepted: (await read(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),
+    alarmsFile,
+    jobs: jobsOf(flags.jobs),
     limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
     stemOf: (number) => join(directory, again ?? String(number)),
     referenceFiles: join(directory, "without-faults"),

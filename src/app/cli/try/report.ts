@@ -8,6 +8,11 @@ export interface TryReport {
   readonly command: readonly string[];
   readonly scenario: Scenario;
   readonly reference: Reference;
+  /** The reference came from the plan's file. */
+  readonly isCarried: boolean;
+  readonly alarmsFile: string;
+  /** Lines of the file of accepted alarms that no plan has raised. */
+  readonly unusedAccepted: readonly string[];
   /** Also those that were not played. */
   readonly plans: number;
   /** Also those that flags have left out. */
@@ -34,6 +39,8 @@ function referenceFacts(reference: Reference) {
   ).length;
   return { runs: runs.length, writes, watches: watchesOf(reference).length, maskedFields: masked.length, masked };
 }
+
+export const CARRIED_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
 
 export function referenceLine(style: Style, reference: Reference): string {
   const { runs, writes, watches, maskedFields } = referenceFacts(reference);
@@ -64,7 +71,7 @@ function findingLines({ outcome }: PlanResult, shown: number): readonly string[]
 /** Undefined for a plan that needs no word. */
 export function resultText(style: Style, result: PlanResult, { command, plans }: Pick<TryReport, "command" | "plans">): string | undefined {
   const { number, plan, verdict, files } = result;
-  if (verdict === "passed" || verdict === "not reached") return undefined;
+  if (verdict === "passed" || verdict === "not reached" || verdict === "accepted" || result.sameAs !== undefined) return undefined;
   const head = `plan ${number} of ${plans}: ${plan.text}`;
   const again = result.isCutShort ? "the search ended before that was confirmed" : "not when it was played again";
   const note = verdict === "unconfirmed" ? `failed once, and ${again}` : "no verdict";
@@ -87,10 +94,29 @@ function partialLines(style: Style, report: TryReport): readonly string[] {
   return isPartial(report) ? [warn(style, shareText(report)), ...stopped] : [];
 }
 
+function repeatLines(style: Style, { results }: TryReport): readonly string[] {
+  return results.flatMap(({ number }) => {
+    const repeats = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
+    return repeats.length === 0
+      ? []
+      : [bad(style, `the alarm of plan ${number} came in ${count(repeats.length, "more plan")}: ${repeats.join(", ")}`)];
+  });
+}
+
+function noteLines(report: TryReport): readonly string[] {
+  const { scenario, alarmsFile, unusedAccepted } = report;
+  const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not test"}`;
+  return [
+    ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${alarmsFile} to a file for --accept`] : []),
+    ...(isPartial(report) ? [] : unusedAccepted.map((line) => `accepted, but not raised: ${line}`)),
+    `not seen: ${outside}${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`,
+  ];
+}
+
 export function summaryText(style: Style, report: TryReport): string {
-  const { results, plans, tookMs, scenario } = report;
+  const { results, plans, tookMs } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
-  const others = (["not reached", "inconclusive", "unconfirmed"] as const).map(
+  const others = (["accepted", "not reached", "inconclusive", "unconfirmed"] as const).map(
     (verdict) => [withVerdict(report, verdict).length, verdict] as const,
   );
   const rest = [...others, [plans - results.length, "not played"] as const].filter(([n]) => n > 0).map(([n, what]) => `${n} ${what}`);
@@ -99,7 +125,8 @@ export function summaryText(style: Style, report: TryReport): string {
     failed > 0
       ? bad(style, `${failed} of ${count(plans, "plan")} failed${tail}`)
       : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${count(plans, "plan")} passed${tail}`);
-  return `${[...partialLines(style, report), head].join("\n")}\n    ${paint(style, "dim", `not seen: effects outside the cluster${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`)}`;
+  const notes = noteLines(report).map((line) => `    ${paint(style, "dim", line)}`);
+  return [...partialLines(style, report), ...repeatLines(style, report), head, ...notes].join("\n");
 }
 
 function medianMs(results: readonly PlanResult[]): number | undefined {
@@ -121,21 +148,32 @@ export function progressText(
 export function reportJson(report: TryReport) {
   const { results, plans, tookMs, reference } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
+  const accepted = withVerdict(report, "accepted").length;
   return {
-    verdict: failed > 0 ? "failed" : passed > 0 ? "passed" : "none",
+    verdict: failed > 0 ? "failed" : passed + accepted > 0 ? "passed" : "none",
     partial: isPartial(report),
-    reference: referenceFacts(reference),
+    reference: { ...referenceFacts(reference), fromFile: report.isCarried },
     plans,
     allPlans: report.allPlans,
     stopped: report.stopped.map(({ number, plan, log }) => ({ number, fault: plan.kind, plan: plan.text, log })),
     played: results.length,
     passed,
     failed,
+    accepted,
     tookMs: Math.round(tookMs),
     medianPlanMs: medianMs(results) ?? null,
-    results: results.map(({ number, plan, verdict, outcome, tookMs: ms, files }) => {
+    results: results.map(({ number, plan, verdict, outcome, tookMs: ms, files, sameAs }) => {
       const { kind: _, ...details } = outcome;
-      return { number, fault: plan.kind, plan: plan.text, verdict, tookMs: ms, ...details, ...(files && { files }) };
+      return {
+        number,
+        fault: plan.kind,
+        plan: plan.text,
+        verdict,
+        tookMs: ms,
+        ...details,
+        ...(files && { files }),
+        ...(sameAs && { sameAs }),
+      };
     }),
   };
 }
