@@ -994,6 +994,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/programs",
       "store/etcd/api",
       "lib/http",
+      "lib/pki",
+      "node/kubelet/config",
     ],
     node: true,
   },

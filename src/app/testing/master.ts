@@ -119,6 +119,7 @@ export class MasterLife {
       etcd: this.store.api,
       clock: this.#clock,
       dial,
+      localWebhook: world.localWebhook,
       log: SILENT,
       injector,
       ...(ids && { ids }),

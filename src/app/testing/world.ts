@@ -7,7 +7,7 @@ import type { LoopsOptions } from "../master/loops/index.js";
 export type Keys = ReturnType<typeof temporaryPki>;
 
 /** What a cluster gets from outside: the machine's, or a simulated one. */
-export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial"> {
+export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
   readonly election?: LoopsOptions["election"];
   /** Where files for child processes go. Default: the system's temporary directory. */

@@ -47,6 +47,8 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   beforeEach: optional(isText),
   check: optional(isText),
   ignore: optional((value) => isTexts(value) && (value as string[]).every(isIgnoreRule)),
+  deployment: optional(isText),
+  account: optional(isText),
   isolates: optional(isFlag),
 };
 const PLAN: Readonly<Record<keyof Plan, Check>> = {

@@ -16,6 +16,8 @@ import type { Ground } from "./ci/carried.js";
 import { isIgnoredBy, namesObject } from "./ci/ignore.js";
 import { filesAt, saveEvidence } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
+import { missingCertificates, withAccount } from "./project/credentials.js";
+import { findInstalled } from "./project/installed.js";
 import { Run } from "./run.js";
 import { type Base, Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
@@ -127,6 +129,10 @@ async function setUp(base: Base): Promise<Prepared> {
   const waitUntil = async (isDone: () => boolean): Promise<void> => {
     while (!isDone()) await stage.look();
   };
+  const rest = (): Promise<void> => {
+    const untilMs = stage.nowMs + patienceMs;
+    return waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > untilMs);
+  };
   try {
     for (const [i, step] of setup.entries()) {
       stage.touch();
@@ -141,9 +147,16 @@ async function setUp(base: Base): Promise<Prepared> {
         command.lastLines.map((line) => `| ${line}`),
       );
     }
-    const untilMs = stage.nowMs + patienceMs;
-    await waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > untilMs);
-    return new Prepared({ ...base, image: await stage.image() }, new Map(stage.history.present));
+    await rest();
+    const { present: objects } = stage.history;
+    const { account, workload } = findInstalled(base.scenario, objects);
+    for (const secret of workload === undefined ? [] : missingCertificates(workload, objects, base.keys)) {
+      await stage.cluster.client.apply(JSON.stringify(secret));
+      stage.touch();
+    }
+    await rest();
+    const keys = account === undefined ? base.keys : withAccount(base.keys, account);
+    return new Prepared({ ...base, keys, workload, image: await stage.image() }, new Map(objects));
   } finally {
     await stage.close();
   }

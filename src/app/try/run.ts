@@ -362,6 +362,7 @@ export class Run {
     return this.#end({ kind, text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"), differences: [] });
   }
   #end(finding: Finding): never {
-    throw new Ended({ kind: "failed", finding, step: this.#step });
+    const text = [finding.text, ...[...this.#stage.denied].map((request) => `RBAC denied it: ${request}`)].join("\n");
+    throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });
   }
 }

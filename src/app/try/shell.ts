@@ -81,8 +81,11 @@ export class StepShell {
     this.#process = spawn([name, ...(name === "bash" ? ["--norc"] : []), "-c", DRIVER], (text) => this.#read(text));
   }
 
+  get isInStep(): boolean {
+    return this.#step?.hasEnded === false;
+  }
   get isRunnable(): boolean {
-    return this.#step?.hasEnded === false && this.#process.isRunnable;
+    return this.isInStep && this.#process.isRunnable;
   }
   start(step: string, name: string): Command {
     this.#definesEndpoints ||= namesEndpoints(leadInOf(step));

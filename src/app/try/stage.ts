@@ -17,11 +17,22 @@ import {
 import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown, type Subject } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
-import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
+import { followStore, type Image, type Keys, realWorld, type Started, startIn, type World } from "../testing/inside/index.js";
 import { History } from "./history.js";
-import { BUSY_TIME_FACTOR, DISTURBING_HITS_MAX, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
+import {
+  BUSY_TIME_FACTOR,
+  DENIALS_MAX,
+  DISTURBING_HITS_MAX,
+  EVENTS_MAX,
+  POLL_ELAPSED_MS_MAX,
+  POLL_MS,
+  POLLS_PER_BUSY_CHECK,
+} from "./limits.js";
 import { Networks } from "./networks.js";
 import { type Command, GroupProcess, RunLog } from "./process.js";
+import { clientNameOf } from "./project/credentials.js";
+import type { Workload } from "./project/installed.js";
+import { StandIn } from "./project/stand-in.js";
 import { namesEndpoints, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
@@ -44,6 +55,7 @@ export interface Base extends Surroundings {
   readonly keys: Keys;
   /** The store after the setup. Undefined for the run of the setup itself. */
   readonly image: Image | undefined;
+  readonly workload?: Workload | undefined;
 }
 
 /** One cluster for one run, with all that is seen in it. */
@@ -56,6 +68,8 @@ export class Stage {
   readonly log = new RunLog();
   /** Of the program's copies. */
   readonly events: ClientEvent[] = [];
+  /** Their requests that RBAC has denied. */
+  readonly denied = new Set<string>();
   readonly failures = new OpenFailures();
   /** When the present step first read, wrote or watched. Until then it is only starting, or busy outside the cluster. */
   stepAskedMs: number | undefined;
@@ -79,6 +93,8 @@ export class Stage {
   readonly #stops: { stop(): void }[];
   #shell: StepShell | undefined;
   #directory: string | undefined;
+  readonly #standIn: StandIn | undefined;
+  readonly #copies: GroupProcess[] = [];
   #checked = 0;
   #polls = 0;
   #isBusy = false;
@@ -96,6 +112,9 @@ export class Stage {
     this.injector = started.injector;
     this.history = history;
     this.start = new Map(history.present);
+    this.#standIn = base.workload && new StandIn(base.workload, history);
+    this.injector.clientNameOf = clientNameOf;
+    this.injector.onDenied = (user, request) => isProgram(user) && this.#noteDenial(request);
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
     const world = { ...realWorld(base.keys), clock: started.clock };
     const following = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
@@ -107,9 +126,13 @@ export class Stage {
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let stage: Stage | undefined;
     const heard = (): void => void (stage && stage.requests++);
-    const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#networks.dial)(target, signal);
+    const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
+    const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
+      const port = stage === undefined ? undefined : stage.#standIn?.portBehind(service);
+      return port === undefined ? undefined : { port, caPem: keys.ca };
+    };
     const real = realWorld(keys);
-    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, heard };
+    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, localWebhook, heard };
     try {
       const started = await startIn(world, options, image);
       const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
@@ -129,6 +152,7 @@ export class Stage {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
     await sleep(POLL_MS);
     this.base.signal.throwIfAborted();
+    this.#standIn?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // An answer or an event wakes the program, so an older check no longer holds.
     const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
@@ -173,7 +197,12 @@ export class Stage {
 
   /** A copy of the program, with credentials and a port of the store that are its own. */
   async startCopy(user: string): Promise<GroupProcess> {
-    return this.#spawn(user, this.base.command, await this.#envOf(user));
+    const { command } = this.base;
+    const env = await this.#envOf(user);
+    const container = this.#standIn?.containerOf(user, this.#ownDirectory());
+    const copy = await this.#spawn(user, container?.redirectCommand(command) ?? command, { ...env, ...container?.env });
+    this.#copies.push(copy);
+    return copy;
   }
   /** A step that has failed can be started again: the shell is as it was before it. */
   async startStep(step: string, name: string): Promise<Command> {
@@ -216,8 +245,28 @@ export class Stage {
   async #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
     const env = this.#envs.get(user) ?? this.cluster.env(filled({ user }));
     this.#envs.set(user, env);
+    return { ...(await env), TRIMAST_TRY_DIR: this.#ownDirectory() };
+  }
+  #ownDirectory(): string {
     this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
-    return { ...(await env), TRIMAST_TRY_DIR: this.#directory };
+    return this.#directory;
+  }
+  /** A program may be at rest before its port is open, and a step must not fail by that race. The webhook's timeout ends the wait. */
+  readonly #dialWebhook: Dial = async (target, signal) => {
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      try {
+        return await this.#networks.dial(target, signal);
+      } catch (error) {
+        const mayOpen = this.#shell?.isInStep && this.#copies.some((copy) => !copy.hasEnded);
+        if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
+      }
+    }
+  };
+  #noteDenial(request: string): void {
+    if (this.denied.has(request) || this.denied.size >= DENIALS_MAX) return;
+    this.denied.add(request);
+    this.log.add("rbac", `denied: ${request}`);
+    this.base.denied?.(request);
   }
   /** The setup is never isolated: it may have to download a chart. */
   async #enter(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {

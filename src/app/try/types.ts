@@ -33,6 +33,10 @@ export interface Scenario {
   readonly ignore?: readonly string[];
   /** Each run has a network namespace. */
   readonly isolates?: boolean;
+  /** [NAMESPACE/]NAME of the Deployment that the program stands in for. */
+  readonly deployment?: string;
+  /** [NAMESPACE/]NAME of its service account. Absent: the Deployment's, or it may do everything. */
+  readonly account?: string;
 }
 
 export interface Surroundings {
@@ -46,6 +50,8 @@ export interface Surroundings {
   readonly referenceFiles?: string;
   /** Runs are played side by side. */
   readonly isParallel?: boolean;
+  /** Called once in a run for each request of the program that RBAC denies. */
+  readonly denied?: (request: string) => void;
 }
 
 /** `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's. */

@@ -28,6 +28,10 @@ export class FaultRefused extends Error {
 export class Injector {
   /** False: no fault is set and observation is off. It is all that a request looks at then. */
   isActive = false;
+  /** The name by which faults and events know a user of the API. An owner sets it to tell apart clients that share an account. */
+  clientNameOf = (user: { readonly name: string; readonly groups: readonly string[] }): string => user.name;
+  /** Set by an owner that wants to hear of requests which authorization denies. */
+  onDenied: ((user: string, request: string) => void) | undefined;
   readonly #clock: Clock;
   readonly #armed = new Map<string, Armed>();
   readonly #gates = new Set<WatchGate>();

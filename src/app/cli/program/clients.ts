@@ -39,6 +39,11 @@ function addTry(program: Command, out: Out, done: Done): void {
     .option("--setup <file>", "commands that run once before the program starts, such as those that apply its CRDs")
     .option("--before-each <command>", "resets state outside the cluster before each run; $TRIMAST_TRY_DIR is the run's own folder")
     .option("--check <command>", "judges the end of each run; it is an alarm if this keeps failing")
+    .option(
+      "--for <deployment/name>",
+      "give the program the account, environment, volumes and webhooks of a Deployment that --setup installs",
+    )
+    .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: it may do everything)")
     .option("--plan <file>", "play one plan again, with the steps and settings in its file")
     .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", more)
     .option("--time-limit <duration>", "stop playing plans after this time; the most promising come first")

@@ -35,6 +35,8 @@ export interface TryFlags {
   readonly timeLimit?: string;
   readonly failFast?: boolean;
   readonly jobs?: string;
+  readonly for?: string;
+  readonly as?: string;
   readonly isolate?: boolean;
   readonly shard?: string;
   readonly ignore?: readonly string[];
@@ -79,6 +81,15 @@ async function parseScript(text: string) {
   return { shell, steps: await parseSteps(text, shell) };
 }
 
+function deploymentOf(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  const [kind = "", ...name] = text.split("/");
+  if (["deployment", "deployments", "deploy", "deployment.apps"].includes(kind) && name.length > 0) return name.join("/");
+  throw new CliError("TE0002", `--for ${text} is not deployment/NAME or deployment/NAMESPACE/NAME`, {
+    fix: "for another kind of workload, name its account with --as",
+  });
+}
+
 async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise<Scenario> {
   const setup = await read(flags.setup, "--setup", parseScript);
   const script = await read(flags.steps, "--steps", parseScript);
@@ -100,6 +111,8 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
       check: flags.check ?? saved?.check,
       ignore: flags.ignore ?? saved?.ignore,
       isolates: flags.isolate ?? saved?.isolates,
+      deployment: deploymentOf(flags.for) ?? saved?.deployment,
+      account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
     }),
   };
   if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });

@@ -10,6 +10,8 @@ export interface TryReport {
   readonly reference: Reference;
   /** The reference came from the plan's file. */
   readonly isCarried: boolean;
+  /** Requests of the program that RBAC has denied, in any run. */
+  readonly denied: readonly string[];
   readonly alarmsFile: string;
   /** Lines of the file of accepted alarms that no plan has raised. */
   readonly unusedAccepted: readonly string[];
@@ -160,6 +162,7 @@ export function reportJson(report: TryReport) {
     passed,
     failed,
     accepted,
+    denied: report.denied,
     tookMs: Math.round(tookMs),
     medianPlanMs: medianMs(results) ?? null,
     results: results.map(({ number, plan, verdict, outcome, tookMs: ms, files, sameAs }) => {

@@ -16,6 +16,7 @@ import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { CleanupProcess } from "../keeper/keeper.js";
 import { TRY_LIMIT_CHECK_MS, TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
+import { warn } from "../style.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
 import {
   CARRIED_LINE,
@@ -98,6 +99,7 @@ async function search(given: Search): Promise<TryReport> {
   const overdue = new AbortController();
   const beganMs = performance.now();
   const untilMs = beganMs + limitMs;
+  const denied = new Set<string>();
   screen.progress("  setting up");
   const prepared = await prepare(scenario, {
     command,
@@ -106,6 +108,10 @@ async function search(given: Search): Promise<TryReport> {
     signal: AbortSignal.any([signal, overdue.signal]),
     referenceFiles,
     isParallel: jobs > 1,
+    denied: (what) => {
+      if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
+      denied.add(what);
+    },
   });
   const sofar = { command, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
   const showProgress = (): void => screen.progress(progressText(sofar, { jobs, limitMs: untilMs - performance.now() }));
@@ -119,7 +125,7 @@ async function search(given: Search): Promise<TryReport> {
   const options: SearchOptions = { jobs, failuresMax, stemOf, accepted, finished, stopped: (plan) => sofar.stopped.push(plan) };
   const report = (played: Pick<TryReport, "reference" | "results" | "isCarried">): TryReport => {
     const unusedAccepted = saved === undefined ? accepted.unused : [];
-    return { ...sofar, ...played, scenario, alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
+    return { ...sofar, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
   };
 
   const carried = saved && (await playCarried(prepared, saved, options));

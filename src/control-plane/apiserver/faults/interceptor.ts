@@ -8,7 +8,7 @@ import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
 import { replacedBy } from "./replaced.js";
 import { touch, touchOwner } from "./rival.js";
-import { nameIn, subjectOf, watchSubjectOf } from "./subjects.js";
+import { nameIn, ruleTextOf, subjectOf, watchSubjectOf } from "./subjects.js";
 import { GatedSink, tooOld } from "./watch.js";
 
 type Serve = (x: Exchange) => Promise<ApiResponse>;
@@ -33,10 +33,12 @@ export class FaultInterceptor implements Interceptor {
   get isActive(): boolean {
     return this.#injector.isActive;
   }
+  clientNameOf: Interceptor["clientNameOf"] = (user) => this.#injector.clientNameOf(user);
+  denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), ruleTextOf(info));
   watch: Interceptor["watch"] = (x, watch) => new GatedSink(this.#injector, x, watch);
 
   async request(x: Exchange, serve: Serve): Promise<ApiResponse> {
-    if (x.found.row.stored === undefined || !this.#injector.observes(x.user.name)) return serve(x);
+    if (x.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(x.user))) return serve(x);
     const subject = subjectOf(x);
     if (subject.verb === "watch") return this.#beginWatch(x, serve);
     if (isLongRunning(x.info)) return serve(x);

@@ -7,6 +7,9 @@ import type { Exchange } from "./exchange.js";
 export interface Interceptor {
   /** False: requests go straight to their verbs. */
   readonly isActive: boolean;
+  clientNameOf(user: Exchange["user"]): string;
+  /** Authorization has denied the request. */
+  denied(user: Exchange["user"], info: Exchange["info"]): void;
   request(x: Exchange, serve: (x: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Called for every watch, because the interceptor may become active while it is open. */
   watch(x: Exchange, watch: InterceptedWatch): WatchOutlet;
