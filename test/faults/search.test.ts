@@ -153,7 +153,11 @@ describe("plans", () => {
   const operator = (list: object) => (n: number) => [
     phase([], {
       watches,
-      events: [event({ kind: "read", shown: [], ...list }), wrote("update", "default/l", { resource: LEASES, holder: "x" })],
+      events: [
+        event({ kind: "read", verb: "list", name: "", shown: [], ...list }),
+        event({ kind: "discovered", resource: "/apis" }),
+        wrote("update", "default/l", { resource: LEASES, holder: "x" }),
+      ],
     }),
     phase([a], {
       watches,
@@ -164,10 +168,20 @@ describe("plans", () => {
   const candidate = (n: number) => {
     const own = { side: "store", resource: `locks/${n}`, name: "" } as const;
     const events = [event({ ...own, kind: "lease granted", lease: "1" }), event({ ...own, kind: "watch opened", acceptsFragments: true })];
-    return [phase([key(own.resource, "", true)], { watches: [own], events: [...events, wrote("txn", own.resource, own)] })];
+    return [
+      phase([key(own.resource, "", true)], {
+        watches: [own],
+        events: [
+          ...events,
+          event({ ...own, kind: "new token" }),
+          event({ ...own, kind: "read", shown: [], isPaged: true }),
+          wrote("txn", own.resource, own),
+        ],
+      }),
+    ];
   };
   const plans = plansFor(referenceOf(operator({ acceptsStale: true })));
-  const storePlans = plansFor(referenceOf(candidate));
+  const storePlans = plansFor(referenceOf(candidate), 3);
   const faultsOf = (some: typeof plans) =>
     some.flatMap(({ actions }) => actions.flatMap((action) => ("fault" in action ? [action.fault] : [])));
 
@@ -207,6 +221,21 @@ describe("plans", () => {
     const families = plans.map(({ kind }) => PLAN_KINDS[kind].family);
     expect(families.slice(0, new Set(families).size)).toEqual([...new Set(families)]);
     expect(new Set(plans.map(({ actions }) => JSON.stringify(actions))).size).toBe(plans.length);
+  });
+
+  test("play each slow outage once, and excuse an exit for a read only at a start", () => {
+    expect(plans.filter(({ graceMs = 0 }) => graceMs >= 60_000).map(({ text }) => text)).toEqual([
+      "the API is away for 35 s at step 1",
+      "its connections to the API go dead at step 1",
+    ]);
+    const get = event({ kind: "read", verb: "get", name: "default/a", shown: [{ name: "default/a", revision: 1 }] });
+    const reads = plansFor(referenceOf(() => [0, 1].map(() => phase([a], { watches, events: [get] })))).filter(
+      ({ kind }) => kind === "read-error",
+    );
+    expect(reads.filter(({ excusesExit }) => !excusesExit).map(({ text }) => text)).toEqual([
+      'its "get secrets/default/a" fails in step 1',
+      'its "get secrets/default/a" fails for 2 s in step 1',
+    ]);
   });
 
   test("send no client back in time that reads consistently", () => {

@@ -1,5 +1,5 @@
 import { execFile, spawn } from "node:child_process";
-import { statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { ClientsView } from "../../src/faults/conduct/index.js";
@@ -70,6 +70,24 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
     await until("the compaction", () => watch.text.includes("compacted"));
   });
 
+  test("the masters count --skip, --times and hits together", async () => {
+    const { masters } = at.clusterFile("d").spec;
+    const create = (i: number) => kubectl(`create configmap counted-${i} --server ${masters[i % 3]?.apiUrl} ${AS_APP}`);
+    await ask("fault --user app write-timeout configmaps --skip 1 --times 2");
+    await create(0);
+    await expect(create(1)).rejects.toThrow("write-timeout");
+    await until("the hit is shown", async () => (await faults())[0]?.hits === 1);
+    await expect(create(2)).rejects.toThrow("write-timeout");
+    await create(3);
+    await until("it is over on all", async () => (await faults()).length === 0);
+
+    await ask("fault --user system:anonymous --store write-error --times 5");
+    const put = (i: number) => fetch(`${masters[i % 3]?.clientUrls[0]}/v3/kv/put`, { method: "POST", body: '{"key":"YQ=="}' });
+    const answers = await Promise.all(Array.from({ length: 30 }, (_, i) => put(i)));
+    expect(answers.filter(({ ok }) => !ok)).toHaveLength(5);
+    expect(readdirSync(at.path("d")).filter((name) => name.endsWith(".tally"))).toEqual([]);
+  });
+
   test("kill ends the client between its stored write and the answer", async () => {
     const client = background("sh", [
       "-c",
@@ -94,6 +112,7 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
       ["--user app watch-expire --times 2", "has no count"],
       ["--user app stale-list --revision 999999", "only at revision"],
       ["--user app write-error --pid 2", "--pid is for the fault kill"],
+      ["--user app server-away", "use trimast kill or trimast pause"],
       ["--user app kill", "kill needs --pid"],
     ] as const) {
       const { code, stderr } = await runInProcess(["fault", ...line.split(" "), "--data-dir", at.path("d")]);

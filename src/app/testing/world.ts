@@ -14,6 +14,8 @@ export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOpt
   readonly temporary?: string;
   /** Hears of each request on the API's socket. */
   readonly heard?: () => void;
+  /** If a client turns on the store's authentication, the API and `etcd` act as root, and faults still know clients by their ports. */
+  readonly ownsStore?: boolean;
   /** Around everything that the test itself waits for: time passes as far as that needs it. */
   readonly during: <T>(work: Promise<T>) => Promise<T>;
 }

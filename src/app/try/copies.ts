@@ -1,5 +1,5 @@
 import { LEADER_ANNOTATION } from "../../faults/search/index.js";
-import { LEASES } from "../../faults/table/index.js";
+import { isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId } from "../../lib/base/index.js";
 import { RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
@@ -34,7 +34,7 @@ export class Copy {
     if (requests > this.#requestsBefore) this.#heardMs ??= nowMs;
     // It has reached the API some time ago, but no resource: it may wait for a CRD that a step brings.
     const waitsForKind = this.#heardMs !== undefined && nowMs - this.#heardMs > RETURN_FACTOR * base.scenario.quietMs;
-    this.#hasAsked = waitsForKind || this.events.some(({ kind }) => kind !== "watch ended" && kind !== "sent");
+    this.#hasAsked = waitsForKind || this.events.some(isRequest);
     if (this.#hasAsked) this.#stage.beginPauses();
   }
   /** It runs, and had made no request at the last poll. */

@@ -13,7 +13,10 @@ import { atHit } from "../testing/inside/index.js";
 import { Copy } from "./copies.js";
 import { cordonNodes, type Damage, damageChild } from "./damage.js";
 import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
+import { RivalWatch } from "./rival.js";
 import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
+
+const isOutage = (action: Action): boolean => action.do === "set" && rowOf(action.fault.kind).at === "connection";
 
 /** Carries out the actions of one plan, each at its cue. */
 export class Director {
@@ -25,6 +28,8 @@ export class Director {
   damage: Damage | undefined;
   /** What only this plan can show. */
   finding: Finding | undefined;
+  /** A rival has added an annotation, which the program may copy or hash. So states are no longer compared, and the run ends at the next rest. */
+  rival: RivalWatch | undefined;
   isPaused = false;
   /** What the plan keeps up over the end of a step, besides held events. */
   withheld: "program" | "nodes" | undefined;
@@ -34,6 +39,8 @@ export class Director {
   readonly #copy: Copy;
   readonly #plan: Plan | undefined;
   readonly #armed: Armed[] = [];
+  /** Those that end after a time. */
+  readonly #timed: Armed[] = [];
   readonly #work = new Set<Promise<unknown>>();
   #held: Armed | undefined;
   /** A delay whose time begins when the step does. */
@@ -48,6 +55,7 @@ export class Director {
     this.#copy = copy;
     this.#plan = plan;
     this.excusesExit = plan?.excusesExit === true;
+    stage.hasOutages = plan?.actions.some(isOutage) === true;
   }
 
   get hasHit(): boolean {
@@ -59,7 +67,7 @@ export class Director {
   }
   /** A fault is under way that will end by itself. */
   get isBusy(): boolean {
-    return this.#work.size > 0 || (this.#takeoverMs ?? this.#again) !== undefined || this.#hasRunningTimer;
+    return this.#work.size > 0 || this.rival?.isOpen === true || (this.#takeoverMs ?? this.#again) !== undefined || this.#hasRunningTimer;
   }
   get hasTimedFault(): boolean {
     return this.#delay !== undefined || this.#hasRunningTimer;
@@ -70,6 +78,20 @@ export class Director {
   /** A step may have lost its own connection. */
   get hasKilledLeader(): boolean {
     return this.#plan?.kind === "kill-leader" && this.hasHit;
+  }
+
+  /** The program loses its connections just before that step, and may take long to notice. */
+  isCutOffAt(step: number): boolean {
+    return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
+  }
+  /** Its webhook rightly refuses a step if it cannot read. */
+  get failedReads(): number {
+    const ofReads = this.#armed.filter(({ fault }) => ["read", "page", "discovery"].includes(rowOf(fault.kind).at));
+    return ofReads.reduce((sum, { hits }) => sum + hits, 0);
+  }
+  /** A pod would be started again and again until the server is back. That shows nothing more, and restarts are limited. */
+  programHasExited(): void {
+    if (this.#plan?.graceMs !== undefined) for (const { id, hits } of this.#timed) if (hits > 0) this.#stage.injector.end(id);
   }
 
   /** Returns whether the plan has an action there. */
@@ -85,7 +107,7 @@ export class Director {
     if (this.#delay === undefined) return;
     const { armed, forMs } = this.#delay;
     this.#delay = undefined;
-    void this.#during(new Promise((resolve) => setTimeout(resolve, forMs)).then(() => this.#stage.injector.end(armed.id)));
+    void this.#during(this.#endAfter(armed, forMs));
   }
   /** A step waits for the program, which cannot see it. */
   async releaseEarly(): Promise<void> {
@@ -100,6 +122,7 @@ export class Director {
   async #carryOut(action: Cue & Action): Promise<void> {
     switch (action.do) {
       case "set":
+        if (isOutage(action)) await this.#stage.openPorts();
         if (this.#delaysStep(action)) return this.#armDelay(action.fault);
         return this.#arm(action.fault, action.lastsMs);
       case "hold":
@@ -182,16 +205,35 @@ export class Director {
   #set(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
     const armed = this.#stage.injector.set({ ...fault, user: PROGRAM, ...(rowOf(fault.kind).needs === "revision" && { revision }) });
     this.#armed.push(armed);
+    if (fault.forMs !== undefined) this.#noteTimed(armed);
+    if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3) this.spoiled = "endpoint-down needs --endpoints 3";
     return armed;
+  }
+  /** A client's backoff, for which the grace is, counts from the fault's end. */
+  #noteTimed(armed: Armed): void {
+    this.#timed.push(armed);
+    if (this.#plan?.graceMs !== undefined) armed.whenEnded(() => this.#stage.disturb(`${armed.fault.kind} is over`));
+  }
+  async #endAfter(armed: Armed, ms: number): Promise<void> {
+    const timer = setTimeout(() => this.#stage.injector.end(armed.id), ms);
+    await armed.ended();
+    clearTimeout(timer);
   }
   #delaysStep(action: Cue & Extract<Action, { readonly do: "set" }>): boolean {
     const isBeforeStep = "before" in action && this.#stage.base.scenario.steps[action.before - 1] !== undefined;
     const { kind, forMs } = action.fault;
-    return isBeforeStep && kind === "watch-late" && forMs !== undefined && action.lastsMs === undefined && this.#delay === undefined;
+    return (
+      isBeforeStep &&
+      (kind === "watch-late" || kind === "server-away") &&
+      forMs !== undefined &&
+      action.lastsMs === undefined &&
+      this.#delay === undefined
+    );
   }
   /** If its time ran from now, it could be over before a slow step has changed anything, and the plan would pass untried. */
   #armDelay({ forMs = 0, ...fault }: PlannedFault): void {
     this.#delay = { armed: this.#set(fault), forMs };
+    this.#noteTimed(this.#delay.armed);
   }
   #arm(fault: PlannedFault, lastsMs: number | undefined): void {
     const { injector, cluster } = this.#stage;
@@ -200,7 +242,10 @@ export class Director {
     // The answer is released when the program is dead, so that the next copy's writes do not wait behind it.
     if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", () => injector.end(armed.id)));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
-    if (lastsMs !== undefined) whenHit(() => new Promise((resolve) => setTimeout(resolve, lastsMs)));
+    if (lastsMs === undefined) return;
+    this.#noteTimed(armed);
+    if (armed.hits > 0 && rowOf(fault.kind).at === "connection") void this.#during(this.#endAfter(armed, lastsMs));
+    else whenHit(() => this.#endAfter(armed, lastsMs));
   }
   #during(work: Promise<unknown>): Promise<unknown> {
     const tracked = work
@@ -242,6 +287,8 @@ export class Director {
   }
   /** Notices that the second copy has taken over, or never will. */
   poll(): void {
+    if (this.#armed.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0)) this.rival ??= new RivalWatch(this.#stage);
+    this.finding ??= this.rival?.poll();
     this.#pollSecondFault();
     this.second?.poll();
     if (this.#takeoverMs === undefined) return;

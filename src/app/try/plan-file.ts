@@ -37,6 +37,7 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   steps: isTexts,
   invariants: isTexts,
   nodes: isCount,
+  endpoints: optional((value) => value === 1 || value === 3),
   controllers: isFlag,
   restarts: isFlag,
   quietMs: isCount,

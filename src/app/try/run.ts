@@ -122,7 +122,7 @@ export class Run {
   /** A step comes when the program is back, or has a successor. Faults that last a while are meant to meet it. */
   async #disturbBefore(step: number): Promise<void> {
     const hasActed = await this.#director.cue({ before: step });
-    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault) await this.#reach();
+    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault && !this.#director.isCutOffAt(step)) await this.#reach();
   }
 
   #beginPhase(step: number): void {
@@ -150,10 +150,12 @@ export class Run {
   async #runStep(step: string): Promise<void> {
     const director = this.#director;
     const [wasHolding, restarts] = [director.isHolding, this.#copy.restarts];
+    const { failedReads } = director;
     const first = await this.#runCommand(step);
     if (first.hasSucceeded) return;
     const text = `step ${this.#step} ${first.endText}: ${titleOf(step)}`;
-    let isOwnFault = wasHolding || director.hasKilledLeader || director.isPaused;
+    let isOwnFault = wasHolding || director.hasKilledLeader || director.isPaused || director.isCutOffAt(this.#step);
+    isOwnFault ||= director.failedReads > failedReads;
     if (this.#copy.isDown || this.#copy.restarts > restarts) {
       await director.releaseEarly();
       const waitMs = RETURN_FACTOR * this.#stage.base.scenario.quietMs;
@@ -258,7 +260,7 @@ export class Run {
       return isOver;
     });
     // Later steps would show the traces of the repair, which may also need deletions.
-    if (this.#director.damage !== undefined) throw new Ended({ kind: "passed" });
+    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended({ kind: "passed" });
     this.#rested = new Map(stage.history.present);
     const surplus = this.#reference && surplusDeletions(this.#reference, stage.events);
     if (surplus !== undefined) this.#end(surplus);
@@ -276,11 +278,13 @@ export class Run {
     const open = this.#stage.watches;
     if (hasExited && this.#copy.process?.hasEnded !== true) return false;
     const isWatching = watches.every((watch) => open.some((other) => isSameWatch(watch, other)));
-    return isWatching || this.#stage.isQuietFor(RETURN_FACTOR * this.#stage.base.scenario.quietMs);
+    const { nowMs, disturbedMs = Number.NEGATIVE_INFINITY, base } = this.#stage;
+    const mayBackOff = nowMs - disturbedMs < (this.#plan?.graceMs ?? 0);
+    return isWatching || (!mayBackOff && this.#stage.isQuietFor(RETURN_FACTOR * base.scenario.quietMs));
   }
   #differences(): Finding["differences"] {
     const expected = this.#checkpoint?.snapshot;
-    if (expected === undefined || this.#reference === undefined) return [];
+    if (expected === undefined || this.#reference === undefined || this.#director.rival !== undefined) return [];
     const { lens, relations, isIgnored } = this.#reference;
     const [{ present }, { damage }] = [this.#stage.history, this.#director];
     if (damage !== undefined)
@@ -354,6 +358,7 @@ export class Run {
     const isJob = this.#reference?.isJob ?? copy.hasAsked;
     if (process.hasSucceeded && isJob) return;
     const isRestarted = this.#reference !== undefined && (isJob || excusesExit || this.#stage.base.scenario.restarts);
+    this.#director.programHasExited();
     if (isRestarted && copy.mayRestart) return copy.restart(process.endText);
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }

@@ -14,7 +14,15 @@ import {
   type Snapshot,
   type WatchTarget,
 } from "../../faults/search/index.js";
-import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown, type Subject } from "../../faults/table/index.js";
+import {
+  type ClientEvent,
+  faultText,
+  isHousekeeping,
+  isOwnComponent,
+  isRequest,
+  type Shown,
+  type Subject,
+} from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { followStore, type Image, type Keys, realWorld, type Started, startIn, type World } from "../testing/inside/index.js";
@@ -80,6 +88,8 @@ export class Stage {
   /** When a fault last hit, or the program was started again. */
   disturbedMs: number | undefined;
   longestPauseMs = 0;
+  /** Set before the program starts, if the plan has faults of connections. */
+  hasOutages = false;
   /** The plan makes it impossible to keep. */
   excusedRule: Misconduct["rule"] | undefined;
   /** Of any kind and any user, on the API's socket. */
@@ -132,7 +142,7 @@ export class Stage {
       return port === undefined ? undefined : { port, caPem: keys.ca };
     };
     const real = realWorld(keys);
-    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, localWebhook, heard };
+    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, localWebhook, heard, ownsStore: true };
     try {
       const started = await startIn(world, options, image);
       const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
@@ -195,6 +205,10 @@ export class Stage {
     return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
   }
 
+  /** A fault of connections needs them before it is set. */
+  async openPorts(): Promise<void> {
+    await this.#envOf(PROGRAM);
+  }
   /** A copy of the program, with credentials and a port of the store that are its own. */
   async startCopy(user: string): Promise<GroupProcess> {
     const { command } = this.base;
@@ -243,7 +257,8 @@ export class Stage {
   }
 
   async #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
-    const env = this.#envs.get(user) ?? this.cluster.env(filled({ user }));
+    const credentials = user === undefined ? {} : filled({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
+    const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
     return { ...(await env), TRIMAST_TRY_DIR: this.#ownDirectory() };
   }
@@ -287,8 +302,8 @@ export class Stage {
     return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
-  #seeOther({ user, kind }: ClientEvent): void {
-    if (!isOwnComponent(user) && kind !== "sent" && kind !== "watch ended") this.stepAskedMs ??= this.nowMs;
+  #seeOther(event: ClientEvent): void {
+    if (!isOwnComponent(event.user) && isRequest(event)) this.stepAskedMs ??= this.nowMs;
   }
   #see(event: ClientEvent): void {
     if (!isProgram(event.user)) return this.#seeOther(event);

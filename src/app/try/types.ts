@@ -12,6 +12,8 @@ export interface Scenario {
   /** CEL. */
   readonly invariants: readonly string[];
   readonly nodes: number;
+  /** URLs in the program's ETCD_ENDPOINTS: 1 (the default) or 3. */
+  readonly endpoints?: number;
   /** The cluster's own scheduler and controllers run. */
   readonly controllers: boolean;
   /** The program is started again when it dies, as a pod's would be. */

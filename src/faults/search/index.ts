@@ -17,6 +17,7 @@ export {
   workOf,
 } from "./reference.js";
 export { brokenRelations } from "./relations.js";
+export { judgeRival } from "./rival.js";
 export * from "./types.js";
 export { watchesOf } from "./watch-plans.js";
 export { LATE_MS } from "./write-plans.js";

@@ -26,6 +26,16 @@ const OF_SERVERS = {
   "kill-leader": row("writes", 6),
   "write-cut": row("writes", 8),
   "write-throttle": row("writes", 8),
+  "write-rival": row("rival", 2),
+  "read-error": row("reads", 2),
+  "discovery-error": row("reads", 4),
+  "page-error": row("reads", 6),
+  "page-expire": row("reads", 6),
+  "server-away": row("outages", 4),
+  "endpoint-down": row("outages", 4),
+  "token-expire": row("outages", 6),
+  goaway: row("outages", 8),
+  "connection-dead": row("outages", 12),
   "renewals-withheld": row("leases", 10),
 } satisfies Record<FaultKind, unknown>;
 

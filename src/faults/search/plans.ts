@@ -2,6 +2,8 @@ import { durationText, LEASES } from "../table/index.js";
 import { childPlans } from "./children.js";
 import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
 import { lifePlans, recoveryPlans } from "./life-plans.js";
+import { outagePlans } from "./outage-plans.js";
+import { readPlans } from "./read-plans.js";
 import { type Reference, workOf } from "./reference.js";
 import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
@@ -58,7 +60,7 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
 }
 
 /** Every plan that the runs without faults suggest, each once: one of each family, then the most promising first. */
-export function plansFor(reference: Reference): readonly Plan[] {
+export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
   const all = [
     ...writePlans(reference),
     ...watchPlans(reference),
@@ -69,6 +71,8 @@ export function plansFor(reference: Reference): readonly Plan[] {
     ...recoveryPlans(reference),
     ...childPlans(reference),
   ];
+  // Of a program that neither writes nor watches, these would show nothing.
+  if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpoints));
   const counts = new Map<PlanKind, number>();
   const placed = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);

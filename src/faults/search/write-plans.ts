@@ -26,6 +26,7 @@ const TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   "write-error": (write) => `its ${write}, fails`,
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
   "write-conflict": (write) => `a rival is faster than its ${write}`,
+  "write-rival": (write) => `a rival annotates the object just before its ${write}`,
   "echo-late": (write) => `its ${write}, comes back ${durationText(LATE_MS)} late while a rival writes`,
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
@@ -61,6 +62,7 @@ export function aimsOf(reference: Reference): readonly Aim[] {
 
 function canHit(kind: FaultKind, { write }: Aim, { checkpoints }: Reference): boolean {
   if (rowOf(kind)[write.side] === undefined) return false;
+  if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }

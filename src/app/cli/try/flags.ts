@@ -25,6 +25,7 @@ export interface TryFlags {
   readonly plan?: string;
   readonly invariant?: readonly string[];
   readonly nodes?: string;
+  readonly endpoints?: string;
   readonly controllers?: boolean;
   readonly restart?: boolean;
   readonly quiet?: string;
@@ -105,6 +106,7 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
     patienceMs: durationOf(flags.patience, "--patience") ?? saved?.patienceMs ?? TRY_DEFAULTS.patienceMs,
     ...filled({
       stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs,
+      endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? saved?.endpoints,
       setupShell: setup?.shell ?? saved?.setupShell,
       stepsShell: script?.shell ?? saved?.stepsShell,
       beforeEach: flags.beforeEach ?? saved?.beforeEach,
@@ -115,6 +117,7 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
       account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
     }),
   };
+  if (scenario.endpoints === 2) throw new CliError("TE0002", "--endpoints is 1 or 3", { fix: "--endpoints 3" });
   if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });
   if (scenario.quietMs === 0 || scenario.patienceMs < 2 * scenario.quietMs)
     throw new CliError("TE0002", "--quiet is more than 0, and --patience at least twice as long", { fix: "--quiet 1s --patience 20s" });

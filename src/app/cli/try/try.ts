@@ -139,7 +139,7 @@ async function search(given: Search): Promise<TryReport> {
   await prepared.learn(played);
   const { reference } = prepared;
   screen.print(referenceLine(screen.style, reference));
-  const all = saved === undefined ? plansFor(reference) : [saved.plan];
+  const all = saved === undefined ? plansFor(reference, scenario.endpoints) : [saved.plan];
   const plans = choosePlans(all, given);
   [sofar.plans, sofar.allPlans] = [plans.length, all.length];
   showProgress();

@@ -72,9 +72,9 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   if (given !== undefined)
     throw new CliError("TE0001", `--${given} is given, but no fault is named`, { fix: "trimast fault   lists the faults" });
   const rows = FAULT_KINDS.map((kind) => {
-    const { api, store, needs } = rowOf(kind);
+    const { api, store, needs, at } = rowOf(kind);
     const sides = [api && "API", store && "store"].filter(Boolean).join(", ");
-    return [needs === "delay" ? `${kind} DELAY` : kind, sides, api ?? store ?? ""];
+    return [needs === "delay" ? `${kind} DELAY` : kind, sides, `${api ?? store}${at === "connection" ? " (only in try and tests)" : ""}`];
   });
   out.print(table([["FAULT", "FOR", "WHAT THE CLIENT MEETS"], ...rows]));
   out.print("\n    next: trimast clients      trimast fault --user NAME watch-late secrets 3s");

@@ -1,6 +1,7 @@
 import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
+import { openTally } from "./tally.js";
 
 /** The injector in the thread of the API. */
 export interface ApiInjector {
@@ -21,12 +22,12 @@ export class ClientFaults {
   }
 
   async answer(request: InjectorRequest): Promise<InjectorAnswer> {
-    if (request.kind === "set" && request.fault.side === "store") return answerRequest(this.store, request);
+    if (request.kind === "set" && request.fault.side === "store") return answerRequest(this.store, request, openTally);
     if (request.kind === "set") {
       if (this.api === undefined) throw new Error("this master has no API");
       return this.api.ask(request);
     }
-    const { reports } = answerRequest(this.store, request);
+    const { reports } = answerRequest(this.store, request, openTally);
     return { reports: [...reports, ...((await this.api?.ask(request))?.reports ?? [])] };
   }
 }

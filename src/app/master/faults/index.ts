@@ -1,3 +1,4 @@
 export type { ApiInjector } from "./clients.js";
 export { offsetClock } from "./clock.js";
 export { MasterFaults } from "./faults.js";
+export { openTally } from "./tally.js";

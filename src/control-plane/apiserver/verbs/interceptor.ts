@@ -11,6 +11,8 @@ export interface Interceptor {
   /** Authorization has denied the request. */
   denied(user: Exchange["user"], info: Exchange["info"]): void;
   request(x: Exchange, serve: (x: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
+  /** Before a request for a path that is no resource. Throws to refuse it. */
+  path(path: string, user: Exchange["user"]): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
   watch(x: Exchange, watch: InterceptedWatch): WatchOutlet;
 }
