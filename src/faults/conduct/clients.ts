@@ -73,7 +73,7 @@ function viewOfClient(user: string, events: readonly ClientEvent[], rest: Pick<C
   };
 }
 
-function latestCases(cases: readonly Misconduct[]): ClientView["conduct"] {
+export function latestCases(cases: readonly Misconduct[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
   for (const one of cases) {
     const key = `${one.rule} ${one.resource}`;

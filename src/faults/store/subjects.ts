@@ -1,9 +1,7 @@
 import { type Bytes, utf8Text } from "../../lib/base/index.js";
 import type { KeyRange, KeyValue, OpResult, RequestOp } from "../../store/etcd/api/index.js";
-import type { Shown, Subject } from "../table/index.js";
+import { KEY_BYTES_MAX, type Shown, type Subject } from "../table/index.js";
 
-/** Keys are cut here: a journal must not keep a megabyte for each. */
-const KEY_BYTES_MAX = 256;
 export const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
 /** A key, or what all keys of a range begin with and a star. */

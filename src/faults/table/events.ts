@@ -1,6 +1,9 @@
 import type { ClientFault, Subject } from "./fault.js";
 import type { Side } from "./kinds.js";
 
+/** Keys are cut here: a journal must not keep a megabyte for each. */
+export const KEY_BYTES_MAX = 256;
+
 /** One version of an object or key, as a client was shown it. */
 export interface Shown {
   readonly name: string;

@@ -7,6 +7,7 @@ import { sharedMemory, ThreadTotals } from "../../../lib/wire/socket/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 import { EtcdStub } from "../../../store/etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../../../store/etcd/thread/index.js";
+import { keepJournalFile } from "../../chaos/journal/index.js";
 import type { Links } from "../../cluster/index.js";
 import { offsetClock, openTally } from "../faults/index.js";
 import { type ServeApi, type ServedApi, serveApi } from "./api.js";
@@ -92,6 +93,7 @@ let faultsReport: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
   faultsReport ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
 });
+keepJournalFile(injector, "api");
 function reportFaults(): void {
   clearTimeout(faultsReport);
   faultsReport = undefined;

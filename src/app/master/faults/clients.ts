@@ -1,6 +1,7 @@
 import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
+import { keepJournalFile } from "../../chaos/journal/index.js";
 import { openTally } from "./tally.js";
 
 /** The injector in the thread of the API. */
@@ -16,6 +17,10 @@ export class ClientFaults {
   readonly store = new Injector(createNodeClock());
   /** Undefined for a master without an API. */
   api: ApiInjector | undefined;
+
+  constructor() {
+    keepJournalFile(this.store, "store");
+  }
 
   get all(): readonly FaultView[] {
     return [...this.store.faults(), ...(this.api?.faults() ?? [])];
