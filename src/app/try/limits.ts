@@ -19,6 +19,8 @@ export const STALL_ELAPSED_MS_MAX = 50;
 export const BUSY_TIME_FACTOR = 0.2;
 /** That check reads two files for each thread. */
 export const POLLS_PER_BUSY_CHECK = 3;
+/** A poll with less idle time counts as busy without that check. */
+export const IDLE_MS_MIN = 2;
 /** Where the runs without faults show no pause at all, the program still gets this long to do more. */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, rest takes this much longer than usual: many clients retry after exactly one second. */

@@ -1,4 +1,4 @@
-import { mkdtempSync } from "node:fs";
+import { mkdirSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -32,6 +32,7 @@ import {
   DENIALS_MAX,
   DISTURBING_HITS_MAX,
   EVENTS_MAX,
+  IDLE_MS_MIN,
   POLL_ELAPSED_MS_MAX,
   POLL_MS,
   POLLS_PER_BUSY_CHECK,
@@ -107,7 +108,8 @@ export class Stage {
   readonly #copies: GroupProcess[] = [];
   #checked = 0;
   #polls = 0;
-  #isBusy = false;
+  /** Undefined: a check is due. */
+  #isBusy: boolean | undefined;
   #finding: Finding | undefined;
 
   private constructor(
@@ -166,8 +168,10 @@ export class Stage {
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // An answer or an event wakes the program, so an older check no longer holds.
     const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
-    if (isDue) this.#isBusy = this.#processes.some((one) => one.isRunnable);
-    this.nowMs += countedMs(this.#isBusy ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
+    if (isDue) this.#isBusy = undefined;
+    // The check only decides how idle time counts, and many jobs leave this process none.
+    if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((one) => one.isRunnable);
+    this.nowMs += countedMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
   isQuietFor(ms: number): boolean {
     return this.nowMs - this.activeMs >= ms;
@@ -260,10 +264,13 @@ export class Stage {
     const credentials = user === undefined ? {} : filled({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
     const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
-    return { ...(await env), TRIMAST_TRY_DIR: this.#ownDirectory() };
+    // The cluster removes its own folder synchronously, which with kubectl's many files would stall the other jobs.
+    const directory = this.#ownDirectory();
+    return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
   }
   #ownDirectory(): string {
     this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
+    mkdirSync(join(this.#directory, "files"), { recursive: true });
     return this.#directory;
   }
   /** A program may be at rest before its port is open, and a step must not fail by that race. The webhook's timeout ends the wait. */
