@@ -88,6 +88,11 @@ test("a start without a file changes nothing, also with --masters", () => {
 
 test("dualStack cannot be undone", () => expect(start({}, { stored: start({ dualStack: true }) }).spec.dualStack).toBe(true));
 
+test("to unset an automatic address gets a warning", () => {
+  const stored = start({}, { wantsAuto: true });
+  expect(start({ unset: "front" }, { stored }).warnings).toContain("spec.unset: front stays");
+});
+
 test("a key cannot be both set and unset, and a misspelt one is refused", () => {
   expect(() => file({ history: "1m", unset: "history" })).toThrow("`history` is also set");
   expect(() => file({ unset: "histroy" })).toThrow("write some of");

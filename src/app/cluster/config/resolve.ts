@@ -75,6 +75,7 @@ export function resolveSpec(sources: SpecSources): Resolution {
     isFile && originOf(key) === "unknown" && !isLasting(key) && !isDeepStrictEqual(kept[key], newCluster(sources, {})[key]);
   const warnings = [
     ...keysOf(kept).filter(isLeftOver).map(nameInFile).map(leftOverWarning),
+    ...(isFile ? keysOf(kept).filter(isUnset).map(nameInFile).map(lastingWarning) : []),
     ...(isFile
       ? removalWarnings(
           sources,
@@ -116,6 +117,9 @@ function defaultsFor(sources: SpecSources, stated: Layer, before: Layer): Layer 
 
 const leftOverWarning = (name: string): string =>
   `${name} stays as in the data directory, which has no record of what set it   fix: set it in the file, or list it in spec.unset`;
+
+const lastingWarning = (name: string): string =>
+  `spec.unset: ${name} stays, as the cluster's addresses depend on it   fix: take it out of spec.unset`;
 
 /** What must not be lost by deleting a line, or by naming the wrong file. */
 const PROTECTIONS: Readonly<Record<string, (spec: ClusterSpec) => readonly boolean[]>> = {
