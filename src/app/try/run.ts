@@ -368,6 +368,12 @@ export class Run {
   }
   #end(finding: Finding): never {
     const text = [finding.text, ...[...this.#stage.denied].map((request) => `RBAC denied it: ${request}`)].join("\n");
+    // Conduct and invariants need no comparison, and are wrong with or without a fault.
+    if (this.#awaitsFault && finding.kind !== "conduct" && finding.kind !== "invariant")
+      throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });
     throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });
+  }
+  get #awaitsFault(): boolean {
+    return (this.#plan?.actions.length ?? 0) > 0 && !this.#director.hasHit && this.#stage.disturbedMs === undefined;
   }
 }

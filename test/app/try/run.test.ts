@@ -275,6 +275,12 @@ test.each([
   expect([outcome.kind, errors]).toEqual([kind, []]);
 });
 
+test("a failure before the plan's fault has hit is not blamed on the plan", async () => {
+  const step = ({ endStep }: Scene): void => endStep("no such file");
+  const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
+  expect(outcome).toEqual({ kind: "inconclusive", why: expect.stringMatching(/^before the fault hit, step 1/) });
+});
+
 test("a watch that stays away after the last step is an alarm", async () => {
   const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
   expect((await play([], {}, { ...idle, checkpoints })).outcome).toMatchObject({
