@@ -14,7 +14,7 @@ import { present } from "../../lib/base/index.js";
 import { temporaryPki } from "../cluster/index.js";
 import type { Ground } from "./ci/carried.js";
 import { isIgnoredBy, namesObject } from "./ci/ignore.js";
-import { filesAt, saveEvidence } from "./evidence.js";
+import { filesAt, saveEvidence, saveLog } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
 import { missingCertificates, withAccount } from "./project/credentials.js";
 import { findInstalled } from "./project/installed.js";
@@ -87,10 +87,18 @@ export class Prepared {
       this.resources = stage.history.resources;
       checkIgnored(stage);
       this.invariants ??= await checkedInvariants(stage);
+    } catch (error) {
+      saveLogIfStopped(stage);
+      throw error;
     } finally {
       await stage.close();
     }
   }
+}
+
+function saveLogIfStopped(stage: Stage): void {
+  const { signal, referenceFiles } = stage.base;
+  if (signal.aborted && referenceFiles !== undefined) saveLog(stage, referenceFiles, "none: the run was stopped");
 }
 
 const PARALLEL_FIX = "--jobs needs copies that share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
@@ -157,6 +165,9 @@ async function setUp(base: Base): Promise<Prepared> {
     await rest();
     const keys = account === undefined ? base.keys : withAccount(base.keys, account);
     return new Prepared({ ...base, keys, workload, image: await stage.image() }, new Map(objects));
+  } catch (error) {
+    saveLogIfStopped(stage);
+    throw error;
   } finally {
     await stage.close();
   }

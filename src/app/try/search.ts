@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
-import { compileInvariants, type Difference, type Finding, type Plan, type Reference } from "../../faults/search/index.js";
-import { type AcceptedAlarms, symptomsOf } from "./ci/alarms.js";
+import { compileInvariants, type Finding, type Plan, type Reference } from "../../faults/search/index.js";
+import { type AcceptedAlarms, causeOf, symptomsOf } from "./ci/alarms.js";
 import { fingerprintOf, packReference, unpackReference } from "./ci/carried.js";
 import { filesAt, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
@@ -48,7 +48,7 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
 }
 
 type Numbered = Pick<PlanResult, "number" | "plan">;
-/** By symptoms: the number of the plan that confirmed them, once all that try to have ended. */
+/** By cause: the number of the plan that confirmed it, once all that try to have ended. */
 type Causes = Map<string, Promise<number | undefined>>;
 /** What a plan is played on. */
 type Setting = Pick<Prepared, "base" | "reference" | "invariants">;
@@ -86,7 +86,7 @@ async function judge(prepared: Prepared, { number, plan }: Numbered, options: Se
   const result = await playFirst(prepared, { number, plan }, options);
   if (result.outcome.kind !== "failed" || result.files === undefined) return result;
   const { finding, step } = result.outcome;
-  const cause = symptomsOf(finding).join("\n");
+  const cause = causeOf(finding);
   const confirmation = Promise.resolve(causes.get(cause)).then(
     async (first) => first ?? ((await failsAgain(prepared, plan, finding)) ? number : undefined),
   );
@@ -146,9 +146,8 @@ async function failsAgain(prepared: Prepared, plan: Plan, finding: Finding): Pro
 }
 
 function isSameAlarm(first: Finding, second: Finding): boolean {
-  const isRepeated = ({ object, path }: Difference): boolean =>
-    second.differences.some((other) => other.object === object && other.path === path);
-  return first.kind === second.kind && (first.differences.length === 0 || first.differences.some(isRepeated));
+  if (first.differences.length === 0) return first.kind === second.kind;
+  return symptomsOf(first).some((symptom) => symptomsOf(second).includes(symptom));
 }
 
 type Failure = Extract<Outcome, { readonly kind: "failed" }>;

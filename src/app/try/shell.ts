@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { POLL_MS, SHELL_EXIT_MS_MAX } from "./limits.js";
 import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
-import { leadInOf } from "./steps.js";
+import { leadInOf, settingsOf } from "./steps.js";
 import type { ShellName } from "./types.js";
 
 /** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
 const STATUS_MARK = "\u001etrimast-status ";
+/** In place of the status 0, if the step's fork goes on. After `exit 0` or `exec` it is gone, with the settings that led up to the step. */
+const KEPT = "ok";
 
 /**
  * Reads one step from each line of its input, and forks for it. If the step succeeds, the fork goes on to serve the later steps, with all that the
@@ -25,7 +27,7 @@ _try_serve() {
       eval "$_try_step" 8<&- 9>&-
       { _try_status=$? _try_options=$-; set +ex; } 2>/dev/null
       [ "$_try_status" = 0 ] || exit "$_try_status"
-      _try_report 0
+      _try_report ${KEPT}
       _try_serve "$@"
     )
     _try_report "$?"
@@ -41,10 +43,12 @@ export const namesEndpoints = (text: string): boolean => text.includes("--endpoi
 class Step implements Command {
   readonly name: string;
   readonly tail = new OutputTail();
-  status: number | undefined;
+  readonly settings: string;
+  status: string | undefined;
   readonly #shell: GroupProcess;
 
-  constructor(name: string, shell: GroupProcess) {
+  constructor(name: string, settings: string, shell: GroupProcess) {
+    this.settings = settings;
     this.name = name;
     this.#shell = shell;
   }
@@ -52,10 +56,10 @@ class Step implements Command {
     return this.status !== undefined || this.#shell.hasEnded;
   }
   get hasSucceeded(): boolean {
-    return this.status === 0;
+    return this.status === KEPT || this.status === "0";
   }
   get endText(): string {
-    return this.status === undefined ? `lost its shell (${this.#shell.endText})` : `exited with ${this.status}`;
+    return this.status === undefined ? `lost its shell (${this.#shell.endText})` : `exited with ${this.hasSucceeded ? 0 : this.status}`;
   }
   get lastLines(): readonly string[] {
     return this.tail.lines;
@@ -74,6 +78,8 @@ export class StepShell {
   /** The beginning of a mark whose rest has not arrived. */
   #pending = "";
   #definesEndpoints = false;
+  /** They run again with the next step. */
+  #lostSettings = "";
 
   constructor(name: ShellName, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {
     this.#log = log;
@@ -93,8 +99,10 @@ export class StepShell {
       this.#definesEndpoints || namesEndpoints(step)
         ? "unset ETCDCTL_ENDPOINTS"
         : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
-    this.#step = new Step(name, this.#process);
-    this.#process.input?.write(toLine(`${forEtcdctl}; ${step}`));
+    if (this.#step?.status === KEPT) this.#lostSettings = "";
+    if (this.#step?.status === "0") this.#lostSettings += `${this.#step.settings}\n`;
+    this.#step = new Step(name, settingsOf(step), this.#process);
+    this.#process.input?.write(toLine(`${forEtcdctl}; ${this.#lostSettings}${step}`));
     return this.#step;
   }
   /** An idle shell first gets to run its EXIT traps. */
@@ -110,7 +118,7 @@ export class StepShell {
     for (const line of lines) {
       const [output = "", status] = line.split(STATUS_MARK);
       this.#print(`${output}\n`);
-      if (status !== undefined && this.#step !== undefined) this.#step.status ??= Number(status);
+      if (status !== undefined && this.#step !== undefined) this.#step.status ??= status;
     }
     const markAt = open.indexOf(STATUS_MARK.charAt(0), open.length - `${STATUS_MARK}255`.length);
     this.#pending = markAt < 0 ? "" : open.slice(markAt);

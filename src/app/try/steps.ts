@@ -60,10 +60,17 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
     else if (shell === undefined || leadIn.length === 0) steps.push([...leadIn, command].join("\n"));
     else steps.push(`${leadIn.splice(0).join("\n")}${OWN_COMMAND}${command}`);
   }
-  return leadIn.some((command) => command.endsWith("&")) ? [...steps, leadIn.join("\n")] : steps;
+  // At the end, only a job or a file that is sourced can still have an effect.
+  const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
+  return leadIn.some(hasEffect) ? [...steps, leadIn.join("\n")] : steps;
 }
 
 export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(OWN_COMMAND)));
+/** What can run again of its lead-in, without starting a job twice. */
+export function settingsOf(step: string): string {
+  const lines = leadInOf(step).split("\n");
+  return (lines.some((line) => line.endsWith("&")) ? lines.filter(isPreamble) : lines).join("\n");
+}
 
 const TITLE_CHARS_MAX = 80;
 /** The first line of its own command. */

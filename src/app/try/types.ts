@@ -68,7 +68,7 @@ export interface PlanResult {
   readonly plan: Plan;
   /** `unconfirmed`: it failed once, and not again. `accepted`: its alarm is in the file of accepted ones. */
   readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
-  /** The number of a plan whose confirmed alarm has the same symptoms. This one was played only once. */
+  /** The number of a plan whose confirmed alarm has the same cause. This one was played only once. */
   readonly sameAs?: number;
   readonly outcome: Outcome;
   /** Of its first play. */

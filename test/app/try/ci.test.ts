@@ -1,7 +1,10 @@
+import { once } from "node:events";
 import { brotliDecompressSync } from "node:zlib";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { TRY_LEARNING_GRACE_MS } from "../../../src/app/cli/limits.js";
 import { tryRequestOf } from "../../../src/app/cli/try/flags.js";
-import { AcceptedAlarms, alarmLines, symptomsOf } from "../../../src/app/try/ci/alarms.js";
+import { TimeLimit } from "../../../src/app/cli/try/time-limit.js";
+import { AcceptedAlarms, alarmLines, causeOf, symptomsOf } from "../../../src/app/try/ci/alarms.js";
 import { type Ground, packReference, unpackReference } from "../../../src/app/try/ci/carried.js";
 import { isIgnoredBy } from "../../../src/app/try/ci/ignore.js";
 import { differences, type Finding, type Item, idOf, learnReference, type Plan } from "../../../src/faults/search/index.js";
@@ -11,6 +14,7 @@ test.each([
   ["dbs:status.attempts", "status.attempts", true],
   ["dbs.example.com:.status", "status.attempts", true],
   ["dbs/shop/a:status.conditions", "status.conditions[Ready].reason", true],
+  ["dbs:status.users[system:a]", "status.users[system:a].since", true],
   ["dbs:*", "", true],
   ["dbs:status", "", false],
   ["dbs:status.attempt", "status.attempts", false],
@@ -26,6 +30,7 @@ test.each([
   { shard: "2" },
   { ignore: ["pods"] },
   { ignore: ["pods:"] },
+  { ignore: ["pods:status.conditions[*].reason"] },
   { jobs: "many" },
   { accept: "try/alarms.txt" },
 ])("%j is refused", (flags) => expect(tryRequestOf(flags)).rejects.toThrow(`--${Object.keys(flags)[0]}`));
@@ -46,6 +51,17 @@ test("shards partition the plans, whatever order and texts each has learned", as
   expect([played.length, new Set(played).size]).toEqual([60, 60]);
 });
 
+test("the time limit also ends the runs without faults, after a grace", async () => {
+  const short = new TimeLimit(0, "a.log");
+  expect(await short.beforePlans(async () => short.signal.aborted)).toBe(false);
+  const limit = new TimeLimit(50 - TRY_LEARNING_GRACE_MS, "a.log");
+  const endless = async (): Promise<void> => {
+    if (!limit.signal.aborted) await once(limit.signal, "abort");
+    limit.signal.throwIfAborted();
+  };
+  await expect(limit.beforePlans(endless)).rejects.toThrow("within --time-limit");
+});
+
 describe("alarms", () => {
   const about = (...paths: readonly string[]): Finding => ({
     kind: "state",
@@ -53,20 +69,35 @@ describe("alarms", () => {
     differences: paths.map((path) => ({ object: "pods/a/b", path, expected: "1", actual: "2" })),
   });
   test("are accepted only under their fault, and without a new symptom", () => {
-    const accepted = new AcceptedAlarms(["# why", ...alarmLines({ kind: "kill" }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"));
-    expect([about("x"), about("x", "y"), about("x", "z")].map((one) => accepted.accept({ kind: "kill" }, one))).toEqual([
+    const accepted = new AcceptedAlarms(
+      ["# why", ...alarmLines({ kind: "kill", actions: [] }, about("x", "w")), "* state pods/a/b y\r", ""].join("\n"),
+    );
+    expect([about("x"), about("x", "y"), about("x", "z")].map((one) => accepted.accept({ kind: "kill", actions: [] }, one))).toEqual([
       true,
       true,
       false,
     ]);
-    expect([about("x"), about("y")].map((one) => accepted.accept({ kind: "down" }, one))).toEqual([false, true]);
+    expect([about("x"), about("y")].map((one) => accepted.accept({ kind: "down", actions: [] }, one))).toEqual([false, true]);
     expect(accepted.unused).toEqual(["kill state pods/a/b w"]);
     expect(() => new AcceptedAlarms("\nkil state x")).toThrow("line 2");
+  });
+  test("of one crash do not hide another", () => {
+    const crash = (output: string): Finding => ({ kind: "died", text: `it exited with 1\n| ${output}`, differences: [] });
+    expect(new Set(["10:01 refused", "10:02 refused", "10:02 nil pointer"].map(crash).map(causeOf)).size).toBe(2);
+    const at = (target: string): Plan => ({
+      kind: "kill",
+      text: "",
+      actions: [{ before: 0, do: "set", fault: { kind: "kill", side: "api", target } }],
+    });
+    const accepted = new AcceptedAlarms(alarmLines(at("pods"), crash("a")).join("\n"));
+    expect(["pods", "secrets"].map((target) => accepted.accept(at(target), crash("b")))).toEqual([true, false]);
   });
   test.each([
     ["conduct", "it resumed after revision 12, too early", "conduct it resumed after revision * too early"],
     ["invariant", "pods.size() < 2 is false at revision 7", "invariant pods.size() < 2 is false"],
-    ["step", "step 2 exited with 1: test 1 = 2\n| output", "step exited with 1: test 1 = 2"],
+    ["step", "step 2 exited with 1: test 1 = 2\n| output", "step 2 exited with 1: test 1 = 2"],
+    ["deaf", "its watch of ingresses.networking.k8s.io stays away", "deaf its watch of ingresses.networking.k8s.io stays away"],
+    ["conduct", "it wrote s3buckets/a/db-xkqzt while copy-7 held it", "conduct it wrote s3buckets/a/* while * held it"],
   ] as const)("of kind %s have a lasting symptom", (kind, text, symptom) =>
     expect(symptomsOf({ kind, text, differences: [] })).toEqual([symptom]),
   );
@@ -100,6 +131,13 @@ describe("the reference in a plan's file", async () => {
   test("has no value of a Secret", () => {
     const text = brotliDecompressSync(Buffer.from(packed.split(":")[1] ?? "", "base64")).toString();
     expect([text.includes("password"), text.includes(btoa("hunter22"))]).toEqual([true, false]);
+  });
+  test.each(["hunter22", 'from "outside"'])("is left out if another object has the password %s", (password) => {
+    vi.stubEnv("DB_PASSWORD", 'from "outside"');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const leaky = snapshotOf(...snapshot.values(), item("configmaps", { data: { url: `pg://u:${password}@db` } }));
+    const seen = learnReference([[{ snapshot: leaky, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
+    expect(seen.kind === "agreed" && packReference({ reference: seen.reference, resources: [], alarm: "" }, ground)).toBeUndefined();
   });
   test("is not used if it is damaged, or the steps have changed", () => {
     expect(unpackReference(packed.slice(0, -4), ground)).toBeUndefined();

@@ -36,6 +36,12 @@ describe.each(["sh", "bash"] as const)("steps in %s", (name) => {
       "set -eu\ntrue\nfalse; echo no\nfalse; echo no\necho yes",
       ["", "exited with 1", "exited with 1", "yes"],
     ],
+    [
+      "keep the settings before an exit or exec",
+      "A=x$A\nexit 0\ncd /usr\nexec true\nfalse\necho $A $PWD\necho $A",
+      ["", "", "exited with 1", "x /usr", "x"],
+    ],
+    ["run a file that the last line sources", ". /dev/null", [""]],
     ["have no input", "cat\necho a >&2", ["", "a"]],
     ["wait for the jobs before them", "(exit 4) &\nP=$!\nwait $P", ["exited with 4"]],
     [

@@ -111,7 +111,7 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
       stepsShell: script?.shell ?? saved?.stepsShell,
       beforeEach: flags.beforeEach ?? saved?.beforeEach,
       check: flags.check ?? saved?.check,
-      ignore: flags.ignore ?? saved?.ignore,
+      ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
       isolates: flags.isolate ?? saved?.isolates,
       deployment: deploymentOf(flags.for) ?? saved?.deployment,
       account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
@@ -124,7 +124,9 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
   if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);
   const wrong = flags.ignore?.find((rule) => !isIgnoreRule(rule));
   if (wrong !== undefined)
-    throw new CliError("TE0002", `--ignore ${wrong} is not RESOURCE:PATH`, { fix: "--ignore databases:status.attempts" });
+    throw new CliError("TE0002", `--ignore ${wrong} is not RESOURCE:PATH`, {
+      fix: "--ignore databases:status.attempts   a path covers all below it, and * is only valid as the whole path",
+    });
   if (scenario.isolates && process.platform !== "linux")
     throw new CliError("TE0002", "--isolate needs Linux", { fix: `leave it out, or remove "isolates" from the plan's file` });
   return scenario;

@@ -14,7 +14,7 @@ import {
 } from "../../try/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { CleanupProcess } from "../keeper/keeper.js";
-import { TRY_LIMIT_CHECK_MS, TRY_PROGRESS_MS } from "../limits.js";
+import { TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
@@ -29,6 +29,7 @@ import {
   summaryText,
   type TryReport,
 } from "./report.js";
+import { TimeLimit } from "./time-limit.js";
 
 const CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
 
@@ -96,25 +97,26 @@ function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly
 async function search(given: Search): Promise<TryReport> {
   const { command, request, flags, cleanup, screen, signal } = given;
   const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile } = request;
-  const overdue = new AbortController();
+  const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
   const beganMs = performance.now();
-  const untilMs = beganMs + limitMs;
   const denied = new Set<string>();
   screen.progress("  setting up");
-  const prepared = await prepare(scenario, {
-    command,
-    temporary: cleanup.directory,
-    guard: (child) => cleanup.guard(child, true),
-    signal: AbortSignal.any([signal, overdue.signal]),
-    referenceFiles,
-    isParallel: jobs > 1,
-    denied: (what) => {
-      if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
-      denied.add(what);
-    },
-  });
+  const prepared = await limit.beforePlans(() =>
+    prepare(scenario, {
+      command,
+      temporary: cleanup.directory,
+      guard: (child) => cleanup.guard(child, true),
+      signal: AbortSignal.any([signal, limit.signal]),
+      referenceFiles,
+      isParallel: jobs > 1,
+      denied: (what) => {
+        if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
+        denied.add(what);
+      },
+    }),
+  );
   const sofar = { command, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
-  const showProgress = (): void => screen.progress(progressText(sofar, { jobs, limitMs: untilMs - performance.now() }));
+  const showProgress = (): void => screen.progress(progressText(sofar, { jobs, limitMs: limit.leftMs }));
   const finished = (result: PlanResult): void => {
     sofar.results.push(result);
     const text = resultText(screen.style, result, sofar);
@@ -136,17 +138,14 @@ async function search(given: Search): Promise<TryReport> {
   }
   const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
   played(0);
-  await prepared.learn(played);
+  await limit.beforePlans(() => prepared.learn(played));
   const { reference } = prepared;
   screen.print(referenceLine(screen.style, reference));
   const all = saved === undefined ? plansFor(reference, scenario.endpoints) : [saved.plan];
   const plans = choosePlans(all, given);
   [sofar.plans, sofar.allPlans] = [plans.length, all.length];
   showProgress();
-  const checkLimit = (): void => void (performance.now() >= untilMs && overdue.abort());
-  const timer = setInterval(checkLimit, TRY_LIMIT_CHECK_MS);
-  checkLimit();
-  const results = await playPlans(prepared, plans, options).finally(() => clearInterval(timer));
+  const results = await limit.during(() => playPlans(prepared, plans, options));
   return report({ reference, results, isCarried: false });
 }
 

@@ -65,9 +65,10 @@ function trim(item: Item): Item {
   return { ...item, text: JSON.stringify(body) };
 }
 
+const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+
 /** Pairs of a value that each setup draws again and its lasting name, as they appear in the packed JSON. */
 function placeholdersOf({ start, ca }: Ground): readonly (readonly [string, string])[] {
-  const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
   const uids = [...start].flatMap(([id, { resource, text }]) => {
     const uid = resource === "" ? undefined : (JSON.parse(text) as Body).metadata?.uid;
     return uid ? [[uid, `<uid ${digestOf(id)}>`] as const] : [];
@@ -75,7 +76,23 @@ function placeholdersOf({ start, ca }: Ground): readonly (readonly [string, stri
   return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
 }
 
-/** Undefined if it is too large for a file that people commit. */
+const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
+/** Shorter values appear by chance. */
+const CREDENTIAL_CHARS_MIN = 8;
+
+/** A password of the environment or a Secret may be copied to any object. Once compressed, no reviewer or scanner would see it there. */
+function hasCredential(json: string, { runs }: Reference): boolean {
+  const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
+  const ofSecrets = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
+    .flatMap((text) => Object.entries((JSON.parse(text) as Body).data ?? {}))
+    .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
+  return [...Object.entries(process.env), ...ofSecrets]
+    .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
+    .flatMap((value) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")])
+    .some((spelling) => json.includes(spelling));
+}
+
+/** Undefined if it is unfit for a file that people commit: too large, or with a credential. */
 export function packReference({ reference, ...rest }: Carried, ground: Ground): string | undefined {
   const { start, scenario } = ground;
   const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
@@ -86,7 +103,7 @@ export function packReference({ reference, ...rest }: Carried, ground: Ground): 
   });
   const packed: Packed = { ...rest, relations: reference.relations, runs: reference.runs.map((run) => run.map(packPhase)) };
   const json = JSON.stringify(packed);
-  if (Buffer.byteLength(json) > CARRIED_TEXT_BYTES_MAX) return undefined;
+  if (Buffer.byteLength(json) > CARRIED_TEXT_BYTES_MAX || hasCredential(json, reference)) return undefined;
   const text = placeholdersOf(ground).reduce((sofar, [value, name]) => sofar.replaceAll(value, name), json);
   // The default quality would stall the clusters of the other jobs for seconds.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
