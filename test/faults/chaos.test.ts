@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type Change, type ChangesPage, Log, MINORITY_ATTACKS, Nemesis, type Receipt, WriteAudit } from "../../src/faults/chaos/index.js";
+import { rangeText } from "../../src/faults/store/subjects.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 
 async function play(seed: number, count: number, leader: string | undefined) {
@@ -50,6 +51,7 @@ test.each<[Partial<Receipt>, Partial<Change>, boolean]>([
   [{ name: "a*" }, { key: "ab" }, false],
   [{ name: "a*", isGone: true }, { key: "ab", value: undefined }, true],
   [{ name: "\uFFFD*", isGone: true }, { key: "ä", value: undefined }, true],
+  [{ name: rangeText({ key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) }), isGone: true }, { value: undefined }, true],
   [{ name: "k".repeat(256) }, { key: "k".repeat(300) }, true],
   [{ side: "api", name: "shop/a" }, { key: "/registry/pods/shop/a" }, true],
   [{ side: "api", name: "shop/a" }, { key: "/registry/pods/workshop/a" }, false],
@@ -68,7 +70,7 @@ describe("the audit", () => {
       const held = (master === "m2" ? m2.revisions : revisions).filter((revision) => revision >= from && revision <= to);
       return { kind: "changes", changes: held.map((revision) => ({ revision, key: "a", value: "" })) };
     });
-    for (const revision of revisions) audit.add({ side: "store", resource: "a", name: "a", revision });
+    for (const revision of revisions) audit.add([{ side: "store", resource: "a", name: "a", revision }]);
     return async (change: Partial<typeof m2>) => {
       Object.assign(m2, change);
       await audit.check();
@@ -81,6 +83,16 @@ describe("the audit", () => {
     expect(await check({ compacted: 2 })).toMatchObject({ lost: 0, unknown: [] });
     await check({ revisions: [10_001, 10_002] });
     expect(await check({})).toMatchObject({ lost: 1, examples: [{ master: "m2", revision: 50_000 }] });
+  });
+  test("finds a lost write whose revision went to the same key again, but allows a name twice in one request", async () => {
+    const audit = new WriteAudit(["m1"], async () => ({ kind: "changes", changes: [{ revision: 2, key: "a", value: "" }] }));
+    const write = { side: "store", resource: "a", name: "a", revision: 2 } as const;
+    for (const lost of [0, 1]) {
+      audit.add([{ ...write }, { ...write }]);
+      await audit.check();
+      await audit.check();
+      expect(audit.result.lost).toBe(lost);
+    }
   });
   test.each([{ compacted: 2 }, { isDown: true }])("does not know with %o", async (state) => {
     expect(await auditOf(2, 3)(state)).toMatchObject({ lost: 0, unknown: [expect.any(String)] });

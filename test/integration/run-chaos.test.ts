@@ -48,6 +48,14 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     expect(stderr).toMatch(/1 acknowledged write lost\n +the write of key "precious" at revision \d+ is not in the history of m1/);
   });
 
+  test("a signal ends the wait for a master that does not recover", async () => {
+    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+      trimast kill m2; rm -r m2
+      (while kill -0 $$; do sleep 0.2; done; while [ -e cluster.json ] && kill -TERM $PPID; do sleep 0.2; done) >/dev/null 2>&1 &`;
+    const { stderr } = await runScript(["--roles", "store"], script);
+    expect(stderr).toMatch(/Ctrl-C skips that.*lost is unknown.*the last check was interrupted/s);
+  });
+
   test.each([
     [["--chaos", "sh", "e2e.sh"], /sh is not a seed.*put -- before the command/s],
     [["--masters", "1", "--roles", "store", "--chaos", "--", "echo", "ran"], /needs at least 3/],

@@ -17,6 +17,8 @@ export interface ChaosOptions {
   readonly seed: number;
   /** The command's end. */
   readonly ended: Promise<unknown>;
+  /** The user no longer waits for the last check. */
+  readonly givenUp: Promise<unknown>;
 }
 
 /** Times are the wall clock's, as in the journals. */
@@ -34,7 +36,7 @@ export interface ChaosReport {
 }
 
 /** Fails masters until the command has ended, then heals them and checks the last writes. */
-export async function runChaos({ dataDir, journals, seed, ended }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos({ dataDir, journals, seed, ended, givenUp }: ChaosOptions): Promise<ChaosReport> {
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
@@ -42,7 +44,7 @@ export async function runChaos({ dataDir, journals, seed, ended }: ChaosOptions)
   const readJournals = (beforeMs: number): void => {
     for (const event of reader.read(beforeMs)) {
       tally.add(event);
-      if (event.kind === "write") for (const change of event.changed) audit.add({ ...change, side: event.side, resource: event.resource });
+      if (event.kind === "write") audit.add(event.changed.map((change) => ({ ...change, side: event.side, resource: event.resource })));
     }
   };
   const nemesis = new Nemesis({
@@ -66,9 +68,14 @@ export async function runChaos({ dataDir, journals, seed, ended }: ChaosOptions)
   nemesis.stop();
   stopping.abort();
   readJournals(Number.POSITIVE_INFINITY);
-  await attacking;
-  if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
-  await audit.check();
+  const checkLast = async (): Promise<readonly string[]> => {
+    await attacking;
+    if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
+    await audit.check();
+    return [];
+  };
+  const unchecked = await Promise.race([checkLast(), givenUp.then(() => ["the last check was interrupted"])]);
+  masters.release();
   if (masters.endedOtherwise.size > 0) troubles.push(`${[...masters.endedOtherwise].join(",")} ended without a fault of --chaos`);
   return {
     seed,
@@ -78,6 +85,6 @@ export async function runChaos({ dataDir, journals, seed, ended }: ChaosOptions)
     troubles,
     journalProblem: reader.problem,
     client: tally.finish(endMs),
-    audit: audit.result,
+    audit: { ...audit.result, unknown: [...audit.result.unknown, ...unchecked] },
   };
 }

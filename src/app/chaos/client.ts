@@ -1,6 +1,6 @@
 import type { Gap } from "../../faults/chaos/index.js";
 import { ConductJudge, latestCases, type Misconduct } from "../../faults/conduct/index.js";
-import type { ClientEvent } from "../../faults/table/index.js";
+import { type ClientEvent, isOwnComponent } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
 import { adminAccess, type ClusterSpec, kubeconfigText, readPki } from "../cluster/index.js";
 
@@ -39,7 +39,7 @@ export class ClientTally {
   #longestGap: Gap | undefined;
 
   add(event: ClientEvent): void {
-    if (event.user === ADMINISTRATOR) return;
+    if (event.user === ADMINISTRATOR || isOwnComponent(event.user)) return;
     const misconduct = this.#judge.judge(event);
     if (misconduct !== undefined && this.#misconduct.length < MISCONDUCT_MAX) this.#misconduct.push(misconduct);
     const isRequest = REQUESTS.includes(event.kind);

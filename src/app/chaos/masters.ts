@@ -26,6 +26,7 @@ export class ClusterMasters implements Masters {
   readonly endedOtherwise = new Set<string>();
   readonly #dataDir: string;
   readonly #killed = new Set<string>();
+  #isReleased = false;
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
@@ -58,26 +59,34 @@ export class ClusterMasters implements Masters {
   async heal(): Promise<void> {
     let why = "";
     const attempt = () =>
-      this.#healOnce().then(
+      this.#healOnce(this.#requireRunning()).then(
         () => true,
         (error: Error) => {
           why = error.message;
           return undefined;
         },
       );
-    // Without its supervisor the cluster was stopped on purpose, and masters that start now would outlive the run.
-    const { supervisor } = this.#readFile();
-    if (supervisor === undefined || !isAlive(supervisor)) throw new Error("the cluster was stopped");
     if (!(await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS))) throw new Error(`the masters did not recover: ${why}`);
     this.#killed.clear();
   }
-  async #healOnce(): Promise<void> {
+  /** A `heal` that is still under way starts no more masters. */
+  release(): void {
+    this.#isReleased = true;
+  }
+
+  /** Without its supervisor the cluster was stopped on purpose, and masters that start now would outlive the run. */
+  #requireRunning(): ClusterFile {
     const file = this.#readFile();
+    if (this.#isReleased || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
+    return file;
+  }
+  async #healOnce(file: ClusterFile): Promise<void> {
     const living = livingMasters(file);
     for (const master of living) signal(master, "SIGCONT");
     await Promise.all(living.map(({ name }) => this.#setLinks(name, END_LINK_FAULTS)));
     const down = this.names.filter((name) => !living.some((master) => master.name === name));
     for (const name of down) if (!this.#killed.has(name)) this.endedOtherwise.add(name);
+    this.#requireRunning();
     await startMasters(this.#dataDir, { file, spec: file.spec }, down);
     for (const name of this.names) await this.#post(name, "/probe", {});
     // An API starts later than its store, and the next fault must not take a second one away.

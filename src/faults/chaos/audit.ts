@@ -17,6 +17,18 @@ export interface AuditResult {
   readonly unknown: readonly string[];
 }
 
+const placeOf = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
+
+/** A store that has lost a write gives its revision away again. If the same name gets it, the history alone looks complete. */
+function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
+  const latest = new Map<string, AuditedWrite>();
+  for (const write of writes) {
+    const existing = latest.get(placeOf(write));
+    if (existing !== undefined) yield existing;
+    latest.set(placeOf(write), write);
+  }
+}
+
 /** It must reflect all writes that were acknowledged before the call. */
 type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage>;
 
@@ -41,8 +53,9 @@ export class WriteAudit {
   get result(): AuditResult {
     return { lost: this.#lost, examples: this.#examples, unknown: [...this.#unknown] };
   }
-  add(write: AuditedWrite): void {
-    if (this.#pending.length < PENDING_MAX) this.#pending.push(write);
+  /** The changes of one request. Several may have one name, because long keys and ranges are shortened. */
+  add(changes: readonly AuditedWrite[]): void {
+    if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [placeOf(write), write])).values());
     else this.#unknown.add(`more than ${PENDING_MAX} writes came between two checks`);
   }
 
@@ -58,6 +71,7 @@ export class WriteAudit {
         this.#unknown.add(`the history of ${master} could not be read: ${(error as Error).message}`);
       }
     }
+    for (const write of findReplaced(writes)) if (!lost.has(write)) lost.set(write, "any master");
     this.#lost += lost.size;
     for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
     this.#previous = new Set((fresh.length > 0 ? fresh : writes).filter((write) => !lost.has(write)));

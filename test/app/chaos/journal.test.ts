@@ -53,3 +53,15 @@ test("neither failed writes nor the nodes' requests end a gap, and misconduct is
   const text = chaosText(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.finish(5_000) });
   expect(text).toMatch(/22 requests, 20 writes .* longest gap 3 s, at \+1 s \(cut\)\n.*conduct: app repeated "put a" 20 times/);
 });
+
+test("the writes of an account in kube-system reach the audit, and are not counted as the command's", () => {
+  const [injector, tally] = [new Injector(createNodeClock()), new ClientTally()];
+  const subject = { ...SUBJECT, user: "system:serviceaccount:kube-system:app" };
+  keepJournalFile(injector, "store", folder);
+  injector.record(subject, READ);
+  injector.record(subject, { kind: "write", outcome: "stored", changed: [{ name: "a", revision: 2 }] });
+  const events = new JournalReader(folder).read(Number.POSITIVE_INFINITY);
+  expect(events).toMatchObject([{ kind: "write" }]);
+  for (const event of events) tally.add(event);
+  expect(chaosText(PLAIN, { ...REPORT, journalProblem: undefined, client: tally.finish(0) })).toContain("none of the command was seen");
+});

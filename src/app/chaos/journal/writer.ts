@@ -23,7 +23,9 @@ export function keepJournalFile(injector: Injector, side: Side, folder = process
     }
   };
   const listening = injector.listen((event) => {
-    if (isOwnComponent(event.user) || append(Buffer.from(`${JSON.stringify(event)}\n`))) return;
+    // The command may use a name like those of the cluster's components, such as an account in kube-system: every stored write is checked.
+    const isNeeded = !isOwnComponent(event.user) || (event.kind === "write" && event.changed.length > 0);
+    if (!isNeeded || append(Buffer.from(`${JSON.stringify(event)}\n`))) return;
     listening.stop();
     try {
       renameSync(path, `${path}${BROKEN_SUFFIX}`);

@@ -33,7 +33,10 @@ function faultLines(style: Style, { faults, seed, startMs, endMs }: ChaosReport)
 function clientLines(style: Style, { client, faults, startMs, journalProblem }: ChaosReport): readonly string[] {
   const { requests, failedWrites, longestGap: gap, conduct } = client;
   if (journalProblem !== undefined) return [warn(style, "the command's longest gap and its conduct are unknown")];
-  if (requests === 0) return [warn(style, "no request of the command was seen: it must use KUBECONFIG or ETCD_ENDPOINTS")];
+  if (requests === 0)
+    return [
+      warn(style, 'no request of the command was seen: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS")'),
+    ];
   const causes = gap === undefined ? [] : faultsDuring(faults, gap);
   const during = causes.length > 1 ? countText(causes.length, "fault") : (causes[0]?.name ?? "no fault");
   const gapText = gap === undefined ? "unknown" : `${spanText(gap.startMs, gap.endMs)}, at +${spanText(startMs, gap.startMs)} (${during})`;
@@ -56,6 +59,7 @@ function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport)
     });
     return [bad(style, `at least ${countText(audit.lost, "acknowledged write")} lost`), ...examples];
   }
+  if (unknown.length === 0 && client.requests === 0) return [warn(style, "no write was lost, but none of the command was seen")];
   if (unknown.length === 0) return [ok(style, `0 of ${countText(client.writes, "acknowledged write")} lost`)];
   return [warn(style, "whether an acknowledged write was lost is unknown; no loss was seen"), ...unknown.map((why) => `      ${why}`)];
 }

@@ -1,18 +1,22 @@
 import { randomInt } from "node:crypto";
+import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { commandKubeconfig, runChaos } from "../../chaos/index.js";
 import { JOURNALS_VARIABLE } from "../../chaos/journal/index.js";
 import { CLUSTER_LIMITS, type ClusterSpec } from "../../cluster/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
-import { ok } from "../style.js";
+import { ok, warn } from "../style.js";
 import { chaosText } from "./chaos-report.js";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** A drawn seed is short enough to type. */
 const DRAWN_SEEDS = 1_000_000;
 const MASTERS_MIN = 3;
+/** Until then, a signal is taken for a copy of the one that ended the command, as npx sends it. */
+const SILENT_WAIT_MS = 5_000;
 const journalsIn = (temporary: string): string => join(temporary, "journals");
 
 /** What `--chaos` adds to `run`, in the order of the calls. */
@@ -51,8 +55,18 @@ export class ChaosRun {
 
   /** Prints the report after the command's end. Returns whether a write was lost. */
   async during(ended: Promise<unknown>, dataDir: string, temporary: string): Promise<boolean> {
-    const report = await runChaos({ dataDir, journals: journalsIn(temporary), seed: this.#seed, ended });
+    const finished = new AbortController();
+    const givenUp = ended.then(() => this.#offerToGiveUp(finished.signal)).catch(() => {});
+    const report = await runChaos({ dataDir, journals: journalsIn(temporary), seed: this.#seed, ended, givenUp });
+    finished.abort();
     this.#out.complain(chaosText(this.#out.errorStyle, report));
     return report.audit.lost > 0;
+  }
+
+  /** The limits for masters that do not recover add up to minutes. */
+  async #offerToGiveUp(signal: AbortSignal): Promise<void> {
+    await sleep(SILENT_WAIT_MS, undefined, { signal });
+    this.#out.complain(warn(this.#out.errorStyle, "waiting for the masters, to check the last writes; Ctrl-C skips that"));
+    await Promise.race(["SIGINT", "SIGTERM", "SIGHUP"].map((name) => once(process, name, { signal })));
   }
 }
