@@ -14,7 +14,7 @@ export interface FaultOptions extends Pick<ClientFault, "user" | "target" | "ver
   readonly object?: string;
   readonly delay?: Duration;
   readonly for?: Duration;
-  /** For the fault `kill`: ends the client. Its answer is withheld until this has returned. */
+  /** For `kill` and `kill-before`: ends the client. Its answer is withheld until this has returned. */
   readonly kill?: () => unknown;
 }
 
@@ -30,7 +30,7 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   if (unknown !== undefined) throw new TypeError(`a fault has no field "${unknown}": its fields are ${FIELDS.join(", ")}`);
   const { store, object: name, delay, for: lasts, kill, ...rest } = options;
   if (killsClient(options.kind) !== (kill !== undefined))
-    throw new TypeError('the fault "kill" needs a function `kill` that ends the client, and no other takes one');
+    throw new TypeError('the fault "kill" or "kill-before" needs a function `kill` that ends the client, and no other takes one');
   const { api, needs, at } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
   const [relays, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];

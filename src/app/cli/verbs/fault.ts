@@ -115,9 +115,9 @@ function countOf(text: string | undefined, flag: string): number | undefined {
 function victimOf(kind: FaultKind, text: string | undefined): ProcessRef | undefined {
   const pid = countOf(text, "--pid");
   if (!killsClient(kind) && pid === undefined) return undefined;
-  const fix = "trimast fault --user NAME kill --pid PID";
-  if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill, not for ${kind}`, { fix });
-  if (pid === undefined) throw new CliError("TE0001", "kill needs --pid: a master does not know the process of its client", { fix });
+  const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
+  if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
+  if (pid === undefined) throw new CliError("TE0001", `${kind} needs --pid: a master does not know the process of its client`, { fix });
   const process_ = pid > 1 ? refOf(pid) : undefined;
   if (process_ === undefined || processState(process_) === "gone")
     throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
@@ -144,7 +144,8 @@ async function killAtHit({ view, dataDir, set, victim }: Waiting, out: Out): Pro
       if (now.hits === 0) continue;
       if (victim === undefined) return await kill("leader", { dataDir }, out);
       if (!signal(victim, "SIGKILL")) throw new CliError("TE0002", `process ${victim.pid} is gone already, or is another user's`);
-      out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write is stored, and was never answered`));
+      const fate = set.kind === "kill-before" ? "is not stored" : "is stored";
+      out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${fate}, and was never answered`));
       return EXIT.done;
     }
     return EXIT.interrupted;

@@ -3,7 +3,16 @@ import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type ClientsView, mergeFaults, viewOfClients } from "../../../faults/conduct/index.js";
 import type { InjectorAnswer, InjectorRequest } from "../../../faults/injector/index.js";
-import { type ClientFault, type FaultView, faultText, isFaultKind, problemOf, rowOf, timesOf } from "../../../faults/table/index.js";
+import {
+  type ClientFault,
+  type FaultKind,
+  type FaultView,
+  faultText,
+  isFaultKind,
+  problemOf,
+  rowOf,
+  timesOf,
+} from "../../../faults/table/index.js";
 import { ControlRefused, controlPost } from "../index.js";
 import type { ClusterView, MemberView } from "./view.js";
 
@@ -11,6 +20,16 @@ import type { ClusterView, MemberView } from "./view.js";
 export class ClientFaultRefused extends Error {
   override readonly name = "ClientFaultRefused";
 }
+
+const USER_UNKNOWN = "a master would have to refuse a connection before it knows the user";
+const USER_UNTRACKED = "masters know the users of requests, not of connections";
+/** Why masters cannot aim each fault of connections at one user, and what comes closest. */
+const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
+  "server-away": `${USER_UNKNOWN}. For all clients: trimast kill NAME for each master, then trimast start --all`,
+  "endpoint-down": `${USER_UNKNOWN}. For all clients: trimast kill NAME`,
+  "connection-dead": `${USER_UNTRACKED}. For all clients of a master: trimast pause NAME`,
+  goaway: `${USER_UNTRACKED}. For all clients of a master: trimast partition NAME (its API sends GOAWAY), or trimast restart NAME`,
+};
 
 const ask = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorAnswer> =>
   controlPost<InjectorAnswer>(process?.socket ?? "", "/clients", request);
@@ -32,9 +51,7 @@ export async function setClientFault(view: ClusterView, asked: ClientFault): Pro
   const problem = problemOf(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
   if (problem !== undefined) throw new ClientFaultRefused(problem);
   if (rowOf(fault.kind).at === "connection")
-    throw new ClientFaultRefused(
-      `${fault.kind} needs a port for this client alone, as trimast try and trimast/testing have. Here, use trimast kill or trimast pause`,
-    );
+    throw new ClientFaultRefused(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
   const hasSide = ({ name }: MemberView): boolean =>
     fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
   const masters = running(view).filter(hasSide);

@@ -51,7 +51,7 @@ export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ 
   if (order.act === "end") return endClientFault(view, order.id).then(() => ({}));
   const { fault } = order;
   if (killsClient(fault.kind))
-    throw new ActRefused("only the command line signals a client's process: trimast fault --user NAME kill --pid PID");
+    throw new ActRefused(`only the command line signals a client's process: trimast fault --user NAME ${fault.kind} --pid PID`);
   if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
     throw error instanceof ClientFaultRefused ? new ActRefused(error.message) : error;
