@@ -258,6 +258,11 @@ describe("under the masks", () => {
     expect(broken(run, [], pair("random-x", "random-y"))).toEqual(["configmaps/default/b equal to secrets/default/a data.password"]);
   });
 
+  test("an ignored place is no partner of others", () => {
+    const runs = [1, 2, 3].map((n) => [phase(pair(`random-${n}`))]);
+    expect(learnReference(runs, ({ object }) => object.startsWith("secrets/")).reference.relations.equal).toEqual([[]]);
+  });
+
   const holder = (n: number) => object(LEASES, "l", { spec: { holderIdentity: `copy-${n}` } });
   test.each<[string, (n: number) => readonly (readonly Item[])[], number, number]>([
     ["never changes", (n) => [[], [secret("a", `random-${n}`)]], 1, 1],

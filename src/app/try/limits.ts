@@ -43,7 +43,7 @@ export const EVENTS_MAX = 200_000;
 export const OUTPUT_CHARS_MAX = 256 * 1024;
 /** Different requests of one run whose denial by RBAC is reported. */
 export const DENIALS_MAX = 20;
-/** Of a failed plan, in its report. */
+/** Between the runs without faults, in their report. */
 export const DIFFERENCES_MAX = 20;
 /** Only the first hits of a fault renew the patience: a client that retries against a lasting one would renew it for ever. */
 export const DISTURBING_HITS_MAX = 3;

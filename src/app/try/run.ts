@@ -24,7 +24,6 @@ import { Director } from "./director.js";
 import { runBeforeEach, runCheck } from "./hooks.js";
 import {
   DEADLINE_FACTOR,
-  DIFFERENCES_MAX,
   DISTURBED_FACTOR,
   RETURN_FACTOR,
   SETTLE_MS_MIN,
@@ -310,7 +309,7 @@ export class Run {
   /** `hasRested`: in the second half of the patience. */
   #failAtRest(hasRested: boolean): never {
     const { history, events } = this.#stage;
-    const found = this.#differences().slice(0, DIFFERENCES_MAX);
+    const found = this.#differences();
     const after = this.#step === 0 ? "after its start" : `after step ${this.#step}`;
     const patience = durationText(this.#patienceMs);
     if (!hasRested) {
@@ -338,7 +337,7 @@ export class Run {
       this.#copy.poll();
       this.#director.poll();
       const { finding = this.#director.finding, nowMs } = this.#stage;
-      if (finding !== undefined) this.#end(finding);
+      if (finding !== undefined && !this.#isIgnored(finding)) this.#end(finding);
       if (nowMs - this.#from.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
       await this.#lookAfterProgram();
@@ -346,6 +345,10 @@ export class Run {
       if (this.#director.spoiled !== undefined) throw new Ended({ kind: "inconclusive", why: this.#director.spoiled });
       if (isReached) return;
     }
+  }
+
+  #isIgnored({ kind, differences }: Finding): boolean {
+    return kind === "state" && differences.length > 0 && differences.every((one) => this.#reference?.isIgnored(one));
   }
 
   async #lookAfterProgram(): Promise<void> {

@@ -76,11 +76,12 @@ function neverChanges(run: readonly Phase[], { object, path }: Place): boolean {
 
 const keyOf = ({ object, path }: Place): string => `${object} ${path}`;
 
-export function learnRelations(runs: Runs): Relations {
+export function learnRelations(runs: Runs, isIgnored: (difference: Difference) => boolean): Relations {
+  const counts = (place: Place): boolean => !isIgnored({ ...place, expected: "", actual: "" });
   const phases = (runs[0] ?? []).map((_, i) => randomPlaces(runs.flatMap((run) => run[i]?.snapshot ?? [])));
   const equal = phases.map((places) => {
     const groups = new Map<string, readonly Place[]>();
-    for (const { values, ...place } of places) groups.set(values.join(), [...(groups.get(values.join()) ?? []), place]);
+    for (const { values, ...place } of places.filter(counts)) groups.set(values.join(), [...(groups.get(values.join()) ?? []), place]);
     return [...groups.values()].filter((group) => group.length > 1);
   });
   // What a program draws at its start, such as its webhook's certificate, it may draw at each start.
