@@ -25,7 +25,7 @@ const FINDINGS = {
   quitter: ["server-away", "deaf", /step 1 gets no reaction/],
   repeater: ["watch-expire", "deaf", /watch/],
   rotator: ["read-error", "state", /data\.text/],
-  catcher: ["second-fault", "deaf", /step 2/],
+  catcher: ["second-fault", "conduct", /missed the change/],
   herald: ["pod-unready", "state", /ready/i],
   drifter: ["child-deleted", "state", /configmaps.*\(absent\)/],
 };
