@@ -24,6 +24,8 @@ interface SchedulerApiOptions {
 /** The scheduler's writes to the apiserver. */
 export class SchedulerApi {
   readonly #o: SchedulerApiOptions;
+  /** By UID: settles when the pod's status patches under way have ended. */
+  readonly #patching = new Map<string, Promise<unknown>>();
   constructor(options: SchedulerApiOptions) {
     this.#o = options;
   }
@@ -32,6 +34,8 @@ export class SchedulerApi {
   }
 
   async bind(pod: PodInfo, node: string): Promise<void> {
+    // A patch that the binding overtakes would leave a running pod "Unschedulable".
+    if (this.#patching.has(pod.uid)) await this.#patching.get(pod.uid);
     await this.#pods(pod.namespace).unread.subresource("POST", pod.name, "binding", {
       apiVersion: "v1",
       kind: "Binding",
@@ -109,7 +113,13 @@ export class SchedulerApi {
     return { type, status, reason, message, lastProbeTime: null, lastTransitionTime, observedGeneration };
   }
   async #patchStatus(pod: PodInfo, status: object): Promise<void> {
-    await this.#pods(pod.namespace).unread.patch(pod.name, "strategic", { metadata: { uid: pod.uid }, status }, { subresource: "status" });
+    const { uid, name, namespace } = pod;
+    const patch = this.#pods(namespace).unread.patch(name, "strategic", { metadata: { uid }, status }, { subresource: "status" });
+    const all: Promise<void> = Promise.allSettled([this.#patching.get(uid), patch]).then(() => {
+      if (this.#patching.get(uid) === all) this.#patching.delete(uid);
+    });
+    this.#patching.set(uid, all);
+    await patch;
   }
 }
 
