@@ -110,12 +110,22 @@ export class Run {
       await this.#disturbBefore(i + 1);
       this.#beginPhase(i + 1);
       await this.#runStep(step);
-      if (this.#director.isHolding) await this.#waitUntil(() => this.#isQuietFor(this.#settleMs));
+      if (this.#director.isHolding) await this.#settleWhileHeld();
       await this.#director.cue({ after: i + 1 });
       if (!this.#director.isHolding) await this.#endPhase();
     }
     if (await this.#director.cue({ before: steps.length + 1 })) await this.#reach();
     await this.#expectWatches();
+  }
+
+  /** Rest may never come: a program that has not heard of a deletion rightly creates again what the garbage collector removes. */
+  async #settleWhileHeld(): Promise<void> {
+    const untilMs = this.#stage.nowMs + this.#usualMs + this.#settleMs;
+    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > untilMs);
+  }
+  /** Of this step and its rest without faults. The first run rests longer than the others. */
+  get #usualMs(): number {
+    return this.#reference?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
   /** A step comes when the program is back, or has a successor. Faults that last a while are meant to meet it. */
@@ -176,7 +186,7 @@ export class Run {
     const command = await stage.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
       // A step may also wait for the program without any request, such as by polling its port.
-      const isOverdue = this.#isQuietFor(limitMs / 2);
+      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#from.ms > this.#usualMs + limitMs / 2;
       if (command.hasEnded || isOverdue || stage.stepAskedMs !== undefined) this.#director.stepHasBegun();
       if (command.hasEnded) return true;
       if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();

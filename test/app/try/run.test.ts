@@ -246,6 +246,21 @@ describe("a fault that is meant for a step", () => {
   });
 });
 
+test.each([
+  ["has ended", false],
+  ["waits for it", true],
+])("held events are released although the program keeps changing things without them, and the step %s", async (_, waits) => {
+  const actions: Plan["actions"] = [
+    { before: 1, do: "hold", watch: { side: "api", resource: "pods" } },
+    { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
+  ];
+  const step = ({ stage, every, endStep }: Scene): void => {
+    every(POLL_MS, () => (stage.injector.faults().some(({ kind }) => kind === "watch-silent") ? stage.touch() : endStep()));
+    if (!waits) endStep();
+  };
+  expect((await play(actions, { step })).outcome).toEqual({ kind: "not reached" });
+});
+
 describe("every plan ends", () => {
   test("although the program retries against a fault that lasts", async () => {
     const step = ({ stage, every, endStep }: Scene): void => {
