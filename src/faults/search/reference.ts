@@ -77,7 +77,10 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   );
   const masked = [...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
-  return { kind: "agreed", reference: { runs, checkpoints, lens, isIgnored, masked, relations: learnRelations(runs, isIgnored), locks, isJob } };
+  return {
+    kind: "agreed",
+    reference: { runs, checkpoints, lens, isIgnored, masked, relations: learnRelations(runs, isIgnored), locks, isJob },
+  };
 }
 
 /** A key with a random part, such as a lock's, is known by its folder. */
