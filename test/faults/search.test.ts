@@ -260,7 +260,9 @@ describe("under the masks", () => {
 
   test("an ignored place is no partner of others", () => {
     const runs = [1, 2, 3].map((n) => [phase(pair(`random-${n}`))]);
-    expect(learnReference(runs, ({ object }) => object.startsWith("secrets/")).reference.relations.equal).toEqual([[]]);
+    expect(learnReference(runs, ({ object }) => object.startsWith("secrets/"))).toMatchObject({
+      reference: { relations: { equal: [[]] } },
+    });
   });
 
   const holder = (n: number) => object(LEASES, "l", { spec: { holderIdentity: `copy-${n}` } });

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
-import { PLANTED, plantedCommand } from "../planted/table.js";
+import { isPlantedName, PLANTED, plantedCommand } from "../planted/table.js";
 
 const QUICK = ["--quiet", "400ms", "--patience", "1500ms"];
 /** The fault, the alarm, and words of its report. */
@@ -28,7 +28,7 @@ const FINDINGS = {
   catcher: ["second-fault", "conduct", /missed the change/],
   herald: ["pod-unready", "state", /ready/i],
   drifter: ["child-deleted", "state", /configmaps.*\(absent\)/],
-};
+} as const;
 
 let at: Workshop;
 beforeAll(() => {
@@ -37,7 +37,7 @@ beforeAll(() => {
 afterAll(() => at.close());
 
 describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl"), missingProgram("openssl")))("trimast try", () => {
-  test.concurrent.for(Object.keys(PLANTED))("finds the bug of %s", async (name, { expect }) => {
+  test.concurrent.for(Object.keys(PLANTED).filter(isPlantedName))("finds the bug of %s", async (name, { expect }) => {
     const [{ setup, steps, flags }, [fault, kind, words]] = [PLANTED[name], FINDINGS[name]];
     at.write(`${name}/setup.sh`, setup.join("\n"));
     at.write(`${name}/steps.sh`, steps.join("\n"));
