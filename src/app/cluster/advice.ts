@@ -40,8 +40,6 @@ const ADVICE = {
   needsRestart: ({ name = "NAME" }) => ({
     up: `trimast restart ${name}`,
     ...onMachines("systemctl restart trimast"),
-    // The unit's name in the manual of 0.3.0.
-    master: "systemctl restart trimast, or restart its process if it has no such service",
     other: "restart its service or process",
   }),
   noApi: () => ({

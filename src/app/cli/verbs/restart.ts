@@ -101,6 +101,8 @@ function asRestartable(dataDir: string, before: MemberView, restart: () => Promi
   return { name, restart, progress };
 }
 
+const FORMER_UNIT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
+
 /** The master ends itself, and its service starts what is installed there. Throws now if it could not, before any other is stopped. */
 function byService(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
   if (status === undefined)
@@ -109,7 +111,7 @@ function byService(dataDir: string, { name, status, clientUrl }: MemberView): ()
     });
   if (status.service === undefined)
     throw new CliError("TE0203", `${name} runs an earlier release, or not under a service: nothing was restarted`, {
-      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other`,
+      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other${isMachineDirectory(dataDir) ? "" : FORMER_UNIT}`,
     });
   return async () => {
     const tls = tlsFor({}, [clientUrl], { dataDir, file: clusterIn(dataDir) });
