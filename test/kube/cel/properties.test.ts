@@ -42,6 +42,8 @@ const expressions = fc.letrec<{ readonly expr: string }>((tie) => ({
 })).expr;
 
 function fits(value: CelValue, type: CelType): boolean {
+  // cel-go's mostGeneral takes the second of two kinds that unify, so null may stand for a nullable type.
+  if (type.kind === "null" && (value instanceof Optional || isOfType(value, { kind: "duration" }))) return true;
   if (!isOfType(value, type)) return value === null;
   if (type.kind === "list" && value instanceof CelList) {
     return Array.from({ length: value.size }, (_, i) => value.at(i)).every((item) => fits(item as CelValue, type.elem));
@@ -64,7 +66,7 @@ test("an expression that is checked gives a value of its type, or an error", () 
       const estimated = compiled.program.estimate(() => undefined);
       expect(estimated.min).toBeLessThanOrEqual(estimated.max);
     }),
-    { numRuns: 2000 },
+    { numRuns: 2000, examples: [["[null].reverse() + [duration('1s')]"], ["[null] + [optional.of(1)]"]] },
   );
 });
 
