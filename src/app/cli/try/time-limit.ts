@@ -4,7 +4,7 @@ import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.js";
 /** `--time-limit`, counted from its construction. */
 export class TimeLimit {
   readonly #overdue = new AbortController();
-  readonly signal = this.#overdue.signal;
+  readonly signal: AbortSignal = this.#overdue.signal;
   readonly #untilMs: number;
   readonly #log: string;
 
