@@ -8,9 +8,7 @@ export async function virtualCluster(options: ClusterOptions = {}): Promise<Virt
   return cluster;
 }
 
-/** Those of connections are in outages.test.ts. */
-export const kindsOf = (side: Side): readonly FaultKind[] =>
-  FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined && rowOf(kind).at !== "connection");
+export const kindsOf = (side: Side): readonly FaultKind[] => FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined);
 
 /** How a call has ended so far, without waiting for it. */
 export function outcomeOf(call: Promise<unknown>): { state: string } {

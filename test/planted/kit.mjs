@@ -8,10 +8,6 @@ export const isFixed = process.argv.includes("--fixed");
 export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 export const SECRETS = "/api/v1/namespaces/default/secrets";
 const RETRY_MS = 100;
-const SILENCE_MS_MAX = 30_000;
-
-/** Ends a request whose connection may be dead, and all other connections with it. */
-export const limitSilence = (sent) => sent.setTimeout(SILENCE_MS_MAX, () => sent.agent.destroy());
 
 const config = readFileSync(process.env.KUBECONFIG, "utf8");
 const field = (name) => config.split(`${name}: `)[1].split("\n")[0];
@@ -22,7 +18,7 @@ const [ca, cert, key] = ["certificate-authority", "client-certificate", "client-
 const send = (method, path, body) =>
   new Promise((resolve, reject) => {
     const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" };
-    limitSilence(request(`${field("server")}${path}`, { method, ca, cert, key, headers }, resolve))
+    request(`${field("server")}${path}`, { method, ca, cert, key, headers }, resolve)
       .on("error", reject)
       .end(body && JSON.stringify(body));
   });
@@ -48,13 +44,9 @@ export async function untilDone(work) {
 
 /**
  * Lists and watches for ever, one handler at a time. `listed` gets all objects at the start and after a 410.
- * The other options are for planting.
+ * `listQuery` and `forgetsVersion` are for planting.
  */
-export async function follow(
-  path,
-  selector,
-  { listed, changed, listQuery = "", forgetsVersion = false, relists = true, retry = untilDone },
-) {
+export async function follow(path, selector, { listed, changed, listQuery = "", forgetsVersion = false }) {
   for (;;) {
     const list = await untilDone(() => call("GET", `${path}?labelSelector=${selector}${listQuery}`));
     await listed(list.items);
@@ -62,7 +54,6 @@ export async function follow(
     const watch = async () => {
       const response = await send("GET", `${path}?labelSelector=${selector}&watch=true&resourceVersion=${version}`);
       if (response.statusCode === 410) return response.resume() && "expired";
-      if (response.statusCode !== 200) throw new Error(`the watch got ${response.resume().statusCode}`);
       const lines = createInterface({ input: response });
       response.on("close", () => lines.close()).on("error", () => {});
       for await (const line of lines) {
@@ -72,7 +63,7 @@ export async function follow(
         await changed(type, object);
       }
     };
-    while ((await retry(watch)) !== "expired" || !relists) await sleep(RETRY_MS);
+    while ((await untilDone(watch)) !== "expired") await sleep(RETRY_MS);
   }
 }
 
@@ -87,11 +78,9 @@ export const reconcileEach = (reconcile, options = {}) =>
   });
 
 /** A Secret with this text, owned by nothing. */
-export async function putSecret(name, text, beforeWrite = () => {}) {
+export async function putSecret(name, text) {
   const stringData = { text };
-  await beforeWrite();
-  if (await call("PATCH", `${SECRETS}/${name}`, { stringData })) return;
-  await beforeWrite();
-  await call("POST", SECRETS, { metadata: { name, labels: { copy: "yes" } }, stringData });
+  if (!(await call("PATCH", `${SECRETS}/${name}`, { stringData })))
+    await call("POST", SECRETS, { metadata: { name, labels: { copy: "yes" } }, stringData });
 }
 export const textOf = (secret) => secret && Buffer.from(secret.data.text, "base64").toString();

@@ -1,10 +1,9 @@
 import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
 import type { Injector } from "./injector.js";
-import type { Tally, TallyPlace } from "./tally.js";
 
 /** What the owner of a cluster asks of an injector in another process or thread. */
 export type InjectorRequest =
-  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyPlace }
+  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
   /** Also keeps the journal going. */
@@ -16,10 +15,10 @@ export interface InjectorAnswer {
   readonly reports: readonly ClientsReport[];
 }
 
-export function answerRequest(injector: Injector, request: InjectorRequest, openTally: (place: TallyPlace) => Tally): InjectorAnswer {
+export function answerRequest(injector: Injector, request: InjectorRequest): InjectorAnswer {
   switch (request.kind) {
     case "set":
-      return { set: injector.viewOf(injector.set(request.fault, request.id, request.tally && openTally(request.tally))), reports: [] };
+      return { set: injector.viewOf(injector.set(request.fault, request.id)), reports: [] };
     case "end":
       injector.end(request.id);
       return { reports: [] };

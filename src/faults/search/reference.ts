@@ -1,7 +1,6 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
 import { ABSENT, differences, type Lens } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
-import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, type Finding, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
@@ -17,11 +16,7 @@ export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly lens: Lens;
-  /** A difference that is no alarm. */
-  readonly isIgnored: (difference: Difference) => boolean;
-  /** The fields that differ between the runs, as "OBJECT PATH". */
-  readonly masked: readonly string[];
-  readonly relations: Relations;
+  readonly maskedFields: number;
   /** Leader locks that are not Leases: their writes are no work of the program. */
   readonly locks: ReadonlySet<string>;
   /** The program ends by itself, so a failure is followed by another attempt, as with a Job. */
@@ -44,7 +39,7 @@ export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string
         write.outcome === "stored" && !isHousekeeping(write) && !write.changed.some(({ name }) => locks.has(writtenId(write, name))),
     );
 
-export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: Reference["isIgnored"] = () => false): Learned {
+export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
   const [first = []] = runs;
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
@@ -56,10 +51,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
   };
   for (const [phase, { snapshot }] of first.entries()) {
-    const found = runs
-      .slice(1)
-      .flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens))
-      .filter((one) => !isIgnored(one));
+    const found = runs.slice(1).flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens));
     const objects = found.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
     for (const difference of found)
@@ -75,12 +67,9 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
       locks,
     ),
   );
-  const masked = [...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
+  const maskedFields = [...masks.values()].reduce((sum, paths) => sum + paths.size, 0);
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
-  return {
-    kind: "agreed",
-    reference: { runs, checkpoints, lens, isIgnored, masked, relations: learnRelations(runs, isIgnored), locks, isJob },
-  };
+  return { kind: "agreed", reference: { runs, checkpoints, lens, maskedFields, locks, isJob } };
 }
 
 /** A key with a random part, such as a lock's, is known by its folder. */
@@ -109,33 +98,12 @@ const checkpointOf = ({ snapshot, watches }: Phase, all: readonly Phase[], locks
  * scaled away again. Returns whether a difference is such an omission.
  */
 export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
-  const [from = 0] = actions.flatMap((action) =>
-    (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
-  );
-  const [to = 0] = actions.flatMap((action) =>
-    (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
-  );
+  const [from = 0] = actions.flatMap((action) => (action.do === "hold" && "before" in action ? [action.before] : []));
+  const [to = 0] = actions.flatMap((action) => (action.do === "release" && "after" in action ? [action.after] : []));
   const before = run[from - 1]?.snapshot;
   const made = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
   const places = [...new Set(made.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
   return ({ object, isMissing }) => isMissing === true && places.some((place) => object.startsWith(place));
-}
-
-/**
- * The watches that must be open after the last step. `life`: the events of the present process. A watch that it never had may be one that
- * is opened on demand, and after a fault another candidate may wait for a lock.
- */
-export function watchesOwed({ checkpoints }: Reference, life: readonly ClientEvent[]): readonly WatchTarget[] {
-  const last = checkpoints.at(-1);
-  const owed = [
-    ...(checkpoints[0]?.watches ?? []),
-    ...life.filter((event) => event.kind === "watch ended" && event.how !== "by the client"),
-  ];
-  const leased = [...(last?.snapshot.values() ?? [])].filter(({ isLeased }) => isLeased);
-  return (last?.watches ?? []).filter(
-    (watch) =>
-      owed.some((other) => isSameWatch(watch, other)) && !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
-  );
 }
 
 function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
@@ -154,7 +122,7 @@ const timesText = (count: number): string => (count === 0 ? "never deleted" : co
  * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:
  * one that missed a state rightly does less, and what it makes again for an owner that is gone is the garbage collector's to delete.
  */
-export function surplusDeletions({ runs, lens, locks, isIgnored }: Reference, events: readonly ClientEvent[]): Finding | undefined {
+export function surplusDeletions({ runs, lens, locks }: Reference, events: readonly ClientEvent[]): Finding | undefined {
   const allowed = runs.map((run) =>
     deletionsIn(
       run.flatMap((phase) => phase.events),
@@ -163,8 +131,7 @@ export function surplusDeletions({ runs, lens, locks, isIgnored }: Reference, ev
   );
   const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
     const most = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
-    const difference = { object, path: "", expected: timesText(most), actual: timesText(count) };
-    return lens.isFixed(object) && count > most && !isIgnored(difference) ? [difference] : [];
+    return lens.isFixed(object) && count > most ? [{ object, path: "", expected: timesText(most), actual: timesText(count) }] : [];
   });
   return found.length === 0
     ? undefined

@@ -8,8 +8,7 @@ export interface Guarded extends ProcessRef {
 }
 
 export type CleanupRequest =
-  /** `env`: more variables for the cluster's processes, also for those that are started again. */
-  | { readonly kind: "up"; readonly flags: UpFlags; readonly env: NodeJS.ProcessEnv }
+  | { readonly kind: "up"; readonly flags: UpFlags }
   /** Replaces the list before it. */
   | { readonly kind: "guard"; readonly processes: readonly Guarded[] }
   /** The parent ends by itself: what its command left running on purpose stays. */

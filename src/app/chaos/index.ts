@@ -1,2 +1,0 @@
-export { type ChaosReport, runChaos } from "./chaos.js";
-export { commandKubeconfig } from "./client.js";

@@ -1,2 +1,0 @@
-export { JournalReader } from "./reader.js";
-export { JOURNALS_VARIABLE, keepJournalFile } from "./writer.js";
