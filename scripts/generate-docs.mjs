@@ -202,7 +202,7 @@ last the defaults. The masters' names and peer addresses are part of a cluster's
 | is \`encryptionConfig\` or \`tls\` | The start is refused. |
 | was stored by a release before 0.5.0 | It stays, with a warning. \`store\` and the \`allowed...\` keys always follow the file. |
 
-\`spec.unset: [KEY]\` returns a key to its default in all these cases. \`trimast master\` remembers no flags and follows its file; it refuses the same two removals.
+\`spec.unset: [KEY]\` returns a key to its default; only \`dualStack\` and automatic ports stay, with a warning. \`trimast master\` remembers no flags and follows its file; it refuses the same two removals.
 
 On machines of \`init\`, the file is [\`settings.yaml\`](across-machines.md#change-settings), without \`masters\` and \`tls\`.
 A key that you take out is again as at the founding, or as in the backup after \`recover\`; \`unset: [KEY]\` gives it its default.
