@@ -198,6 +198,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/table": { may: [], pure: true },
   "faults/injector": { may: ["lib/base", "lib/host", "faults/table"] },
   "faults/store": { may: ["lib/base", "lib/host", "store/etcd/api", "faults/table", "faults/injector"] },
+  "faults/chaos": { may: ["faults/table", "lib/base", "store/etcd/api"] },
   "faults/conduct": { may: ["faults/table"], pure: true },
   "faults/search": { may: ["faults/table", "kube/cel", "kube/meta", "lib/base"], pure: true },
   // The API's end of them.
@@ -727,7 +728,19 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "app/client": { may: ["kube/client"] },
   "app/master/routes": { may: ["app/access", "control-plane/apiserver", "kube/meta"] },
   "app/master/faults": {
-    may: ["lib/base", "lib/host", "store/backend", "app/cluster", "store/etcd/peer", "faults/injector", "faults/table", "lib/host/node"],
+    may: [
+      "lib/base",
+      "lib/host",
+      "store/backend",
+      "app/cluster",
+      "store/etcd/peer",
+      "faults/injector",
+      "faults/table",
+      "lib/host/node",
+      "app/chaos/journal",
+      "faults/chaos",
+      "store/etcd/member",
+    ],
     node: true,
   },
   "app/master/dashboard": {
@@ -930,6 +943,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "app/machine",
       "app/rotation",
       "app/backups/read",
+      "app/chaos/journal",
+      "faults/chaos",
     ],
     node: true,
   },
@@ -979,6 +994,21 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     node: true,
   },
   // Plays faults against a program.
+  "app/chaos": {
+    may: [
+      "app/chaos/journal",
+      "app/cluster",
+      "app/cluster/members",
+      "faults/chaos",
+      "faults/conduct",
+      "faults/table",
+      "lib/base",
+      "lib/pki",
+    ],
+    node: true,
+  },
+  // Apart from it, because masters load it.
+  "app/chaos/journal": { may: ["faults/injector", "faults/table", "lib/host/process"], node: true },
   "app/try": {
     may: [
       "app/cluster",
@@ -993,6 +1023,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/process",
       "lib/host/programs",
       "store/etcd/api",
+      "lib/http",
+      "lib/pki",
+      "node/kubelet/config",
     ],
     node: true,
   },
@@ -1033,6 +1066,9 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/pki",
       "app/rotation",
       "app/rotation/driver",
+      "app/chaos",
+      "app/chaos/journal",
+      "faults/chaos",
     ],
     node: true,
   },

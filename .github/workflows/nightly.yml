@@ -57,6 +57,7 @@ jobs:
           - npm run chaos -- traffic
           - npm run chaos -- lost-node
           - npm run chaos -- clients
+          - npm run chaos -- planted
           - npm run chaos -- upgrade
           - npm run chaos -- year
           - npm run soak

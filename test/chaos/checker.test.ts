@@ -1,16 +1,19 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
 import {
   type Change,
+  checkHistory,
+  checkMembersAgree,
   emptyHistory,
+  type Finding,
   type History,
+  Log,
   type Operation,
   type Read,
   type WatchRecord,
   type Write,
   type WriteOutcome,
-} from "./history.js";
+} from "../../src/faults/chaos/index.js";
 import { checkRegister, type RegisterOperation, registerOf } from "./registers.js";
 
 const LOG: readonly Change[] = [

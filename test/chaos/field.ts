@@ -2,6 +2,7 @@ import { type ChildProcess, execFileSync } from "node:child_process";
 import { closeSync, cpSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { controlGet, controlPost, type FaultRequest, type MasterStatus } from "../../src/app/cluster/index.js";
+import type { Masters } from "../../src/faults/chaos/index.js";
 import { NO_MEMBER, present } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCluster, type TestMaster } from "../kit/masters.js";
@@ -9,6 +10,8 @@ import { until } from "../kit/until.js";
 import { wait } from "./clients.js";
 
 const ASK_MS_MAX = 500;
+/** From the moment when all masters run and are connected. */
+const WRITES_AGAIN_MS_MAX = 60_000;
 const WORDS_LINES_MAX = 8;
 const FILL_CHUNK_BYTES = 4 * 1024 * 1024;
 
@@ -43,6 +46,28 @@ export class Field {
   }
   get endpoints(): string[] {
     return this.masters.map((m) => m.endpoint);
+  }
+
+  /** `writes`: the count of acknowledged ones, which must rise again after each fault. */
+  forNemesis(writes: () => number): Masters {
+    const find = (name: string): TestMaster =>
+      present(
+        this.masters.find((m) => m.name === name),
+        name,
+      );
+    return {
+      names: this.masters.map(({ name }) => name),
+      leader: async () => (await this.leader())?.name,
+      kill: (name) => this.kill(find(name)),
+      pause: (name) => this.pause(find(name)),
+      cut: (side) => this.cut(side.map(find)),
+      slow: (name, delayMs) => this.slow(find(name), delayMs),
+      heal: async () => {
+        await this.healAll();
+        const before = writes();
+        await until("writes go on after a fault", () => writes() > before, WRITES_AGAIN_MS_MAX);
+      },
+    };
   }
 
   start(m: TestMaster): void {

@@ -2,6 +2,7 @@ import "../kit/home.js";
 
 import { parseArgs } from "node:util";
 import { RUN_SEED } from "../kit/seeds.js";
+import { runPlanted } from "../planted/run.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
 import { EXERCISED } from "../sim/writes/exercised.js";
 import { runAccidents } from "./accidents/run.js";
@@ -27,15 +28,27 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|year] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|planted|year] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
- * `accidents` takes both too.
+ * `accidents` takes both too. test/planted/README.md has the options of `planted`.
  */
 const TEXT = { type: "string" } as const;
+const FLAG = { type: "boolean", default: false } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { minutes: TEXT, masters: TEXT, seed: TEXT, workers: TEXT, faults: TEXT, only: TEXT, peers: TEXT },
+  options: {
+    minutes: TEXT,
+    masters: TEXT,
+    seed: TEXT,
+    workers: TEXT,
+    faults: TEXT,
+    only: TEXT,
+    peers: TEXT,
+    repeats: TEXT,
+    "own-family": FLAG,
+    quick: FLAG,
+  },
 });
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => process.exit(130));
 const common = {
@@ -148,6 +161,18 @@ async function clients(): Promise<void> {
   const flags = ["--jobs", values.workers ?? "3", ...(values.minutes === undefined ? [] : ["--time-limit", `${values.minutes}m`])];
   process.exitCode = tryOwnPrograms(values.only?.split(",") ?? Object.keys(PROGRAMS), flags) ? 0 : 1;
 }
+async function planted(): Promise<void> {
+  const wrong = await runPlanted({
+    ...common,
+    names: positionals.slice(1),
+    isOwnFamilyOnly: values["own-family"],
+    isQuick: values.quick,
+    repeats: Number(values.repeats ?? 10),
+    jobs: values.workers ?? "auto",
+  });
+  process.stdout.write(`${wrong.join("\n") || "each bug is found, and no twin is blamed"}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
 async function year(): Promise<void> {
   const report = await runYear({ progress: common.progress, only: values.only?.split(",") });
   process.stdout.write(`${yearText(report)}\n`);
@@ -169,6 +194,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   accidents,
   sick,
   clients,
+  planted,
   year,
 };
 try {

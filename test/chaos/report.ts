@@ -1,5 +1,6 @@
-import { FAULTS, type FaultRecord } from "./nemesis.js";
-import { type ChaosReport, type Gap, isGood } from "./run.js";
+import { type FaultRecord, faultsDuring, type Gap } from "../../src/faults/chaos/index.js";
+import { FAULTS } from "./harsh-attacks.js";
+import { type ChaosReport, isGood } from "./run.js";
 
 /** How many findings are told in full. */
 const FINDINGS_TOLD = 20;
@@ -33,7 +34,7 @@ export function reportText(r: ChaosReport): string {
 function gapTable(r: ChaosReport): string[] {
   const worst = new Map<string, number>();
   for (const gap of r.gaps) {
-    const cause = r.faults.filter((f) => f.startMs < gap.endMs && f.healedMs > gap.startMs).at(-1)?.name ?? "no fault";
+    const cause = faultsDuring(r.faults, gap).at(-1)?.name ?? "no fault";
     worst.set(cause, Math.max(worst.get(cause) ?? 0, lengthOf(gap)));
   }
   const rows = [...FAULTS, "no fault"].flatMap((name) => {

@@ -1,15 +1,27 @@
+import {
+  type Change,
+  checkHistory,
+  checkMembersAgree,
+  emptyHistory,
+  type FaultRecord,
+  type Finding,
+  type Gap,
+  type History,
+  LEASED,
+  Log,
+  Nemesis,
+  readChanges,
+} from "../../src/faults/chaos/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { TestMaster } from "../kit/masters.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
-import { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
 import { Leaseholder, Worker } from "./clients.js";
 import { Field, wait } from "./field.js";
-import { type Change, emptyHistory, type History, LEASED } from "./history.js";
-import { type FaultRecord, Nemesis } from "./nemesis.js";
+import { attacksOn } from "./harsh-attacks.js";
 import { checkRegister, registerOf } from "./registers.js";
-import { prefixEnd, rangeOf, text, watchOf } from "./requests.js";
+import { prefixEnd, rangeOf, text } from "./requests.js";
 import { Watcher } from "./watchers.js";
 
 export interface ChaosOptions {
@@ -43,12 +55,6 @@ export interface ChaosReport {
   readonly skipped: readonly string[];
   readonly revision: number;
   readonly keptIn: string | undefined;
-}
-
-/** A stretch without an acknowledged write. */
-export interface Gap {
-  readonly startMs: number;
-  readonly endMs: number;
 }
 
 /** Room for the log's segments and the reserve below which a master raises the alarm. */
@@ -98,8 +104,15 @@ async function attackAndCheck(field: Field, options: ChaosOptions): Promise<Chao
   const nowMs = (): number => performance.now();
   const { clients, watchers } = load(field, options, { history, nowMs, acknowledged: () => acks.push(nowMs()) });
   const running = clients.map((c) => c.run());
-  const nemesis = new Nemesis({ field, random: seededRandom(options.seed), nowMs, harmMs: options.harmMs, writes: () => acks.length });
-  const attacking = nemesis.run(options.calmMs);
+  const nemesis = new Nemesis({
+    ...options,
+    masters: field.forNemesis(() => acks.length),
+    attacks: attacksOn(field),
+    random: seededRandom(options.seed),
+    nowMs,
+    wait,
+  });
+  const attacking = nemesis.run();
   const ended = attacking.then(
     () => undefined,
     (error: unknown) => ({ error }),
@@ -180,30 +193,10 @@ async function settle(field: Field, watchers: readonly Watcher[]): Promise<Settl
 /** The history from revision 1 on, as this master tells it. */
 async function toldBy(m: TestMaster, upTo: number): Promise<readonly Change[]> {
   const api = new RemoteEtcd({ endpoints: [m.endpoint] });
-  const changes: Change[] = [];
-  let last = 0;
-  const stream = api.watch(
-    {},
-    {
-      deliver: (response) => {
-        for (const e of response.events)
-          changes.push({ revision: e.kv.modRevision, key: text(e.kv.key), value: e.type === "put" ? text(e.kv.value) : undefined });
-        last = Math.max(last, changes.at(-1)?.revision ?? 0);
-        if (response.events.length === 0 && !response.created) last = Math.max(last, response.header.revision);
-      },
-      closed: () => {},
-    },
-  );
-  stream.create(watchOf("", { startRevision: 1 }));
-  const ask = setInterval(() => stream.requestProgress(), 100);
-  try {
-    await until(`${m.name} tells its history up to ${upTo}`, () => last >= upTo, SETTLE_MS_MAX);
-  } finally {
-    clearInterval(ask);
-    stream.close();
-    api.close();
-  }
-  return changes.filter((c) => c.revision <= upTo);
+  const range = { from: 1, to: upTo, keyText: text, valueText: text, signal: AbortSignal.timeout(SETTLE_MS_MAX) };
+  const page = await readChanges((sink) => api.watch({}, sink), range).finally(() => api.close());
+  if (page.kind === "compacted") throw new Error(`${m.name} has compacted its history`);
+  return page.changes;
 }
 
 async function hashesAgree(masters: readonly TestMaster[], revision: number): Promise<readonly Finding[]> {

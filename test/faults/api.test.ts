@@ -49,6 +49,17 @@ async function scene(masters = 1) {
 }
 const status = (code: number, message = "") => ({ status: { code, message: expect.stringContaining(message) } });
 
+const laterPageFails = (kind: FaultKind, code: number) => async () => {
+  const { mine, fault } = await scene();
+  await mine.create(named("b"));
+  await fault(kind, { times: 1 });
+  expect((await mine.list()).items).toHaveLength(2);
+  const { items, continue: next } = await mine.list({ limit: 500 });
+  expect(items).toHaveLength(1);
+  await expect(mine.list({ limit: 500, continue: next })).rejects.toMatchObject(status(code, kind));
+  expect((await mine.list({ limit: 500 })).items).toHaveLength(2);
+};
+
 const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
   kill: async () => {
     const { mine, fault, names, cluster } = await scene();
@@ -58,6 +69,13 @@ const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
     await cluster.advance("1s");
     expect(atKill).toEqual([["a", "b"], "waiting"]);
     expect(write.state).toBe("done");
+  },
+  "kill-before": async () => {
+    const { mine, fault, names } = await scene();
+    let kills = 0;
+    await fault("kill-before", { kill: () => kills++ });
+    await expect(mine.create(named("b"))).rejects.toThrow();
+    expect([kills, await names()]).toEqual([1, ["a"]]);
   },
   "kill-leader": async () => {
     const { mine, fault, names, cluster } = await scene(3);
@@ -106,6 +124,34 @@ const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
     const now = await mine.get("a");
     expect({ ...now, metadata: { ...now.metadata, resourceVersion: a.metadata.resourceVersion } }).toEqual(a);
     await mine.update({ ...now, data: { x: "1" } });
+  },
+  "write-rival": async () => {
+    const { mine, fault, a } = await scene();
+    await fault("write-rival", { times: 2 });
+    await expect(mine.update({ ...a, data: { x: "1" } })).rejects.toMatchObject(status(409));
+    await expect(mine.update(await mine.get("a"))).rejects.toMatchObject(status(409));
+    const { metadata } = await mine.update({ ...(await mine.get("a")), data: { x: "1" } });
+    expect(metadata.annotations).toEqual({ "trimast.dev/rival": a.metadata.uid });
+    expect(metadata.managedFields?.map(({ manager }) => manager)).toContain("trimast-rival");
+  },
+  "read-error": async () => {
+    const { mine, fault } = await scene();
+    await fault("read-error", { target: "configmaps", verb: "get", object: "default/a" });
+    await expect(mine.get("a")).rejects.toMatchObject(status(500, "read-error"));
+    await mine.list();
+    await fault("read-error");
+    await expect(mine.list()).rejects.toMatchObject(status(500));
+    await mine.create(named("b"));
+  },
+  "page-error": laterPageFails("page-error", 500),
+  "page-expire": laterPageFails("page-expire", 410),
+  "discovery-error": async () => {
+    const { cluster, fault } = await scene();
+    const get = (path: string) => appOf(cluster).json({ method: "GET", path });
+    await expect(fault("discovery-error", { target: "pods" })).rejects.toThrow("takes a path");
+    await fault("discovery-error", { target: "/apis/apps/v1" });
+    await expect(get("/apis/apps/v1")).rejects.toMatchObject(status(503, "discovery-error"));
+    await get("/apis");
   },
   "echo-late": async () => {
     const { mine, fault, watch } = await scene();

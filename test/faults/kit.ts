@@ -8,7 +8,9 @@ export async function virtualCluster(options: ClusterOptions = {}): Promise<Virt
   return cluster;
 }
 
-export const kindsOf = (side: Side): readonly FaultKind[] => FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined);
+/** Those of connections are in outages.test.ts. */
+export const kindsOf = (side: Side): readonly FaultKind[] =>
+  FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined && rowOf(kind).at !== "connection");
 
 /** How a call has ended so far, without waiting for it. */
 export function outcomeOf(call: Promise<unknown>): { state: string } {

@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import {
+  brokenRelations,
   compileInvariants,
   differences,
+  earlyReadiness,
   InvariantChecker,
   type Invariants,
   type Item,
@@ -9,6 +11,7 @@ import {
   learnReference,
   omissionsOf,
   type Phase,
+  PLAN_KINDS,
   plansFor,
   type Reference,
   surplusDeletions,
@@ -150,7 +153,11 @@ describe("plans", () => {
   const operator = (list: object) => (n: number) => [
     phase([], {
       watches,
-      events: [event({ kind: "read", shown: [], ...list }), wrote("update", "default/l", { resource: LEASES, holder: "x" })],
+      events: [
+        event({ kind: "read", verb: "list", name: "", shown: [], ...list }),
+        event({ kind: "discovered", resource: "/apis" }),
+        wrote("update", "default/l", { resource: LEASES, holder: "x" }),
+      ],
     }),
     phase([a], {
       watches,
@@ -161,15 +168,27 @@ describe("plans", () => {
   const candidate = (n: number) => {
     const own = { side: "store", resource: `locks/${n}`, name: "" } as const;
     const events = [event({ ...own, kind: "lease granted", lease: "1" }), event({ ...own, kind: "watch opened", acceptsFragments: true })];
-    return [phase([key(own.resource, "", true)], { watches: [own], events: [...events, wrote("txn", own.resource, own)] })];
+    return [
+      phase([key(own.resource, "", true)], {
+        watches: [own],
+        events: [
+          ...events,
+          event({ ...own, kind: "new token" }),
+          event({ ...own, kind: "read", shown: [], isPaged: true }),
+          wrote("txn", own.resource, own),
+        ],
+      }),
+    ];
   };
   const plans = plansFor(referenceOf(operator({ acceptsStale: true })));
-  const storePlans = plansFor(referenceOf(candidate));
+  const storePlans = plansFor(referenceOf(candidate), 3);
   const faultsOf = (some: typeof plans) =>
     some.flatMap(({ actions }) => actions.flatMap((action) => ("fault" in action ? [action.fault] : [])));
 
   test("try every fault of the table, and each is valid", () => {
-    expect(new Set([...plans, ...storePlans].map(({ kind }) => kind))).toEqual(new Set(FAULT_KINDS));
+    expect(new Set([...plans, ...storePlans].map(({ kind }) => kind))).toEqual(
+      new Set([...FAULT_KINDS, "down", "restart", "pause", "second-fault"]),
+    );
     const problems = faultsOf([...plans, ...storePlans]).map((fault) =>
       problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }),
     );
@@ -177,7 +196,7 @@ describe("plans", () => {
   });
 
   test("aim at the n-th write of an object, if every run made it, and never at a Lease", () => {
-    const kills = faultsOf(plans).filter(({ kind }) => kind === "kill");
+    const kills = faultsOf(plans.filter(({ kind }) => kind === "kill"));
     expect(kills.map(({ verb, name, skip }) => [verb, name, skip])).toEqual([
       ["delete", "default/a", 0],
       ["create", undefined, 0],
@@ -198,8 +217,101 @@ describe("plans", () => {
     ]);
   });
 
+  test("have one of each family before the second of any, and none twice", () => {
+    const families = plans.map(({ kind }) => PLAN_KINDS[kind].family);
+    expect(families.slice(0, new Set(families).size)).toEqual([...new Set(families)]);
+    expect(new Set(plans.map(({ actions }) => JSON.stringify(actions))).size).toBe(plans.length);
+  });
+
+  test("play each slow outage once, and excuse an exit for a read only at a start", () => {
+    expect(plans.filter(({ graceMs = 0 }) => graceMs >= 60_000).map(({ text }) => text)).toEqual([
+      "the API is away for 35 s at step 1",
+      "its connections to the API go dead at step 1",
+    ]);
+    const get = event({ kind: "read", verb: "get", name: "default/a", shown: [{ name: "default/a", revision: 1 }] });
+    const reads = plansFor(referenceOf(() => [0, 1].map(() => phase([a], { watches, events: [get] })))).filter(
+      ({ kind }) => kind === "read-error",
+    );
+    expect(reads.filter(({ excusesExit }) => !excusesExit).map(({ text }) => text)).toEqual([
+      'its "get secrets/default/a" fails in step 1',
+      'its "get secrets/default/a" fails for 2 s in step 1',
+    ]);
+  });
+
   test("send no client back in time that reads consistently", () => {
     expect(plansFor(referenceOf(operator({}))).filter(({ kind }) => kind === "stale-list")).toEqual([]);
+  });
+});
+
+describe("under the masks", () => {
+  const secret = (name: string, password: string, n = 1) =>
+    object("secrets", name, { data: { password: btoa(password) } }, { uid: uid(n) });
+  const broken = (run: (n: number) => readonly (readonly Item[])[], rested: readonly Item[], present: readonly Item[]) => {
+    const { relations } = referenceOf((n) => run(n).map((items) => phase(items)));
+    return brokenRelations(relations, 1, snapshot(...present), snapshot(...rested)).map((d) => `${d.object} ${d.expected}`);
+  };
+  const pair = (one: string, other = one) => [secret("a", one), object("configmaps", "b", { data: { password: other } })];
+
+  test("random values that are equal stay equal, also between a Secret and plain text", () => {
+    const run = (n: number) => [[], pair(`random-${n}`)];
+    expect(broken(run, [], pair("random-x"))).toEqual([]);
+    expect(broken(run, [], pair("random-x", "random-y"))).toEqual(["configmaps/default/b equal to secrets/default/a data.password"]);
+  });
+
+  test("an ignored place is no partner of others", () => {
+    const runs = [1, 2, 3].map((n) => [phase(pair(`random-${n}`))]);
+    expect(learnReference(runs, ({ object }) => object.startsWith("secrets/"))).toMatchObject({
+      reference: { relations: { equal: [[]] } },
+    });
+  });
+
+  const holder = (n: number) => object(LEASES, "l", { spec: { holderIdentity: `copy-${n}` } });
+  test.each<[string, (n: number) => readonly (readonly Item[])[], number, number]>([
+    ["never changes", (n) => [[], [secret("a", `random-${n}`)]], 1, 1],
+    ["is of an object that was made again", (n) => [[], [secret("a", `random-${n}`)]], 2, 0],
+    ["changes without faults too", (n) => [[], [secret("a", `random-${n}`)], [secret("a", `other-${n}`)]], 1, 0],
+    ["is drawn at the start", (n) => [[secret("a", `random-${n}`)], [secret("a", `random-${n}`)]], 1, 0],
+    ["is a time", (n) => [[], [secret("a", `179000000${n}`)]], 1, 0],
+    ["names the leader", (n) => [[], [holder(n), secret("a", `by copy-${n}`)]], 1, 0],
+  ])("a change of a value that %s", (_, run, id, alarms) =>
+    expect(broken(run, [secret("a", "random-x")], [secret("a", "random-y", id)])).toHaveLength(alarms),
+  );
+
+  test("a status must be of the present generation, if it is without faults", () => {
+    const site = (generation: number, observedGeneration: number) => [
+      object("sites", "a", { status: { observedGeneration, conditions: [{ type: "Ready", observedGeneration }] } }, { generation }),
+    ];
+    expect([compare(() => site(2, 2), site(3, 3)), compare(() => site(2, 1), site(2, 2))]).toEqual([[], []]);
+    expect(compare(() => site(2, 2), site(2, 1))).toEqual(
+      ["status", "status.conditions[Ready]"].map(
+        (at) => `sites/default/a ${at}.observedGeneration: equal to metadata.generation -> behind metadata.generation`,
+      ),
+    );
+  });
+});
+
+describe("children", () => {
+  const ready = { status: { conditions: [{ type: "Ready", status: "True" }] } };
+  const below = (n: number) => ({ uid: uid(n + 1), ownerReferences: [{ uid: uid(n) }] });
+  const [site, set] = [object("sites", "a", ready, { uid: uid(1) }), object("sets", "a", { spec: { replicas: 1 } }, below(1))];
+  const pod = (body: object) => object("pods", "a-0", body, below(2));
+  const events = [
+    wrote("create", "default/a", { resource: "sets" }),
+    wrote("update", "default/a", { resource: "sites", subresource: "status" }),
+  ];
+  const plansWith = (resource: string) =>
+    plansFor(referenceOf(() => [phase([]), phase([site, set, pod(ready)], { events, watches: [{ side: "api", resource }] })])).filter(
+      ({ kind }) => PLAN_KINDS[kind].family === "children",
+    );
+
+  test("are deleted and edited only if the program watches their kind", () => {
+    expect(plansWith("sites").map(({ kind }) => kind)).toEqual(["pod-unready", "pod-fails", "pod-evicted"]);
+    expect(plansWith("sets").map(({ kind }) => kind)).toEqual(expect.arrayContaining(["child-deleted", "child-edited"]));
+  });
+  test("must run before their owner is ready", () => {
+    expect(plansWith("sites")[0]?.actions[1]).toMatchObject({ owners: [idOf(site)] });
+    const alarm = (body: object) => earlyReadiness([idOf(site)], events, snapshot(site, set, pod(body)))?.kind;
+    expect([alarm({}), alarm(ready)]).toEqual(["state", undefined]);
   });
 });
 

@@ -71,6 +71,13 @@ async function scene(masters = 1) {
   };
 }
 
+const laterPageFails = (kind: FaultKind, text: string) => async () => {
+  const { mine, fault, revision } = await scene();
+  await fault(kind);
+  await mine.range({}, rangeRequest({ ...KEYS, limit: 1 }));
+  await expect(mine.range({}, rangeRequest({ ...KEYS, limit: 1, revision }))).rejects.toThrow(text);
+};
+
 const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
   kill: async () => {
     const { mine, fault, names } = await scene();
@@ -79,6 +86,13 @@ const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
     const write = outcomeOf(mine.put({}, putOf("b")));
     await soon(() => write.state).toBe("done");
     expect(atKill).toEqual([["a", "b"], "waiting"]);
+  },
+  "kill-before": async () => {
+    const { mine, fault, names } = await scene();
+    let kills = 0;
+    await fault("kill-before", { kill: () => kills++ });
+    await expect(mine.put({}, putOf("b"))).rejects.toThrow();
+    expect([kills, await names()]).toEqual([1, ["a"]]);
   },
   "kill-leader": async () => {
     const { mine, fault, names, cluster } = await scene(3);
@@ -111,6 +125,27 @@ const EFFECTS: Partial<Record<FaultKind, () => Promise<void>>> = {
     await expect(mine.put({}, putOf("c"))).rejects.toThrow("too many requests");
     await mine.put({}, putOf("d"));
     expect(await names()).toEqual(["a", "b", "d"]);
+  },
+  "read-error": async () => {
+    const { mine, fault } = await scene();
+    await fault("read-error", { target: "k/" });
+    await expect(mine.range({}, rangeRequest(KEYS))).rejects.toThrow("timed out");
+    await mine.put({}, putOf("b"));
+  },
+  "page-error": laterPageFails("page-error", "timed out"),
+  "page-expire": laterPageFails("page-expire", "compacted"),
+  "token-expire": async () => {
+    const { cluster, mine, fault } = await scene();
+    const [{ auth }, root] = [cluster.etcd, { name: "root", password: "secret" }];
+    await auth.roleAdd({}, "root");
+    await auth.userAdd({}, { ...root, noPassword: false });
+    await auth.userGrantRole({}, { user: "root", role: "root" });
+    await auth.enable({});
+    const { token } = await auth.authenticate({}, root);
+    await fault("token-expire", { user: "root", for: "1h" });
+    await expect(mine.put({ token }, putOf("b"))).rejects.toThrow("invalid auth token");
+    await expect(mine.range({ token }, rangeRequest(KEYS))).rejects.toThrow("invalid auth token");
+    await mine.put({ token: (await auth.authenticate({}, root)).token }, putOf("b"));
   },
   "write-conflict": async () => {
     const { mine, fault, revision } = await scene();

@@ -1,9 +1,9 @@
 import { execFile, spawn } from "node:child_process";
-import { statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { ClientsView } from "../../src/faults/conduct/index.js";
-import { FAULT_KINDS, type FaultView } from "../../src/faults/table/index.js";
+import { FAULT_KINDS, type FaultView, rowOf } from "../../src/faults/table/index.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
 import { doneInProcess, runInProcess } from "../kit/in-process.js";
@@ -70,18 +70,39 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
     await until("the compaction", () => watch.text.includes("compacted"));
   });
 
-  test("kill ends the client between its stored write and the answer", async () => {
+  test("the masters count --skip, --times and hits together", async () => {
+    const { masters } = at.clusterFile("d").spec;
+    const create = (i: number) => kubectl(`create configmap counted-${i} --server ${masters[i % 3]?.apiUrl} ${AS_APP}`);
+    await ask("fault --user app write-timeout configmaps --skip 1 --times 2");
+    await create(0);
+    await expect(create(1)).rejects.toThrow("write-timeout");
+    await until("the hit is shown", async () => (await faults())[0]?.hits === 1);
+    await expect(create(2)).rejects.toThrow("write-timeout");
+    await create(3);
+    await until("it is over on all", async () => (await faults()).length === 0);
+
+    await ask("fault --user system:anonymous --store write-error --times 5");
+    const put = (i: number) => fetch(`${masters[i % 3]?.clientUrls[0]}/v3/kv/put`, { method: "POST", body: '{"key":"YQ=="}' });
+    const answers = await Promise.all(Array.from({ length: 30 }, (_, i) => put(i)));
+    expect(answers.filter(({ ok }) => !ok)).toHaveLength(5);
+    expect(readdirSync(at.path("d")).filter((name) => name.endsWith(".tally"))).toEqual([]);
+  });
+
+  test.each([
+    ["kill-before", "is not stored", ""],
+    ["kill", "is stored", "configmap/killed\n"],
+  ])("%s ends the client before the answer to a write that %s", async (kind, fate, stored) => {
     const client = background("sh", [
       "-c",
-      `while [ ! -e "$HOME/go" ]; do sleep 0.05; done; exec "$0" create configmap killed ${AS_APP}`,
+      `while [ ! -e "$HOME/${kind}" ]; do sleep 0.05; done; exec "$0" create configmap killed ${AS_APP}`,
       KUBECTL,
     ]);
-    const killing = trimast(`fault --user app kill configmaps --pid ${client.child.pid}`);
+    const killing = trimast(`fault --user app ${kind} configmaps --pid ${client.child.pid}`);
     await until("it is set", async () => (await faults()).length === 1);
-    at.write("go", "");
-    expect(await killing).toContain("its write is stored, and was never answered");
+    at.write(kind, "");
+    expect(await killing).toContain(`its write ${fate}, and was never answered`);
     await until("it is dead", () => client.child.signalCode === "SIGKILL");
-    expect([client.text, await kubectl("get configmap killed -o name"), await faults()]).toEqual(["", "configmap/killed\n", []]);
+    expect([client.text, await kubectl("get configmap killed -o name --ignore-not-found"), await faults()]).toEqual(["", stored, []]);
   });
 
   test("mistakes are refused, and nothing is set", async () => {
@@ -94,6 +115,8 @@ describe.skipIf(lacks(missingUnless(KUBECTL, "kubectl"), missingProgram("etcdctl
       ["--user app watch-expire --times 2", "has no count"],
       ["--user app stale-list --revision 999999", "only at revision"],
       ["--user app write-error --pid 2", "--pid is for the fault kill"],
+      ["--user app server-away", "trimast kill NAME for each master"],
+      ...FAULT_KINDS.filter((kind) => rowOf(kind).at === "connection").map((kind) => [`--user app ${kind}`, "all clients"] as const),
       ["--user app kill", "kill needs --pid"],
     ] as const) {
       const { code, stderr } = await runInProcess(["fault", ...line.split(" "), "--data-dir", at.path("d")]);

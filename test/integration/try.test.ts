@@ -1,30 +1,16 @@
-// `trimast try` over the programs of test/planted: each bug is found by its kind of fault, and the fixed program passes the same plan.
+// The reports, exit codes and cleanup of `trimast try`.
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { isAlive, refOf } from "../../src/app/cluster/index.js";
-import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";
 import { missingProgram } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
 import { until } from "../kit/until.js";
+import { PLANTED, plantedCommand } from "../planted/table.js";
 
-// The steps run some 150 times. With --raw, kubectl skips discovery, which is most of its work.
-const KUBECTL = `'${clientProgram("kubectl", "1.35") ?? "kubectl"}'`;
-const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
-const sized = (size: number): string =>
-  `echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"db","labels":{"app":"x"}},"data":{"size":"${size}"}}'`;
-const make = (size: number): string => `${sized(size)} | ${KUBECTL} create --raw ${CONFIG_MAPS} -f -`;
-const resize = (size: number): string => `${sized(size)} | ${KUBECTL} replace --validate=false --raw ${CONFIG_MAPS}/db -f -`;
-const REMOVE = `${KUBECTL} delete --raw ${CONFIG_MAPS}/db`;
 const QUICK = ["--no-controllers", "--nodes", "0", "--quiet", "400ms", "--patience", "1500ms"];
-const planted = (name: string, ...args: readonly string[]) => [
-  "--",
-  process.execPath,
-  resolve(import.meta.dirname, `../planted/${name}.mjs`),
-  ...args,
-];
 
 let at: Workshop;
 beforeAll(() => {
@@ -38,35 +24,16 @@ function tryWith(name: string, steps: readonly string[], args: readonly string[]
 }
 
 describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("trimast try", () => {
-  test.concurrent.for([
-    ["resizer", "kill", [make(10), resize(15)], "state", /db-volume.*data\.text/],
-    ["issuer", "write-timeout", [make(1)], "state", /db-token-\*.*"exists".*"2 exist"/],
-    ["copier", "write-error", [make(1)], "state", /secrets\/default\/db.*\(absent\)/],
-    ["janitor", "watch-expire", [make(1), resize(2), REMOVE], "deaf", /step 3 gets no reaction/],
-    ["logger", "watch-end", [make(1), resize(2)], "conduct", /it gets old events again/],
-    ["retirer", "stale-list", [make(1), resize(0), resize(1)], "deleted", /deleted once.*deleted 2 times/],
-    ["leader", "renewals-withheld", [make(1)], "conduct", /while copy-\d+ held its Lease/],
-    ["mirror", "watch-silent", ["etcdctl put in/a 1"], "conduct", /at the present without reading again/],
-  ] as const)("finds the bug of %s with %s", async ([name, fault, steps, kind, words], { expect }) => {
-    const found = await tryWith(name, steps, ["--only", fault, "--fail-fast", "-o", "json", ...planted(name)]);
-    expect([found.code, found.stdout], found.stderr).toEqual([1, expect.stringContaining('"results"')]);
-    const { verdict, finding, files } = JSON.parse(found.stdout).results.at(-1);
-    expect([verdict, finding.kind]).toEqual(["failed", kind]);
-    expect(JSON.stringify(finding)).toMatch(words);
-    const fixed = await at.run(["try", "--plan", files.plan, ...planted(name, "--fixed")], { cwd: name });
-    expect(fixed, fixed.stdout + fixed.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining("1 of 1 plan passed") });
-  });
-
   test.concurrent("reports a broken invariant in words and for JUnit, with a recording that has it", async ({ expect }) => {
     const invariant = ["--invariant", "secrets.size() <= 1"];
-    const args = [...invariant, "--only", "write-cut", "--fail-fast", "--junit", "out/junit.xml", ...planted("issuer")];
-    const { code, stdout } = await tryWith("invariant", [make(1)], args);
+    const args = [...invariant, "--only", "write-cut", "--fail-fast", "--junit", "out/junit.xml", ...plantedCommand("issuer")];
+    const { code, stdout } = await tryWith("invariant", PLANTED.issuer.steps, args);
     expect(code).toBe(1);
     expect(stdout).toMatch(
       /3 runs without faults agree: 2 writes, 1 watch\n.*plan 1 of 2: its write 1, "create secrets.*\n +secrets.size\(\) <= 1 is false/,
     );
     expect(stdout).toMatch(
-      /again: trimast try --plan try\/1.json -- .*\n.*trimast replay try\/1.recording.gz.*\n.*1 of 2 plans failed \(1 not played\)/,
+      /again: trimast try --plan try\/1.json -- .*\n.*trimast replay try\/1.recording.gz.*\n.*partial run: 1 of \d+ plans played.*\n.*1 of 2 plans failed \(1 not played\)/,
     );
     expect(at.read("invariant/out/junit.xml")).toMatch(
       /tests="1" failures="1".*<failure type="invariant" message="secrets.size\(\) &#60;= 1/s,
@@ -115,14 +82,14 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
     [
       "meets a step that fails",
       ["kubectl get nonsense"],
-      planted("copier"),
+      plantedCommand("copier"),
       3,
       /TE0902 without any fault: step 1 exited with 1.*\n.*nonsense/,
     ],
     [
       "has an invariant that is no CEL",
       [],
-      ["--invariant", "secret.size() < 2", ...planted("copier")],
+      ["--invariant", "secret.size() < 2", ...plantedCommand("copier")],
       2,
       /undeclared reference to 'secret'/,
     ],

@@ -8,6 +8,10 @@ export const isFixed = process.argv.includes("--fixed");
 export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 export const SECRETS = "/api/v1/namespaces/default/secrets";
 const RETRY_MS = 100;
+const SILENCE_MS_MAX = 30_000;
+
+/** Ends a request whose connection may be dead, and all other connections with it. */
+export const limitSilence = (sent) => sent.setTimeout(SILENCE_MS_MAX, () => sent.agent.destroy());
 
 const config = readFileSync(process.env.KUBECONFIG, "utf8");
 const field = (name) => config.split(`${name}: `)[1].split("\n")[0];
@@ -18,7 +22,7 @@ const [ca, cert, key] = ["certificate-authority", "client-certificate", "client-
 const send = (method, path, body) =>
   new Promise((resolve, reject) => {
     const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" };
-    request(`${field("server")}${path}`, { method, ca, cert, key, headers }, resolve)
+    limitSilence(request(`${field("server")}${path}`, { method, ca, cert, key, headers }, resolve))
       .on("error", reject)
       .end(body && JSON.stringify(body));
   });
@@ -44,9 +48,13 @@ export async function untilDone(work) {
 
 /**
  * Lists and watches for ever, one handler at a time. `listed` gets all objects at the start and after a 410.
- * `listQuery` and `forgetsVersion` are for planting.
+ * The other options are for planting.
  */
-export async function follow(path, selector, { listed, changed, listQuery = "", forgetsVersion = false }) {
+export async function follow(
+  path,
+  selector,
+  { listed, changed, listQuery = "", forgetsVersion = false, relists = true, retry = untilDone },
+) {
   for (;;) {
     const list = await untilDone(() => call("GET", `${path}?labelSelector=${selector}${listQuery}`));
     await listed(list.items);
@@ -54,6 +62,7 @@ export async function follow(path, selector, { listed, changed, listQuery = "", 
     const watch = async () => {
       const response = await send("GET", `${path}?labelSelector=${selector}&watch=true&resourceVersion=${version}`);
       if (response.statusCode === 410) return response.resume() && "expired";
+      if (response.statusCode !== 200) throw new Error(`the watch got ${response.resume().statusCode}`);
       const lines = createInterface({ input: response });
       response.on("close", () => lines.close()).on("error", () => {});
       for await (const line of lines) {
@@ -63,7 +72,7 @@ export async function follow(path, selector, { listed, changed, listQuery = "", 
         await changed(type, object);
       }
     };
-    while ((await untilDone(watch)) !== "expired") await sleep(RETRY_MS);
+    while ((await retry(watch)) !== "expired" || !relists) await sleep(RETRY_MS);
   }
 }
 
@@ -78,9 +87,11 @@ export const reconcileEach = (reconcile, options = {}) =>
   });
 
 /** A Secret with this text, owned by nothing. */
-export async function putSecret(name, text) {
+export async function putSecret(name, text, beforeWrite = () => {}) {
   const stringData = { text };
-  if (!(await call("PATCH", `${SECRETS}/${name}`, { stringData })))
-    await call("POST", SECRETS, { metadata: { name, labels: { copy: "yes" } }, stringData });
+  await beforeWrite();
+  if (await call("PATCH", `${SECRETS}/${name}`, { stringData })) return;
+  await beforeWrite();
+  await call("POST", SECRETS, { metadata: { name, labels: { copy: "yes" } }, stringData });
 }
 export const textOf = (secret) => secret && Buffer.from(secret.data.text, "base64").toString();

@@ -26,6 +26,14 @@ export const RECOVERY_MS_MAX = 3_000;
 export const TRY_DEFAULTS = { nodes: 3, quietMs: 1_000, patienceMs: 20_000, out: "try" } as const;
 /** The clusters of all jobs share one thread. */
 export const TRY_JOBS_MAX = 16;
+/** For `--jobs auto`: a plan mostly waits, and needs memory for a cluster and a program. */
+export const TRY_JOBS_PER_CPU = 4;
+export const TRY_JOB_BYTES = 512 * 1024 * 1024;
+export const TRY_SHARDS_MAX = 1_000;
+/** How often `--time-limit` is compared with the clock. */
+export const TRY_LIMIT_CHECK_MS = 200;
+/** The setup and the runs without faults may exceed `--time-limit` by this much, so that a short limit still reports on them. */
+export const TRY_LEARNING_GRACE_MS = 120_000;
 export const TRY_NODES_MAX = 100;
 /** Between two progress lines for a pipe. */
 export const TRY_PROGRESS_MS = 15_000;

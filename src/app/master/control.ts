@@ -1,4 +1,5 @@
 import type { StoreFrame } from "../../dashboard/server/feed/index.js";
+import type { RevisionRange } from "../../faults/chaos/index.js";
 import type { InjectorRequest } from "../../faults/injector/index.js";
 import { check, filled, hexId, type MemberId, memberId, utf8 } from "../../lib/base/index.js";
 import { rangeRequest } from "../../store/etcd/api/index.js";
@@ -22,7 +23,7 @@ import {
   VERSION,
 } from "../cluster/index.js";
 import { peekRotation } from "../rotation/index.js";
-import type { MasterFaults } from "./faults/index.js";
+import { changedKeys, type MasterFaults } from "./faults/index.js";
 import type { LinkWatch } from "./link-watch.js";
 import type { Metrics } from "./metrics.js";
 
@@ -67,6 +68,7 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
       options.faults.setClock(offsetMs, forMs);
     },
     "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
+    "POST /changes": (body) => changedKeys(options.member, body as RevisionRange),
     "POST /peer-address": (body) => {
       const { id, url } = body as PeerAddressRequest;
       if (!URL.canParse(url)) throw new Error(`${url} is no URL`);

@@ -7,6 +7,7 @@ import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
 import { LOOPS, temporaryPki } from "../cluster/index.js";
+import { asRoot } from "./as-root.js";
 import { setFault } from "./faults.js";
 import { apiFront, storeFront } from "./front.js";
 import { Masters } from "./masters.js";
@@ -58,7 +59,12 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
   const injector = new Injector(clock);
   let nodes: RunningNodes | undefined;
   const loops = options.loops === true ? LOOPS : options.loops || [];
-  const masters = await Masters.start(mastersOf(options, from), from?.store, { world, loops, injector, dial: dialNodes(() => nodes) });
+  const masters = await Masters.start(mastersOf(options, from), from?.store, {
+    world,
+    loops,
+    injector,
+    dial: dialNodes(() => nodes, world.dial),
+  });
   const [handle, etcd] = [apiFront(masters, world), storeFront(masters, world)];
   const ports = new Ports({ world, masters, injector, handle, etcd });
   const clientOf = (transport: Transport, own = clock): RestClient =>
@@ -81,12 +87,12 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
   const cluster: Started["cluster"] = {
     client,
     as: (user, groups) => as(loopbackUser(user, groups)),
-    etcd,
+    etcd: world.ownsStore ? asRoot(etcd) : etcd,
     https: (credentials) => ports.https(credentials),
     grpc: (credentials) => ports.grpc(credentials),
     env: (credentials) => ports.env(credentials),
-    ...faultMethods(world, masters, injector),
-    record: (file) => during(recordStore(etcd, clock, file)),
+    ...faultMethods(world, masters, injector, ports),
+    record: (file) => during(recordStore(cluster.etcd, clock, file)),
     stop: () => {
       stopping ??= during(disposers.dispose());
       return stopping;
@@ -95,13 +101,13 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
   return { cluster, masters, injector, image: () => during(imageOf(masters)) };
 }
 
-const faultMethods = ({ during }: World, masters: Masters, injector: Injector) =>
+const faultMethods = ({ during }: World, masters: Masters, injector: Injector, ports: Ports) =>
   ({
     leader: () => masters.leader?.name,
     kill: (who) => during(masters.kill(who)),
     start: (name) => during(masters.restart(name)),
     partition: async (who, lasts) => masters.partition(who, lasts === undefined ? undefined : millisecondsOf(lasts)),
-    fault: (options) => during(setFault(options, injector, masters)),
+    fault: (options) => during(setFault(options, injector, masters, ports)),
     heal: () => {
       injector.heal();
       return during(masters.heal());

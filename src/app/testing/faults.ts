@@ -1,7 +1,8 @@
 import { type Armed, FaultRefused, type Injector } from "../../faults/injector/index.js";
-import { type ClientFault, type FaultKind, isFaultKind, rowOf } from "../../faults/table/index.js";
+import { type ClientFault, type FaultKind, isFaultKind, killsClient, rowOf, targetsPath } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import type { Masters } from "./masters.js";
+import type { Ports } from "./ports.js";
 import { type Duration, millisecondsOf } from "./world.js";
 
 /** A fault for one client. The fields are the arguments and flags of `trimast fault`. */
@@ -13,7 +14,7 @@ export interface FaultOptions extends Pick<ClientFault, "user" | "target" | "ver
   readonly object?: string;
   readonly delay?: Duration;
   readonly for?: Duration;
-  /** For the fault `kill`: ends the client. Its answer is withheld until this has returned. */
+  /** For `kill` and `kill-before`: ends the client. Its answer is withheld until this has returned. */
   readonly kill?: () => unknown;
 }
 
@@ -24,17 +25,23 @@ export interface FaultHandle {
 
 const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times", "revision", "store", "object", "delay", "for", "kill"];
 
-export async function setFault(options: FaultOptions, injector: Injector, masters: Masters): Promise<FaultHandle> {
+export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
   const unknown = Object.keys(options).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) throw new TypeError(`a fault has no field "${unknown}": its fields are ${FIELDS.join(", ")}`);
   const { store, object: name, delay, for: lasts, kill, ...rest } = options;
-  if ((options.kind === "kill") !== (kill !== undefined))
-    throw new TypeError('the fault "kill" needs a function `kill` that ends the client, and no other takes one');
-  const { api, needs } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined };
+  if (killsClient(options.kind) !== (kill !== undefined))
+    throw new TypeError('the fault "kill" or "kill-before" needs a function `kill` that ends the client, and no other takes one');
+  const { api, needs, at } = isFaultKind(options.kind) ? rowOf(options.kind) : { api: "", needs: undefined, at: undefined };
   const side = store || api === undefined ? "store" : "api";
+  const [relays, option] = rest.kind === "endpoint-down" ? [3, "endpoints: 3"] : [1, "outages: true"];
+  if (at === "connection" && ports.relaysOf(side, rest.user) < relays)
+    throw new FaultRefused(`${rest.kind} needs ports for this client alone: first call env, https or grpc with { user, ${option} }`);
   const { serving } = masters;
   if (serving === undefined) throw new Error("no master is running");
-  const target = side === "api" && rest.target !== undefined ? await (await serving.ready()).resourceNamed(rest.target, name) : rest.target;
+  const target =
+    side === "api" && rest.target !== undefined && !targetsPath(rest.kind)
+      ? await (await serving.ready()).resourceNamed(rest.target, name)
+      : rest.target;
   const present = serving.store.member.mvcc.revision();
   if ((rest.revision ?? 0) > present) throw new FaultRefused(`the store is only at revision ${present}`);
   const revision = rest.revision ?? (needs === "revision" ? present : undefined);

@@ -6,6 +6,7 @@ import { type Loop, signerOf } from "../cluster/index.js";
 import { assembleApi } from "../master/api-assembly/index.js";
 import { type RunningLoops, startLoops } from "../master/loops/index.js";
 import type { MemoryMember } from "../master/memory/index.js";
+import { asRoot } from "./as-root.js";
 import type { MortalClock } from "./mortal-clock.js";
 import { tlsOf, type World } from "./world.js";
 
@@ -116,9 +117,10 @@ export class MasterLife {
     const { world, loops, injector, dial } = this.#shared;
     const { keys, ids } = world;
     return {
-      etcd: this.store.api,
+      etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
       clock: this.#clock,
       dial,
+      localWebhook: world.localWebhook,
       log: SILENT,
       injector,
       ...(ids && { ids }),

@@ -22,10 +22,10 @@ const NODE_NAMES = [NODE_HOST, "localhost"];
 
 /** Leads the API's requests for nodes to where these listen. */
 export const dialNodes =
-  (running: () => RunningNodes | undefined): Dial =>
+  (running: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
   (target, signal) => {
     const isNode = NODE_NAMES.includes(target.host) && target.port === NODE_PORT;
-    return dialTcp({ ...target, port: (isNode ? running()?.port : undefined) ?? target.port }, signal);
+    return isNode ? dialTcp({ ...target, port: running()?.port ?? target.port }, signal) : dialOthers(target, signal);
   };
 
 export interface RunningNodes {

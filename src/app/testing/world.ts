@@ -7,13 +7,15 @@ import type { LoopsOptions } from "../master/loops/index.js";
 export type Keys = ReturnType<typeof temporaryPki>;
 
 /** What a cluster gets from outside: the machine's, or a simulated one. */
-export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids"> {
+export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
   readonly election?: LoopsOptions["election"];
   /** Where files for child processes go. Default: the system's temporary directory. */
   readonly temporary?: string;
   /** Hears of each request on the API's socket. */
   readonly heard?: () => void;
+  /** If a client turns on the store's authentication, the API and `etcd` act as root, and faults still know clients by their ports. */
+  readonly ownsStore?: boolean;
   /** Around everything that the test itself waits for: time passes as far as that needs it. */
   readonly during: <T>(work: Promise<T>) => Promise<T>;
 }

@@ -1,5 +1,5 @@
 import { LEADER_ANNOTATION } from "../../faults/search/index.js";
-import { LEASES } from "../../faults/table/index.js";
+import { isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId } from "../../lib/base/index.js";
 import { RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
@@ -12,6 +12,7 @@ export class Copy {
   process: GroupProcess | undefined;
   /** Between a kill and the next start. */
   isRestarting = false;
+  isDown = false;
   restarts = 0;
   readonly #stage: Stage;
   /** Where its present life begins in the stage's events. */
@@ -33,7 +34,7 @@ export class Copy {
     if (requests > this.#requestsBefore) this.#heardMs ??= nowMs;
     // It has reached the API some time ago, but no resource: it may wait for a CRD that a step brings.
     const waitsForKind = this.#heardMs !== undefined && nowMs - this.#heardMs > RETURN_FACTOR * base.scenario.quietMs;
-    this.#hasAsked = waitsForKind || this.#events.some(({ kind }) => kind !== "watch ended" && kind !== "sent");
+    this.#hasAsked = waitsForKind || this.events.some(isRequest);
     if (this.#hasAsked) this.#stage.beginPauses();
   }
   /** It runs, and had made no request at the last poll. */
@@ -58,25 +59,31 @@ export class Copy {
     this.#heardMs = undefined;
     this.process = await this.#stage.startCopy(this.user);
   }
+  /** It stays down until the next `restart`. */
+  async stop(why: string): Promise<void> {
+    this.isDown = true;
+    await this.process?.kill();
+    this.#stage.disturb(`${this.user} ${why}`);
+    await this.#releaseLocks();
+  }
   /** `between` runs while it is dead. */
   async restart(why: string, between: () => void = () => {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
     try {
-      await this.process?.kill();
-      this.#stage.disturb(`${this.user} ${why}, and starts again`);
-      await this.#releaseLocks();
+      await this.stop(`${why}, and starts again`);
       between();
       this.#stage.injector.record(subjectOf(this.user), { kind: "restarted" });
       await this.start();
     } finally {
       this.isRestarting = false;
+      this.isDown = false;
     }
   }
 
   /** The store's leases that it was granted, in their order. */
   get leases(): readonly bigint[] {
-    return this.#events.flatMap((event) => (event.kind === "lease granted" ? [BigInt.asIntN(64, BigInt(`0x${event.lease}`))] : []));
+    return this.events.flatMap((event) => (event.kind === "lease granted" ? [BigInt.asIntN(64, BigInt(`0x${event.lease}`))] : []));
   }
   async revoke(lease: bigint): Promise<boolean> {
     return this.#stage.cluster.etcd.leaseRevoke({}, leaseId(lease)).then(
@@ -85,14 +92,15 @@ export class Copy {
     );
   }
 
-  get #events() {
+  /** The events of its present process. */
+  get events() {
     return this.#stage.events.slice(this.#firstEvent).filter(({ user }) => user === this.user);
   }
 
   /** What would expire in a while: the next copy would wait that long, in every plan. client-go takes a Lease without a holder at once. */
   async #releaseLocks(): Promise<void> {
     const { cluster, history } = this.#stage;
-    const written = this.#events.flatMap((event) =>
+    const written = this.events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );
     const items = [...new Set(written)].flatMap((id) => history.present.get(id) ?? []);

@@ -8,6 +8,8 @@ export const START_MS_MAX = 60_000;
 export const STEP_LIMIT_MS = 60_000;
 /** Held events are released after so many times the usual rest, if a step that has reached the cluster does not end. */
 export const STEP_WAITS_FACTOR = 2;
+/** For the EXIT traps of the steps, at the end of a run. */
+export const SHELL_EXIT_MS_MAX = 2_000;
 export const POLL_MS = 20;
 /** Cap on the time credited per poll, so that a stall of this process is not taken for idleness. */
 export const POLL_ELAPSED_MS_MAX = 30;
@@ -17,6 +19,8 @@ export const STALL_ELAPSED_MS_MAX = 50;
 export const BUSY_TIME_FACTOR = 0.2;
 /** That check reads two files for each thread. */
 export const POLLS_PER_BUSY_CHECK = 3;
+/** A poll with less idle time counts as busy without that check. */
+export const IDLE_MS_MIN = 2;
 /** Where the runs without faults show no pause at all, the program still gets this long to do more. */
 export const SETTLE_MS_MIN = 100;
 /** After a fault or a failed write, rest takes this much longer than usual: many clients retry after exactly one second. */
@@ -37,5 +41,16 @@ export const STALE_MS = 2_000;
 export const EVENTS_MAX = 200_000;
 /** The end of a process's output that is kept. */
 export const OUTPUT_CHARS_MAX = 256 * 1024;
-/** Of a failed plan, in its report. */
+/** Different requests of one run whose denial by RBAC is reported. */
+export const DENIALS_MAX = 20;
+/** Between the runs without faults, in their report. */
 export const DIFFERENCES_MAX = 20;
+/** Only the first hits of a fault renew the patience: a client that retries against a lasting one would renew it for ever. */
+export const DISTURBING_HITS_MAX = 3;
+/** With a fault, a step and its rest may take so many times as long as without, on top of the limits of all their waits. */
+export const DEADLINE_FACTOR = 3;
+/** From a watch's return to the second fault: its client has read the response's head by then. */
+export const SECOND_FAULT_MS = 200;
+/** The runs without faults in a plan's file: as written, and before compression. Larger ones are left out. */
+export const CARRIED_BYTES_MAX = 256 * 1024;
+export const CARRIED_TEXT_BYTES_MAX = 16 * 1024 * 1024;

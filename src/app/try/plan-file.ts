@@ -1,6 +1,7 @@
-import type { Action, Plan } from "../../faults/search/index.js";
+import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
 import { type ClientFault, isFaultKind, problemOf, rowOf } from "../../faults/table/index.js";
 import { isRecord } from "../../lib/base/index.js";
+import { isIgnoreRule } from "./ci/ignore.js";
 import type { Scenario } from "./types.js";
 
 const FORMAT = 1;
@@ -8,6 +9,8 @@ const FORMAT = 1;
 export interface PlanFile {
   readonly scenario: Scenario;
   readonly plan: Plan;
+  /** See `packReference`. */
+  readonly reference?: string | undefined;
 }
 
 export const planFileText = (file: PlanFile): string => `${JSON.stringify({ formatVersion: FORMAT, ...file }, undefined, 2)}\n`;
@@ -23,22 +26,58 @@ const isFault: Check = (value) => {
   const fault = value as unknown as ClientFault;
   return problemOf({ ...fault, user: "program", ...(rowOf(fault.kind).needs === "revision" && { revision: 1 }) }) === undefined;
 };
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+const isShell: Check = (value) => value === "sh" || value === "bash";
 
 const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   setup: isTexts,
   steps: isTexts,
   invariants: isTexts,
   nodes: isCount,
+  endpoints: optional((value) => value === 1 || value === 3),
   controllers: isFlag,
   restarts: isFlag,
   quietMs: isCount,
   patienceMs: isCount,
   stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
+  stepsShell: optional(isShell),
+  setupShell: optional(isShell),
+  beforeEach: optional(isText),
+  check: optional(isText),
+  ignore: optional((value) => isTexts(value) && (value as string[]).every(isIgnoreRule)),
+  deployment: optional(isText),
+  account: optional(isText),
+  isolates: optional(isFlag),
+};
+const PLAN: Readonly<Record<keyof Plan, Check>> = {
+  kind: (value) => isPlanKind(String(value)),
+  text: isText,
+  actions: Array.isArray,
+  graceMs: (value) => value === undefined || isCount(value),
+  excusesExit: (value) => value === undefined || isFlag(value),
 };
 const ACTIONS: Readonly<Record<Action["do"], Readonly<Record<string, Check>>>> = {
   set: { fault: isFault, lastsMs: (value) => value === undefined || isCount(value) },
   hold: { watch: isWatch },
-  release: { fault: isFault },
+  release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
+  stop: {},
+  start: {},
+  restart: {},
+  pause: { fault: isFault },
+  resume: {},
+  cordon: {},
+  uncordon: { owners: isTexts },
+  "delete child": { id: isText },
+  "edit child": {
+    id: isText,
+    path: (value) => isTexts(value) && (value as unknown[]).length === 2,
+    value: (value) => isText(value) || isCount(value),
+  },
+  "fail pod": {},
+  "evict pod": {},
   "time travel": { resource: isText, nth: isCount },
   "second copy": {},
   "end lease": { nth: isCount },
@@ -55,10 +94,14 @@ function checkFields(value: unknown, fields: Readonly<Record<string, Check>>, pa
 export function parsePlanFile(text: string): PlanFile {
   const file: unknown = JSON.parse(text);
   if (isRecord(file) && Number(file["formatVersion"]) > FORMAT) throw new SyntaxError("it was written by a newer Trimast");
-  checkFields(file, { formatVersion: (value) => value === FORMAT, scenario: isRecord, plan: isRecord }, "the file");
-  const { scenario, plan } = file as PlanFile;
+  checkFields(
+    file,
+    { formatVersion: (value) => value === FORMAT, scenario: isRecord, plan: isRecord, reference: optional(isText) },
+    "the file",
+  );
+  const { scenario, plan, reference } = file as PlanFile;
   checkFields(scenario, SCENARIO, "scenario");
-  checkFields(plan, { kind: (value) => isFaultKind(String(value)), text: isText, actions: Array.isArray }, "plan");
+  checkFields(plan, PLAN, "plan");
   for (const [i, action] of plan.actions.entries()) {
     const cue = isRecord(action) && "after" in action ? "after" : "before";
     const isStep: Check = (value) =>
@@ -68,5 +111,5 @@ export function parsePlanFile(text: string): PlanFile {
     const known = isRecord(action) && Object.hasOwn(ACTIONS, action.do);
     checkFields(action, { do: () => known, [cue]: isStep, ...(known && ACTIONS[action.do]) }, `plan.actions[${i}]`);
   }
-  return { scenario, plan };
+  return { scenario, plan, reference };
 }

@@ -21,21 +21,42 @@ export class RunLog {
 const TAIL_CHARS = 2_000;
 const TAIL_LINES = 8;
 
+/** The end of some output, for a report. */
+export class OutputTail {
+  #text = "";
+
+  add(text: string): void {
+    this.#text = (this.#text + text).slice(-TAIL_CHARS);
+  }
+  get lines(): readonly string[] {
+    return this.#text
+      .split("\n")
+      .filter((line) => line.trim() !== "")
+      .slice(-TAIL_LINES);
+  }
+}
+
+/** A process, or a step in the run's shell. */
+export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "endText" | "lastLines" | "kill">;
+
+interface ProcessOptions extends Pick<Surroundings, "guard"> {
+  readonly env: NodeJS.ProcessEnv;
+  readonly log: RunLog;
+  /** Gets the output in place of the log. Such a process also has an `input`. */
+  readonly onOutput?: (text: string) => void;
+}
+
 /** A process with a group of its own, so that whatever it has started ends with it. */
 export class GroupProcess {
   readonly #child: Child;
-  #tail = "";
+  readonly #tail = new OutputTail();
   #notStarted: string | undefined;
   #isClosed = false;
 
-  constructor(
-    name: string,
-    [program = "", ...args]: readonly string[],
-    at: { readonly env: NodeJS.ProcessEnv; readonly log: RunLog } & Pick<Surroundings, "guard">,
-  ) {
+  constructor(name: string, [program = "", ...args]: readonly string[], at: ProcessOptions) {
     const child = startChild(program, args, {
       env: at.env,
-      stdio: ["ignore", "pipe", "pipe"],
+      stdio: [at.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
       detached: process.platform !== "win32",
       windowsHide: true,
     });
@@ -43,9 +64,11 @@ export class GroupProcess {
     at.guard(child);
     const take = (text: string): void => {
       at.log.add(name, text);
-      this.#tail = (this.#tail + text).slice(-TAIL_CHARS);
+      this.#tail.add(text);
     };
-    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", take);
+    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", at.onOutput ?? take);
+    // It may end without reading its input.
+    child.stdin?.on("error", () => {});
     child.once("error", (error) => {
       this.#notStarted = whyNotStarted(program, error);
     });
@@ -76,12 +99,16 @@ export class GroupProcess {
     return this.#notStarted ?? (signalCode === null ? `exited with ${exitCode}` : `was ended by ${signalCode}`);
   }
   get lastLines(): readonly string[] {
-    return this.#tail
-      .split("\n")
-      .filter((line) => line.trim() !== "")
-      .slice(-TAIL_LINES);
+    return this.#tail.lines;
+  }
+  get input(): Child["stdin"] {
+    return this.#child.stdin;
   }
 
+  setPaused(isPaused: boolean): void {
+    if (process.platform === "win32") throw new Error("Windows cannot pause a process");
+    if (!hasEnded(this.#child) && this.#child.pid !== undefined) signalGroup(this.#child.pid, isPaused ? "SIGSTOP" : "SIGCONT");
+  }
   async kill(): Promise<void> {
     if (!hasEnded(this.#child)) this.#killGroup();
     await waitForEnd(this.#child);

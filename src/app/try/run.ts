@@ -1,23 +1,37 @@
 import {
   acceptedFailures,
+  brokenRelations,
   type Checkpoint,
   type Difference,
   differences,
   type Finding,
   type FindingKind,
   isSameWatch,
+  isUnrepaired,
   omissionsOf,
   type Phase,
   type Plan,
   type Reference,
+  type Snapshot,
   surplusDeletions,
+  watchesOwed,
   workOf,
 } from "../../faults/search/index.js";
 import { durationText } from "../../faults/table/index.js";
 import { Copy } from "./copies.js";
+import { withoutVictim } from "./damage.js";
 import { Director } from "./director.js";
-import { DIFFERENCES_MAX, DISTURBED_FACTOR, RETURN_FACTOR, SETTLE_MS_MIN, START_MS_MAX, STEP_WAITS_FACTOR } from "./limits.js";
-import type { GroupProcess } from "./process.js";
+import { runBeforeEach, runCheck } from "./hooks.js";
+import {
+  DEADLINE_FACTOR,
+  DISTURBED_FACTOR,
+  RETURN_FACTOR,
+  SETTLE_MS_MIN,
+  START_MS_MAX,
+  STEP_WAITS_FACTOR,
+  TAKEOVER_MS_MAX,
+} from "./limits.js";
+import type { Command } from "./process.js";
 import type { Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import type { Outcome } from "./types.js";
@@ -48,11 +62,15 @@ export class Run {
   #restMs: number;
   #step = 0;
   /** Where the present phase begins. */
-  #from = { events: 0, changes: 0 };
+  #from = { events: 0, changes: 0, ms: 0 };
+  /** The state at the previous rest. */
+  #rested: Snapshot | undefined;
+  readonly #plan: Plan | undefined;
 
   constructor(stage: Stage, purpose: Purpose) {
     const trial = "plan" in purpose ? purpose : undefined;
     this.#stage = stage;
+    this.#plan = trial?.plan;
     this.#reference = trial?.reference;
     this.#restMs = "restMs" in purpose ? purpose.restMs : stage.base.scenario.quietMs;
     this.#isOmission = trial === undefined ? () => false : omissionsOf(trial.reference, trial.plan);
@@ -67,7 +85,10 @@ export class Run {
 
   async play(): Promise<Outcome> {
     try {
+      await runBeforeEach(this.#stage);
       await this.#playSteps();
+      const failedCheck = await runCheck(this.#stage, (isDone) => this.#waitUntil(isDone));
+      if (failedCheck !== undefined) this.#end(failedCheck);
       return { kind: this.#reference === undefined || this.#director.hasHit ? "passed" : "not reached" };
     } catch (error) {
       if (error instanceof Ended) return error.outcome;
@@ -89,23 +110,34 @@ export class Run {
       await this.#disturbBefore(i + 1);
       this.#beginPhase(i + 1);
       await this.#runStep(step);
-      if (this.#director.isHolding) await this.#waitUntil(() => this.#isQuietFor(this.#settleMs));
+      if (this.#director.isHolding) await this.#settleWhileHeld();
       await this.#director.cue({ after: i + 1 });
       if (!this.#director.isHolding) await this.#endPhase();
     }
     if (await this.#director.cue({ before: steps.length + 1 })) await this.#reach();
+    await this.#expectWatches();
+  }
+
+  /** Rest may never come: a program that has not heard of a deletion rightly creates again what the garbage collector removes. */
+  async #settleWhileHeld(): Promise<void> {
+    const untilMs = this.#stage.nowMs + this.#usualMs + this.#settleMs;
+    await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > untilMs);
+  }
+  /** Of this step and its rest without faults. The first run rests longer than the others. */
+  get #usualMs(): number {
+    return this.#reference?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
   /** A step comes when the program is back, or has a successor. Faults that last a while are meant to meet it. */
   async #disturbBefore(step: number): Promise<void> {
     const hasActed = await this.#director.cue({ before: step });
-    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault) await this.#reach();
+    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault && !this.#director.isCutOffAt(step)) await this.#reach();
   }
 
   #beginPhase(step: number): void {
     const stage = this.#stage;
     this.#step = step;
-    this.#from = { events: stage.events.length, changes: stage.history.changes.length };
+    this.#from = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs };
     stage.beginPauses();
   }
   async #endPhase(): Promise<void> {
@@ -118,31 +150,52 @@ export class Run {
       snapshot: new Map(history.present),
       watches,
       longestPauseMs,
+      tookMs: this.#stage.nowMs - this.#from.ms,
       hasExited: this.#copy.process?.hasSucceeded === true,
     });
   }
 
+  /** A step may need the program, for example as a webhook. If the plan had that down meanwhile, the step is repeated when it is back. */
   async #runStep(step: string): Promise<void> {
+    const director = this.#director;
+    const [wasHolding, restarts] = [director.isHolding, this.#copy.restarts];
+    const { failedReads } = director;
+    const first = await this.#runCommand(step);
+    if (first.hasSucceeded) return;
+    const text = `step ${this.#step} ${first.endText}: ${titleOf(step)}`;
+    let isOwnFault = wasHolding || director.hasKilledLeader || director.isPaused || director.isCutOffAt(this.#step);
+    isOwnFault ||= director.failedReads > failedReads;
+    if (this.#copy.isDown || this.#copy.restarts > restarts) {
+      await director.releaseEarly();
+      const waitMs = RETURN_FACTOR * this.#stage.base.scenario.quietMs;
+      await this.#waitUntil(() => !this.#copy.isStarting);
+      const untilMs = this.#stage.nowMs + this.#patienceMs;
+      await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > untilMs);
+      const second = await this.#runCommand(step);
+      if (second.hasSucceeded) return;
+      // Another error may come of the half that the first attempt has done.
+      isOwnFault ||= second.lastLines.join() !== first.lastLines.join();
+    }
+    if (isOwnFault) throw new Ended({ kind: "inconclusive", why: text });
+    this.#fail("step", text, first);
+  }
+  async #runCommand(step: string): ReturnType<Stage["startStep"]> {
     const stage = this.#stage;
     const limitMs = stepLimitOf(stage.base.scenario);
     stage.stepAskedMs = undefined;
     const command = await stage.startStep(step, `step ${this.#step}`);
-    const wasHolding = this.#director.isHolding;
     await this.#waitUntil(async () => {
       // A step may also wait for the program without any request, such as by polling its port.
-      const isOverdue = this.#isQuietFor(limitMs / 2);
+      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#from.ms > this.#usualMs + limitMs / 2;
       if (command.hasEnded || isOverdue || stage.stepAskedMs !== undefined) this.#director.stepHasBegun();
       if (command.hasEnded) return true;
       if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();
-      if (this.#isQuietFor(limitMs) && !this.#director.isBusy)
+      if (this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) && !this.#director.isBusy)
         this.#fail("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
       return false;
     });
     stage.beginPauses();
-    if (command.hasSucceeded) return;
-    const text = `step ${this.#step} ${command.endText}: ${titleOf(step)}`;
-    if (wasHolding || this.#director.hasKilledLeader) throw new Ended({ kind: "inconclusive", why: text });
-    this.#fail("step", text, command);
+    return command;
   }
   /** A step that is only slow to start does not wait: a release before its change would let the plan pass untried. */
   get #isStepWaiting(): boolean {
@@ -153,6 +206,17 @@ export class Run {
 
   // ---------------------------------------------------------------- rest
 
+  get #patienceMs(): number {
+    return this.#stage.base.scenario.patienceMs + (this.#plan?.graceMs ?? 0);
+  }
+  /** For a step and its rest. Most waits count from the last change, which a program can keep renewing; nothing moves this one. */
+  get #phaseMsMax(): number {
+    if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
+    const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
+    const usualMs = this.#reference?.runs[0]?.[this.#step]?.tookMs ?? 0;
+    const waitsMs = stepLimitOf(this.#stage.base.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
+    return waitsMs + DEADLINE_FACTOR * (usualMs + this.#patienceMs) + faults.reduce((sum, ms) => sum + ms, 0);
+  }
   get #checkpoint(): Checkpoint | undefined {
     return this.#reference?.checkpoints[this.#step];
   }
@@ -161,6 +225,7 @@ export class Run {
     const { quietMs } = this.#stage.base.scenario;
     // Those pauses are of a single copy. If two run, the faster one reaches the state before the other has acted.
     if (this.#director.second !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
+    if (this.#director.withheld === "nodes") return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
     return pauseMs === undefined ? this.#restMs : Math.min(quietMs, SETTLE_MS_MIN + 2 * pauseMs);
   }
@@ -171,7 +236,8 @@ export class Run {
   /** Waits for rest, and with a plan for the state that the runs without faults had there. */
   async #reach(): Promise<void> {
     const stage = this.#stage;
-    const { quietMs, patienceMs } = stage.base.scenario;
+    const { quietMs } = stage.base.scenario;
+    const patienceMs = this.#patienceMs;
     let sinceMs = stage.nowMs;
     let restedMs = 0;
     let reachedMs: number | undefined;
@@ -202,6 +268,9 @@ export class Run {
       if (isOver && !(hasRested && this.#differences().length === 0)) this.#failAtRest(hasRested);
       return isOver;
     });
+    // Later steps would show the traces of the repair, which may also need deletions.
+    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended({ kind: "passed" });
+    this.#rested = new Map(stage.history.present);
     const surplus = this.#reference && surplusDeletions(this.#reference, stage.events);
     if (surplus !== undefined) this.#end(surplus);
   }
@@ -218,21 +287,41 @@ export class Run {
     const open = this.#stage.watches;
     if (hasExited && this.#copy.process?.hasEnded !== true) return false;
     const isWatching = watches.every((watch) => open.some((other) => isSameWatch(watch, other)));
-    return isWatching || this.#stage.isQuietFor(RETURN_FACTOR * this.#stage.base.scenario.quietMs);
+    const { nowMs, disturbedMs = Number.NEGATIVE_INFINITY, base } = this.#stage;
+    const mayBackOff = nowMs - disturbedMs < (this.#plan?.graceMs ?? 0);
+    return isWatching || (!mayBackOff && this.#stage.isQuietFor(RETURN_FACTOR * base.scenario.quietMs));
   }
   #differences(): Finding["differences"] {
     const expected = this.#checkpoint?.snapshot;
-    return expected === undefined || this.#reference === undefined
-      ? []
-      : differences(expected, this.#stage.history.present, this.#reference.lens).filter((one) => !this.#isOmission(one));
+    if (expected === undefined || this.#reference === undefined || this.#director.rival !== undefined) return [];
+    const { lens, relations, isIgnored } = this.#reference;
+    const [{ present }, { damage }] = [this.#stage.history, this.#director];
+    if (damage !== undefined)
+      return differences(expected, withoutVictim(present, damage), lens).filter(
+        (one) => isUnrepaired(damage.action, one) && !isIgnored(one),
+      );
+    const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#rested)];
+    return found.filter((one) => !this.#isOmission(one) && !isIgnored(one));
+  }
+  /** No later step would show that a watch stays away. */
+  async #expectWatches(): Promise<void> {
+    const stage = this.#stage;
+    const untilMs = stage.nowMs + this.#patienceMs;
+    await this.#waitUntil(() => {
+      const owed = this.#reference === undefined ? [] : watchesOwed(this.#reference, (this.#director.second ?? this.#copy).events);
+      const away = owed.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
+      if (away !== undefined && stage.nowMs > untilMs)
+        this.#fail("deaf", `it is deaf: its watch of ${away.resource} stays away after the last step`, undefined);
+      return away === undefined;
+    });
   }
 
   /** `hasRested`: in the second half of the patience. */
   #failAtRest(hasRested: boolean): never {
-    const { history, events, base } = this.#stage;
-    const found = this.#differences().slice(0, DIFFERENCES_MAX);
+    const { history, events } = this.#stage;
+    const found = this.#differences();
     const after = this.#step === 0 ? "after its start" : `after step ${this.#step}`;
-    const patience = durationText(base.scenario.patienceMs);
+    const patience = durationText(this.#patienceMs);
     if (!hasRested) {
       const { resource = "", name = "" } = history.changes.at(-1)?.item ?? {};
       this.#end({
@@ -257,13 +346,19 @@ export class Run {
     for (; ; await this.#stage.look()) {
       this.#copy.poll();
       this.#director.poll();
-      const { finding } = this.#stage;
-      if (finding !== undefined) this.#end(finding);
+      const { finding = this.#director.finding, nowMs } = this.#stage;
+      if (finding !== undefined && !this.#isIgnored(finding)) this.#end(finding);
+      if (nowMs - this.#from.ms > this.#phaseMsMax)
+        this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
       await this.#lookAfterProgram();
       const isReached = await isDone();
       if (this.#director.spoiled !== undefined) throw new Ended({ kind: "inconclusive", why: this.#director.spoiled });
       if (isReached) return;
     }
+  }
+
+  #isIgnored({ kind, differences }: Finding): boolean {
+    return kind === "state" && differences.length > 0 && differences.every((one) => this.#reference?.isIgnored(one));
   }
 
   async #lookAfterProgram(): Promise<void> {
@@ -272,18 +367,26 @@ export class Run {
     if (copy.isLate) this.#fail("died", `it made no request within ${durationText(START_MS_MAX)} of its start`, process);
     const { second, excusesExit } = this.#director;
     if (second?.hasAsked && second.process?.hasEnded) this.#fail("died", `its second copy ${second.process.endText}`, second.process);
-    if (process === undefined || isRestarting || !process.hasEnded || second !== undefined) return;
+    if (process === undefined || isRestarting || copy.isDown || !process.hasEnded || second !== undefined) return;
     const isJob = this.#reference?.isJob ?? copy.hasAsked;
     if (process.hasSucceeded && isJob) return;
     const isRestarted = this.#reference !== undefined && (isJob || excusesExit || this.#stage.base.scenario.restarts);
+    this.#director.programHasExited();
     if (isRestarted && copy.mayRestart) return copy.restart(process.endText);
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }
 
-  #fail(kind: FindingKind, text: string, process: GroupProcess | undefined): never {
+  #fail(kind: FindingKind, text: string, process: Command | undefined): never {
     return this.#end({ kind, text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"), differences: [] });
   }
   #end(finding: Finding): never {
-    throw new Ended({ kind: "failed", finding, step: this.#step });
+    const text = [finding.text, ...[...this.#stage.denied].map((request) => `RBAC denied it: ${request}`)].join("\n");
+    // Conduct and invariants need no comparison, and are wrong with or without a fault.
+    if (this.#awaitsFault && finding.kind !== "conduct" && finding.kind !== "invariant")
+      throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });
+    throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });
+  }
+  get #awaitsFault(): boolean {
+    return (this.#plan?.actions.length ?? 0) > 0 && !this.#director.hasHit && this.#stage.disturbedMs === undefined;
   }
 }

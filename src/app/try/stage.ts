@@ -1,5 +1,8 @@
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ConductJudge } from "../../faults/conduct/index.js";
+import { ConductJudge, type Misconduct } from "../../faults/conduct/index.js";
 import type { Injector } from "../../faults/injector/index.js";
 import {
   type Finding,
@@ -11,13 +14,37 @@ import {
   type Snapshot,
   type WatchTarget,
 } from "../../faults/search/index.js";
-import { type ClientEvent, faultText, isHousekeeping, isOwnComponent, type Shown, type Subject } from "../../faults/table/index.js";
+import {
+  type ClientEvent,
+  faultText,
+  isHousekeeping,
+  isOwnComponent,
+  isRequest,
+  type Shown,
+  type Subject,
+} from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
-import { followStore, type Image, type Keys, realWorld, type Started, startIn } from "../testing/inside/index.js";
+import { type Dial, dialTcp } from "../../lib/http/index.js";
+import { followStore, type Image, type Keys, realWorld, type Started, startIn, type World } from "../testing/inside/index.js";
 import { History } from "./history.js";
-import { BUSY_TIME_FACTOR, EVENTS_MAX, POLL_ELAPSED_MS_MAX, POLL_MS, POLLS_PER_BUSY_CHECK } from "./limits.js";
-import { GroupProcess, RunLog } from "./process.js";
+import {
+  BUSY_TIME_FACTOR,
+  DENIALS_MAX,
+  DISTURBING_HITS_MAX,
+  EVENTS_MAX,
+  IDLE_MS_MIN,
+  POLL_ELAPSED_MS_MAX,
+  POLL_MS,
+  POLLS_PER_BUSY_CHECK,
+} from "./limits.js";
+import { Networks } from "./networks.js";
+import { type Command, GroupProcess, RunLog } from "./process.js";
+import { clientNameOf } from "./project/credentials.js";
+import type { Workload } from "./project/installed.js";
+import { StandIn } from "./project/stand-in.js";
+import { namesEndpoints, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
+import { shellFor } from "./steps.js";
 import type { Scenario, Surroundings } from "./types.js";
 
 /** The users of the program's copies. */
@@ -37,6 +64,7 @@ export interface Base extends Surroundings {
   readonly keys: Keys;
   /** The store after the setup. Undefined for the run of the setup itself. */
   readonly image: Image | undefined;
+  readonly workload?: Workload | undefined;
 }
 
 /** One cluster for one run, with all that is seen in it. */
@@ -49,6 +77,8 @@ export class Stage {
   readonly log = new RunLog();
   /** Of the program's copies. */
   readonly events: ClientEvent[] = [];
+  /** Their requests that RBAC has denied. */
+  readonly denied = new Set<string>();
   readonly failures = new OpenFailures();
   /** When the present step first read, wrote or watched. Until then it is only starting, or busy outside the cluster. */
   stepAskedMs: number | undefined;
@@ -59,17 +89,27 @@ export class Stage {
   /** When a fault last hit, or the program was started again. */
   disturbedMs: number | undefined;
   longestPauseMs = 0;
+  /** Set before the program starts, if the plan has faults of connections. */
+  hasOutages = false;
+  /** The plan makes it impossible to keep. */
+  excusedRule: Misconduct["rule"] | undefined;
   /** Of any kind and any user, on the API's socket. */
   requests = 0;
   readonly #started: Started & { readonly clock: SteadyClock };
+  readonly #networks = new Networks();
   readonly #judge = new ConductJudge();
   readonly #checker: InvariantChecker | undefined;
-  readonly #processes: GroupProcess[] = [];
+  readonly #processes: (GroupProcess | StepShell)[] = [];
   readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
   readonly #stops: { stop(): void }[];
+  #shell: StepShell | undefined;
+  #directory: string | undefined;
+  readonly #standIn: StandIn | undefined;
+  readonly #copies: GroupProcess[] = [];
   #checked = 0;
   #polls = 0;
-  #isBusy = false;
+  /** Undefined: a check is due. */
+  #isBusy: boolean | undefined;
   #finding: Finding | undefined;
 
   private constructor(
@@ -84,6 +124,9 @@ export class Stage {
     this.injector = started.injector;
     this.history = history;
     this.start = new Map(history.present);
+    this.#standIn = base.workload && new StandIn(base.workload, history);
+    this.injector.clientNameOf = clientNameOf;
+    this.injector.onDenied = (user, request) => isProgram(user) && this.#noteDenial(request);
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
     const world = { ...realWorld(base.keys), clock: started.clock };
     const following = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
@@ -95,8 +138,13 @@ export class Stage {
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
     let stage: Stage | undefined;
     const heard = (): void => void (stage && stage.requests++);
+    const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
+    const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
+      const port = stage === undefined ? undefined : stage.#standIn?.portBehind(service);
+      return port === undefined ? undefined : { port, caPem: keys.ca };
+    };
     const real = realWorld(keys);
-    const world = { ...real, clock: new SteadyClock(real.clock), temporary, heard };
+    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, localWebhook, heard, ownsStore: true };
     try {
       const started = await startIn(world, options, image);
       const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
@@ -116,11 +164,14 @@ export class Stage {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
     await sleep(POLL_MS);
     this.base.signal.throwIfAborted();
+    this.#standIn?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // An answer or an event wakes the program, so an older check no longer holds.
     const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
-    if (isDue) this.#isBusy = this.#processes.some((one) => one.isRunnable);
-    this.nowMs += countedMs(this.#isBusy ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
+    if (isDue) this.#isBusy = undefined;
+    // The check only decides how idle time counts, and many jobs leave this process none.
+    if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((one) => one.isRunnable);
+    this.nowMs += countedMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
   isQuietFor(ms: number): boolean {
     return this.nowMs - this.activeMs >= ms;
@@ -158,34 +209,94 @@ export class Stage {
     return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
   }
 
+  /** A fault of connections needs them before it is set. */
+  async openPorts(): Promise<void> {
+    await this.#envOf(PROGRAM);
+  }
   /** A copy of the program, with credentials and a port of the store that are its own. */
   async startCopy(user: string): Promise<GroupProcess> {
-    return this.#spawn(user, this.base.command, await this.#envOf(user));
+    const { command } = this.base;
+    const env = await this.#envOf(user);
+    const container = this.#standIn?.containerOf(user, this.#ownDirectory());
+    const copy = await this.#spawn(user, container?.redirectCommand(command) ?? command, { ...env, ...container?.env });
+    this.#copies.push(copy);
+    return copy;
   }
-  async startStep(step: string, name: string): Promise<GroupProcess> {
-    const env = await this.#envOf(undefined);
-    // Beside this variable, etcdctl refuses the flag.
-    const forEtcdctl = step.includes("--endpoints") ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+  /** A step that has failed can be started again: the shell is as it was before it. */
+  async startStep(step: string, name: string): Promise<Command> {
+    const { scenario, image, guard } = this.base;
+    const shell = image === undefined ? scenario.setupShell : scenario.stepsShell;
+    if (shell === undefined) return this.startCommand(step, name);
+    const options = { env: await this.#envOf(undefined), log: this.log, guard };
+    if (this.#shell === undefined) {
+      const enter = await this.#enter(shell, options.env);
+      this.#shell = new StepShell(
+        shell,
+        this.log,
+        (command, onOutput) => new GroupProcess(shell, [...enter, ...command], { ...options, onOutput }),
+      );
+      this.#processes.push(this.#shell);
+    }
     this.log.add(name, `$ ${step}`);
-    const shell = process.platform === "win32" ? ["cmd", "/d", "/c"] : [step.includes("pipefail") ? "bash" : "sh", "-c"];
-    return this.#spawn(name, [...shell, step], { ...env, ...forEtcdctl });
+    return this.#shell.start(step, name);
+  }
+  /** As the administrator, in a shell of its own. */
+  async startCommand(text: string, name: string): Promise<Command> {
+    const env = await this.#envOf(undefined);
+    const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+    this.log.add(name, `$ ${text}`);
+    const shell = shellFor(text);
+    return this.#spawn(name, shell === undefined ? ["cmd", "/d", "/c", text] : [shell, "-c", text], { ...env, ...forEtcdctl });
   }
   async stopProcesses(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.kill()));
   }
   async close(): Promise<void> {
     await this.stopProcesses();
+    await this.#networks.close();
     for (const { stop } of this.#stops) stop();
     await this.cluster.stop().finally(() => this.#started.clock.stop());
+    // What cannot be removed now is left to the cleanup process, which reports it.
+    if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
   }
 
-  #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
-    const env = this.#envs.get(user) ?? this.cluster.env(filled({ user }));
+  async #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
+    const credentials = user === undefined ? {} : filled({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
+    const env = this.#envs.get(user) ?? this.cluster.env(credentials);
     this.#envs.set(user, env);
-    return env;
+    // The cluster removes its own folder synchronously, which with kubectl's many files would stall the other jobs.
+    const directory = this.#ownDirectory();
+    return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
   }
-  #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv): GroupProcess {
-    const started = new GroupProcess(name, command, { env, log: this.log, guard: this.base.guard });
+  #ownDirectory(): string {
+    this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
+    mkdirSync(join(this.#directory, "files"), { recursive: true });
+    return this.#directory;
+  }
+  /** A program may be at rest before its port is open, and a step must not fail by that race. The webhook's timeout ends the wait. */
+  readonly #dialWebhook: Dial = async (target, signal) => {
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      try {
+        return await this.#networks.dial(target, signal);
+      } catch (error) {
+        const mayOpen = this.#shell?.isInStep && this.#copies.some((copy) => !copy.hasEnded);
+        if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
+      }
+    }
+  };
+  #noteDenial(request: string): void {
+    if (this.denied.has(request) || this.denied.size >= DENIALS_MAX) return;
+    this.denied.add(request);
+    this.log.add("rbac", `denied: ${request}`);
+    this.base.denied?.(request);
+  }
+  /** The setup is never isolated: it may have to download a chart. */
+  async #enter(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+    const { scenario, image } = this.base;
+    return scenario.isolates && image !== undefined ? this.#networks.enter(name === SECOND_COPY ? "second" : "first", env) : [];
+  }
+  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv): Promise<GroupProcess> {
+    const started = new GroupProcess(name, [...(await this.#enter(name, env)), ...command], { env, log: this.log, guard: this.base.guard });
     this.#processes.push(started);
     return started;
   }
@@ -198,19 +309,21 @@ export class Stage {
     return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
   }
 
-  #seeOther({ user, kind }: ClientEvent): void {
-    if (!isOwnComponent(user) && kind !== "sent" && kind !== "watch ended") this.stepAskedMs ??= this.nowMs;
+  #seeOther(event: ClientEvent): void {
+    if (!isOwnComponent(event.user) && isRequest(event)) this.stepAskedMs ??= this.nowMs;
   }
   #see(event: ClientEvent): void {
     if (!isProgram(event.user)) return this.#seeOther(event);
     this.events.push(event);
     this.failures.add(event, this.nowMs);
     const misconduct = this.#judge.judge(event);
-    if (misconduct !== undefined) this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
+    if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
+      this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
     // Reads and writes that change nothing are no activity: a program may poll.
     if ((event.kind === "watch opened" || event.kind === "sent") && !this.#isAboutLocks(event)) this.touch();
     if (event.kind !== "fault") return;
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
+    if ((fault?.hits ?? 0) > DISTURBING_HITS_MAX) return;
     this.disturb(
       `${fault === undefined ? event.fault : faultText(fault)} hits "${[event.verb, event.resource, event.name].filter(Boolean).join(" ")}"`,
     );

@@ -1,40 +1,81 @@
+import { tryProgram } from "../../lib/host/programs/index.js";
 import { STEP_LIMIT_MS } from "./limits.js";
-import type { Scenario } from "./types.js";
+import type { Scenario, ShellName } from "./types.js";
 
 /** The default is never below the patience: a step may wait for the program, which has that long. */
 export const stepLimitOf = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
-/** Lines that only change the shell. Each step has a shell of its own, so they are repeated before all later ones. */
+/** A line that only changes the shell. */
 const isPreamble = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
+/** In a step, it separates the commands that lead up to it from its own. */
+const OWN_COMMAND = "\n#:step\n";
 
-/** A step is a line, with its continuations and its here-document. Comments and blank lines are none. Throws a SyntaxError. */
-export function parseSteps(text: string): readonly string[] {
+/** No rest is needed after it, so it runs with the next step. A wrong guess changes the steps' numbers, and never what the shell does. */
+function isLeadIn(command: string): boolean {
+  const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
+  return isFunction || command.endsWith("&") || (isPreamble(command) && !command.includes("$(") && !command.includes("`"));
+}
+
+/** Undefined on Windows, where each step is a `cmd` of its own. */
+export function shellFor(text: string): ShellName | undefined {
+  if (process.platform === "win32") return undefined;
+  return text.includes("pipefail") || /^#!.*bash/.test(text) ? "bash" : "sh";
+}
+
+/** The shell parses it without running it. An open quote, here-document or continuation swallows the closing brace. */
+async function isComplete(command: string, shell: ShellName | undefined): Promise<boolean> {
+  if (shell === undefined) return !["\\", "|", "&&"].some((end) => command.trimEnd().endsWith(end));
+  return (await tryProgram(shell, ["-n"], { input: `{ ${command}\n}\n` })).exitCode === 0;
+}
+
+/** The index of the last line of the command that begins at `first`. */
+async function findEnd(lines: readonly string[], first: number, shell: ShellName | undefined): Promise<number> {
+  for (let at = first; at < lines.length; ) {
+    if (await isComplete(lines.slice(first, at + 1).join("\n"), shell)) return at;
+    // Saves a process for each line of a long manifest.
+    const word = HERE_DOCUMENT.exec(lines[at] ?? "")?.[1];
+    at = Math.max(at + 1, word === undefined ? 0 : lines.indexOf(word, at));
+  }
+  const complaint = shell && (await tryProgram(shell, ["-n"], { input: lines.join("\n") })).stderr.trim();
+  throw new SyntaxError(`line ${first + 1}: ${complaint || "the command or its here-document has no end"}`);
+}
+
+/** A step is a complete command of the shell. Comments and blank lines are none. Rejects with a SyntaxError. */
+export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
-  const preamble: string[] = [];
+  const leadIn: string[] = [];
   const steps: string[] = [];
   for (let at = 0; at < lines.length; at++) {
     const first = at;
     const line = lines[at]?.trim() ?? "";
     if (line === "" || line.startsWith("#")) continue;
-    while (["\\", "|", "&&"].some((end) => lines[at]?.trimEnd().endsWith(end)) && at + 1 < lines.length) at++;
-    const end = HERE_DOCUMENT.exec(lines.slice(first, at + 1).join("\n"))?.[1];
-    if (end !== undefined) at = lines.findIndex((later, i) => i > at && later.trim() === end);
-    if (at < 0) throw new SyntaxError(`line ${first + 1}: the here-document has no line ${end} at its end`);
-    const step = lines
+    at = await findEnd(lines, first, shell);
+    const command = lines
       .slice(first, at + 1)
       .join("\n")
       .trim();
-    if (isPreamble(step)) preamble.push(step);
-    else steps.push([...preamble, step].join("\n"));
+    if (isLeadIn(command)) leadIn.push(command);
+    else if (shell === undefined || leadIn.length === 0) steps.push([...leadIn, command].join("\n"));
+    else steps.push(`${leadIn.splice(0).join("\n")}${OWN_COMMAND}${command}`);
   }
-  return steps;
+  // At the end, only a job or a file that is sourced can still have an effect.
+  const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
+  return leadIn.some(hasEffect) ? [...steps, leadIn.join("\n")] : steps;
+}
+
+export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(OWN_COMMAND)));
+/** What can run again of its lead-in, without starting a job twice. */
+export function settingsOf(step: string): string {
+  const lines = leadInOf(step).split("\n");
+  return (lines.some((line) => line.endsWith("&")) ? lines.filter(isPreamble) : lines).join("\n");
 }
 
 const TITLE_CHARS_MAX = 80;
-/** Its first line without the preamble. */
+/** The first line of its own command. */
 export function titleOf(step: string): string {
-  const line = step.split("\n").find((one) => !isPreamble(one)) ?? step;
+  const lines = (step.split(OWN_COMMAND).at(-1) ?? "").split("\n");
+  const line = lines.find((one) => !isPreamble(one)) ?? lines[0] ?? "";
   return line.length > TITLE_CHARS_MAX ? `${line.slice(0, TITLE_CHARS_MAX - 3)}...` : line;
 }

@@ -1,6 +1,8 @@
 import type { Finding, Plan } from "../../faults/search/index.js";
 import type { Child } from "../../lib/host/programs/index.js";
 
+export type ShellName = "sh" | "bash";
+
 /** What a program is tried with. A plan's file has all of it, so that the plan can be played again from the file alone. */
 export interface Scenario {
   /** Shell commands, run once before the program's first start. */
@@ -10,6 +12,8 @@ export interface Scenario {
   /** CEL. */
   readonly invariants: readonly string[];
   readonly nodes: number;
+  /** URLs in the program's ETCD_ENDPOINTS: 1 (the default) or 3. */
+  readonly endpoints?: number;
   /** The cluster's own scheduler and controllers run. */
   readonly controllers: boolean;
   /** The program is started again when it dies, as a pod's would be. */
@@ -20,6 +24,21 @@ export interface Scenario {
   readonly patienceMs: number;
   /** How long a step may run without any change in the cluster. Absent: see `stepLimitOf`. */
   readonly stepLimitMs?: number;
+  /** The shell that all steps of a run share. Absent, as in the plan files of 0.4.0 and on Windows: each step has its own. */
+  readonly stepsShell?: ShellName;
+  readonly setupShell?: ShellName;
+  /** A shell command that resets state outside the cluster, before the program's first start in each run. */
+  readonly beforeEach?: string;
+  /** A shell command that judges the end of each run. */
+  readonly check?: string;
+  /** RESOURCE:PATH of what is not compared. */
+  readonly ignore?: readonly string[];
+  /** Each run has a network namespace. */
+  readonly isolates?: boolean;
+  /** [NAMESPACE/]NAME of the Deployment that the program stands in for. */
+  readonly deployment?: string;
+  /** [NAMESPACE/]NAME of its service account. Absent: the Deployment's, or it may do everything. */
+  readonly account?: string;
 }
 
 export interface Surroundings {
@@ -29,6 +48,12 @@ export interface Surroundings {
   /** Ends the child's process group if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
+  /** Where a run without faults leaves its files if it fails: a path without an extension. */
+  readonly referenceFiles?: string;
+  /** Runs are played side by side. */
+  readonly isParallel?: boolean;
+  /** Called once in a run for each request of the program that RBAC denies. */
+  readonly denied?: (request: string) => void;
 }
 
 /** `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's. */
@@ -41,13 +66,22 @@ export interface PlanResult {
   /** Its place in the order, from 1. */
   readonly number: number;
   readonly plan: Plan;
-  /** `unconfirmed`: it failed once, and not again. */
-  readonly verdict: Outcome["kind"] | "unconfirmed";
+  /** `unconfirmed`: it failed once, and not again. `accepted`: its alarm is in the file of accepted ones. */
+  readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
+  /** The number of a plan whose confirmed alarm has the same cause. This one was played only once. */
+  readonly sameAs?: number;
   readonly outcome: Outcome;
   /** Of its first play. */
   readonly tookMs: number;
+  /** It failed once, and the search ended before it was played again. */
+  readonly isCutShort?: true;
   /** For a plan that has failed. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };
+}
+
+/** A plan that was under way when the search ended. */
+export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
+  readonly log: string;
 }
 
 /** There is nothing to compare with. `details` are lines. */

@@ -131,11 +131,13 @@ const queueRequest: Stage = (passage, { fairness }) => {
   return place instanceof Promise ? place.then(settle) : settle(place);
 };
 
-const authorizeRequest: Stage = (passage, { authorizers }) => {
+const authorizeRequest: Stage = (passage, { authorizers, api }) => {
   const attributes = attributesOf(passage.info, passage.user);
   const settle = ({ kind, reason }: { readonly kind: string; readonly reason: string }): ApiResponse | undefined => {
     passage.trail?.decided(kind === "allow" ? "allow" : "forbid", reason);
-    return kind === "allow" ? undefined : refused(passage, refusal(attributes, reason));
+    if (kind === "allow") return undefined;
+    api.interceptor?.denied(passage.user, passage.info);
+    return refused(passage, refusal(attributes, reason));
   };
   const decision = decide(authorizers, attributes);
   return decision instanceof Promise ? decision.then(settle) : settle(decision as Awaited<typeof decision>);
@@ -147,6 +149,7 @@ const aggregateRequest: Stage = ({ request, info, user, work }, { elsewhere }) =
 
 const routeRequest: Stage = (passage, parts) => {
   const { request, info, user } = passage;
+  if (!info.isResource && parts.api.interceptor?.isActive) parts.api.interceptor.path(info.path, user);
   return info.isResource ? toResource(passage, parts) : toPath(request, info, user, [...parts.paths, ...parts.morePaths]);
 };
 /** Documents that can only be read. */

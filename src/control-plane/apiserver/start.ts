@@ -73,6 +73,7 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly ids?: Identifiers;
   /** How nodes, pods and services are reached. Default: directly. */
   readonly dial?: Dial;
+  readonly localWebhook?: ConstructorParameters<typeof WebhookClient>[0]["localWebhook"];
   /** How admission and conversion webhooks are called. Default: over HTTPS, through `dial`. */
   readonly webhooks?: Webhooks | undefined;
   readonly tls: ListenerOptions["tls"];
@@ -210,10 +211,10 @@ const hooksOf = (claims: Claims, ranges: Parameters<typeof serviceHooks>[1], of:
   new Map([["/services", serviceHooks(claims, ranges, endpointsRemover(of))]]);
 
 /** All requests to nodes, pods and services leave through one client, those to webhooks through another that keeps its connections. */
-function outgoingOf({ dial, webhooks: given }: ApiServerOptions, reader: ReturnType<typeof cachedReader>, ids: Identifiers) {
+function outgoingOf({ dial, localWebhook, webhooks: given }: ApiServerOptions, reader: ReturnType<typeof cachedReader>, ids: Identifiers) {
   const pick = (n: number): number => (n <= 1 ? 0 : ids.below(n));
   const client = new HttpClient(dial === undefined ? {} : { dial });
-  const overHttps = new WebhookClient({ dial, reader, pick });
+  const overHttps = new WebhookClient({ dial, localWebhook, reader, pick });
   const webhooks = given ?? overHttps;
   return { pick, client, webhooks, converterOf: webhookConverters(webhooks), elsewhere: () => client.open + overHttps.open };
 }

@@ -33,9 +33,11 @@ export interface MasterReport {
 
 /** A fault that is set on several masters is one, with the hits of all. */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
-  const byId = new Map<string, FaultView>();
-  for (const fault of faults) byId.set(fault.id, { ...fault, hits: fault.hits + (byId.get(fault.id)?.hits ?? 0) });
-  return [...byId.values()];
+  return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
+    const same = faults.filter(({ id }) => id === fault.id);
+    const shared = Math.max(...same.map(({ isTotal, hits }) => (isTotal ? hits : 0)));
+    return { ...fault, hits: same.reduce((sum, { isTotal, hits }) => sum + (isTotal ? 0 : hits), shared) };
+  });
 }
 
 export function viewOfClients(masters: readonly MasterReport[]): ClientsView {
@@ -71,7 +73,7 @@ function viewOfClient(user: string, events: readonly ClientEvent[], rest: Pick<C
   };
 }
 
-function latestCases(cases: readonly Misconduct[]): ClientView["conduct"] {
+export function latestCases(cases: readonly Misconduct[]): ClientView["conduct"] {
   const latest = new Map<string, ClientView["conduct"][number]>();
   for (const one of cases) {
     const key = `${one.rule} ${one.resource}`;

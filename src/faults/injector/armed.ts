@@ -1,22 +1,33 @@
 import { filled } from "../../lib/base/index.js";
 import { type ClientFault, type FaultView, isAimedAt, rowOf, type Subject, timesOf } from "../table/index.js";
+import type { Tally } from "./tally.js";
 
 /** A fault that is set, with its counts. */
 export class Armed {
   readonly id: string;
   readonly fault: ClientFault;
-  hits = 0;
-  /** Matching writes that were stored before the first hit. */
-  skipped = 0;
+  readonly tally: Tally;
   readonly #untilMs: number | undefined;
   #waiting: Set<() => void> | undefined = new Set();
 
-  constructor(id: string, fault: ClientFault, nowMs: number) {
+  constructor(id: string, fault: ClientFault, nowMs: number, tally: Tally) {
+    this.tally = tally;
     this.id = id;
     this.fault = fault;
     this.#untilMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
   }
 
+  /** A shared tally also has the claims that came too late. */
+  get hits(): number {
+    return Math.min(this.tally.hits, timesOf(this.fault));
+  }
+  get isSkipping(): boolean {
+    return this.tally.stored < (this.fault.skip ?? 0);
+  }
+  /** False: another master has just taken the last hit. */
+  claimHit(): boolean {
+    return this.tally.claimHit(timesOf(this.fault));
+  }
   get isSpent(): boolean {
     return this.hits >= timesOf(this.fault);
   }
@@ -25,7 +36,7 @@ export class Armed {
     return this.isSpent && !rowOf(this.fault.kind).holds;
   }
   isDue(subject: Subject): boolean {
-    return !this.isSpent && this.skipped >= (this.fault.skip ?? 0) && isAimedAt(this.fault, subject);
+    return isAimedAt(this.fault, subject) && !this.isSpent && !this.isSkipping;
   }
 
   /** Calls `run` when the fault ends, or at once if it has. Returns what takes that back. */
@@ -50,11 +61,12 @@ export class Armed {
   end(): void {
     const waiting = this.#waiting ?? [];
     this.#waiting = undefined;
+    this.tally.close();
     for (const run of waiting) run();
   }
 
   view(nowMs: number): FaultView {
     const leftMs = this.#untilMs === undefined ? undefined : Math.max(0, Math.round(this.#untilMs - nowMs));
-    return { ...this.fault, id: this.id, hits: this.hits, ...filled({ leftMs }) };
+    return { ...this.fault, id: this.id, hits: this.hits, ...filled({ leftMs, isTotal: this.tally.isShared || undefined }) };
   }
 }

@@ -17,7 +17,8 @@ import {
 import { Armed } from "./armed.js";
 import { type GateHost, type WatchControls, WatchGate } from "./gate.js";
 import { Journal } from "./journal.js";
-import { FAULTS_MAX, REPORTED_WATCHES_MAX } from "./limits.js";
+import { FAULTS_MAX, REPORTED_WATCHES_MAX, TALLY_POLL_MS } from "./limits.js";
+import { LocalTally, type Tally } from "./tally.js";
 
 /** The fault is not valid, or there are too many. */
 export class FaultRefused extends Error {
@@ -28,6 +29,10 @@ export class FaultRefused extends Error {
 export class Injector {
   /** False: no fault is set and observation is off. It is all that a request looks at then. */
   isActive = false;
+  /** The name by which faults and events know a user of the API. An owner sets it to tell apart clients that share an account. */
+  clientNameOf = (user: { readonly name: string; readonly groups: readonly string[] }): string => user.name;
+  /** Set by an owner that wants to hear of requests which authorization denies. */
+  onDenied: ((user: string, request: string) => void) | undefined;
   readonly #clock: Clock;
   readonly #armed = new Map<string, Armed>();
   readonly #gates = new Set<WatchGate>();
@@ -50,12 +55,16 @@ export class Injector {
   // ---------------------------------------------------------------- for the owner
 
   /** Open watches are hit at once. A fault with the same id is replaced. */
-  set(fault: ClientFault, id = `fault-${++this.#serial}`): Armed {
+  set(fault: ClientFault, id = `fault-${++this.#serial}`, tally: Tally = new LocalTally()): Armed {
+    const isFull = this.#armed.size >= FAULTS_MAX && !this.#armed.has(id);
     const problem = this.#isStopped ? "the cluster is stopped" : problemOf(fault);
-    if (problem !== undefined) throw new FaultRefused(problem);
+    if (problem !== undefined || isFull) {
+      tally.close();
+      throw new FaultRefused(problem ?? `${FAULTS_MAX} faults are set already: heal them first`);
+    }
     this.end(id);
-    if (this.#armed.size >= FAULTS_MAX) throw new FaultRefused(`${FAULTS_MAX} faults are set already: heal them first`);
-    const armed = new Armed(id, fault, this.#clock.monotonicMs());
+    const armed = new Armed(id, fault, this.#clock.monotonicMs(), tally);
+    if (tally.isShared) this.#followTally(armed);
     this.#armed.set(id, armed);
     this.#journal.observe(fault.user);
     const timer = fault.forMs === undefined ? undefined : this.#clock.after(fault.forMs, () => this.end(id));
@@ -124,22 +133,23 @@ export class Injector {
   }
   /** The first fault that hits this call now. `can`: whether it would have an effect. */
   take(at: Moment, subject: Subject, can: (kind: FaultKind) => boolean = () => true): Armed | undefined {
-    const armed = this.#due(at, subject).find(({ fault }) => can(fault.kind));
-    if (armed !== undefined) this.hit(armed, subject);
-    return armed;
+    return this.#due(at, subject).find((armed) => can(armed.fault.kind) && this.hit(armed, subject));
+  }
+  /** A fault would hit this call at that moment. */
+  awaits(at: Moment, subject: Subject): boolean {
+    return this.#due(at, subject).length > 0;
   }
   /** The same for a write that has changed something, which also counts for faults that let some pass. */
   takeStored(subject: Subject): Armed | undefined {
     const taken = this.take("stored write", subject);
-    for (const armed of this.#armed.values()) if (isAimedAt(armed.fault, subject)) armed.skipped++;
+    for (const armed of this.#armed.values()) if (isAimedAt(armed.fault, subject) && armed.isSkipping) armed.tally.countStored();
     return taken;
   }
-  /** Counts a hit. */
-  hit(armed: Armed, subject: Subject): void {
-    armed.hits++;
-    this.record(subject, { kind: "fault", fault: armed.id });
-    if (armed.isUseless) this.end(armed.id);
-    this.#changed();
+  /** Counts a hit. False: the fault is spent. */
+  hit(armed: Armed, subject: Subject): boolean {
+    if (!armed.claimHit()) return false;
+    this.#reportHit(armed, subject);
+    return true;
   }
   /** The fault that has taken away the history which this watch asks for. `present`: no history is gone beyond it. */
   expiredFor(subject: WatchSubject, present = Number.POSITIVE_INFINITY): Armed | undefined {
@@ -168,17 +178,36 @@ export class Injector {
     this.record(subject, { kind: "watch opened", selection, ...filled({ after, acceptsFragments: acceptsFragments || undefined }) });
     const expired = this.expiredFor(subject, present);
     for (const armed of [...this.#due("watch", subject), ...this.#due("call", subject)]) {
-      if (gate.isOver || (armed.fault.revision !== undefined && armed !== expired)) continue;
+      if (gate.isOver || (armed.fault.revision !== undefined && armed !== expired) || !armed.claimHit()) continue;
       gate.apply(armed);
-      this.hit(armed, subject);
+      this.#reportHit(armed, subject);
     }
   }
 
   #hitOpenWatches(armed: Armed): void {
     const { at } = rowOf(armed.fault.kind);
-    const gates = at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => armed.isDue(subject)) : [];
+    const gates = at === "watch" || at === "call" ? [...this.#gates].filter(({ subject }) => isAimedAt(armed.fault, subject)) : [];
     for (const gate of gates) gate.apply(armed);
-    if (gates[0] !== undefined) this.hit(armed, gates[0].subject);
+    if (gates[0] === undefined) return;
+    armed.tally.countOpenWatches();
+    this.#reportHit(armed, gates[0].subject);
+  }
+  #reportHit(armed: Armed, subject: Subject): void {
+    this.record(subject, { kind: "fault", fault: armed.id });
+    if (armed.isUseless) this.end(armed.id);
+    this.#changed();
+  }
+  #followTally(armed: Armed): void {
+    let reported = 0;
+    const look = (): void => {
+      if (armed.isUseless) return this.end(armed.id);
+      const { hits } = armed;
+      if (hits !== reported) this.#changed();
+      reported = hits;
+      timer = this.#clock.after(TALLY_POLL_MS, look);
+    };
+    let timer = this.#clock.after(TALLY_POLL_MS, look);
+    armed.whenEnded(() => timer.cancel());
   }
   #due(at: Moment, subject: Subject): readonly Armed[] {
     return [...this.#armed.values()].filter((armed) => rowOf(armed.fault.kind).at === at && armed.isDue(subject));

@@ -12,3 +12,5 @@ export const HELD_BYTES_MAX = 16 * 1024 * 1024;
 export const REPORTED_WATCHES_MAX = 2_000;
 /** How long clients are observed after a fault was set, or their events were requested. */
 export const OBSERVE_MS = 600_000;
+/** How often a master looks for hits on the others, to report them and to end a spent fault. */
+export const TALLY_POLL_MS = 50;

@@ -1,9 +1,10 @@
 import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
 import type { Injector } from "./injector.js";
+import type { Tally, TallyPlace } from "./tally.js";
 
 /** What the owner of a cluster asks of an injector in another process or thread. */
 export type InjectorRequest =
-  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault }
+  | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyPlace }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
   /** Also keeps the journal going. */
@@ -15,10 +16,10 @@ export interface InjectorAnswer {
   readonly reports: readonly ClientsReport[];
 }
 
-export function answerRequest(injector: Injector, request: InjectorRequest): InjectorAnswer {
+export function answerRequest(injector: Injector, request: InjectorRequest, openTally: (place: TallyPlace) => Tally): InjectorAnswer {
   switch (request.kind) {
     case "set":
-      return { set: injector.viewOf(injector.set(request.fault, request.id)), reports: [] };
+      return { set: injector.viewOf(injector.set(request.fault, request.id, request.tally && openTally(request.tally))), reports: [] };
     case "end":
       injector.end(request.id);
       return { reports: [] };

@@ -1,4 +1,4 @@
-import { fieldsOf, isBookkeeping, parsed } from "./fields.js";
+import { fieldsOf, isBookkeeping, isLooseGeneration, parsed } from "./fields.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 /** What the runs without faults have taught about comparing. */
@@ -97,7 +97,7 @@ export function differences(expected: Snapshot, actual: Snapshot, lens: Lens): r
     if (left.length !== right.length) return [countDifference(object, want.countOf(object), have.countOf(object))];
     const [one, other] = [want.fieldsOf(left), have.fieldsOf(right)];
     const paths = [...new Set([...one.keys(), ...other.keys()])].filter(
-      (path) => one.get(path) !== other.get(path) && !lens.isMasked(object, path),
+      (path) => one.get(path) !== other.get(path) && !lens.isMasked(object, path) && !isLooseGeneration(path, one.get(path)),
     );
     return paths.map((path) => ({ object, path, expected: one.get(path) ?? ABSENT, actual: other.get(path) ?? ABSENT }));
   });

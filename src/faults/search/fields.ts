@@ -46,17 +46,29 @@ export function parsed({ text }: Pick<Item, "text">): unknown {
   }
 }
 
+const OBSERVED = "observedGeneration";
+const CURRENT = "equal to metadata.generation";
+/** Only a generation that is current without faults must be so with one. */
+export const isLooseGeneration = (path: string, expected: string | undefined): boolean =>
+  path.endsWith(`.${OBSERVED}`) && expected !== CURRENT;
+
 /** Each value of an item by its path. `nameOfUid`: a UID is compared by what it stands for, so that one of a deleted object shows. */
 export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
+  const body = parsed({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
+  const generation = isRecord(body) && isRecord(body["metadata"]) ? body["metadata"]["generation"] : undefined;
   const visit = (value: unknown, path: string): void => {
     if (Array.isArray(value)) for (const [key, inner] of elementsOf(value, path)) visit(inner, `${path}[${key}]`);
     else if (isRecord(value)) {
+      // Elsewhere in a status it may be another object's generation.
+      const isOwn = path === "status" || (path.startsWith("status.") && path.includes("onditions["));
+      if (isOwn && generation !== undefined && OBSERVED in value)
+        fields.set(`${path}.${OBSERVED}`, value[OBSERVED] === generation ? CURRENT : "behind metadata.generation");
       for (const [key, inner] of Object.entries(value)) if (!ASSIGNED.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", String(value).replace(TIME, "<time>").replace(UUID, nameOfUid));
   };
   // Which of several candidates holds a leased key is open after any fault.
-  if (!item.isLeased && !COUNTED.has(item.resource)) visit(parsed({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") }), "");
+  if (!item.isLeased && !COUNTED.has(item.resource)) visit(body, "");
   if (item.resource !== "") for (const own of ["metadata.name", "metadata.uid"]) fields.delete(own);
   return fields;
 }

@@ -1,7 +1,9 @@
+export { bodyOf, earlyReadiness, isUnrepaired, podsOf } from "./children.js";
 export { ABSENT, differences, type Lens } from "./compare.js";
 export { acceptedFailures, OpenFailures } from "./failures.js";
 export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
 export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
+export * from "./kinds.js";
 export { plansFor } from "./plans.js";
 export {
   type Checkpoint,
@@ -11,8 +13,11 @@ export {
   omissionsOf,
   type Reference,
   surplusDeletions,
+  watchesOwed,
   workOf,
 } from "./reference.js";
+export { brokenRelations } from "./relations.js";
+export { judgeRival } from "./rival.js";
 export * from "./types.js";
 export { watchesOf } from "./watch-plans.js";
 export { LATE_MS } from "./write-plans.js";

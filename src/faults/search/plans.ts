@@ -1,4 +1,9 @@
-import { durationText, type FaultKind, LEASES } from "../table/index.js";
+import { durationText, LEASES } from "../table/index.js";
+import { childPlans } from "./children.js";
+import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
+import { lifePlans, recoveryPlans } from "./life-plans.js";
+import { outagePlans } from "./outage-plans.js";
+import { readPlans } from "./read-plans.js";
 import { type Reference, workOf } from "./reference.js";
 import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
@@ -8,29 +13,6 @@ import { writePlans } from "./write-plans.js";
 const NO_LEADER_MS = 1_500;
 /** Of a program that takes a lease for each piece of work, the first ones stand for all. */
 const LEASES_MAX = 8;
-
-/** How far apart the plans of a kind stand in the order, so that the kinds which found most in published studies get most of a short time. */
-const SPACING = {
-  kill: 1,
-  "watch-expire": 1,
-  "stale-list": 1,
-  "lease-end": 1,
-  "echo-late": 2,
-  "watch-end": 2,
-  "write-timeout": 2,
-  "write-error": 2,
-  "watch-silent": 3,
-  "write-conflict": 3,
-  "watch-gone": 3,
-  "watch-late": 4,
-  "watch-reset": 4,
-  "no-leader": 4,
-  "watch-fragments": 4,
-  "kill-leader": 6,
-  "write-cut": 8,
-  "write-throttle": 8,
-  "renewals-withheld": 10,
-} as const satisfies Record<FaultKind, number>;
 
 /** Only a list that says `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
 function timeTravels({ runs: [run = []], locks }: Reference): readonly Plan[] {
@@ -77,19 +59,27 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   return [...leases, ...elections, ...(acceptsFragments ? [fragments] : [])];
 }
 
-/** Every plan that the runs without faults suggest, the most promising first. */
-export function plansFor(reference: Reference): readonly Plan[] {
+/** Every plan that the runs without faults suggest, each once: one of each family, then the most promising first. */
+export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
   const all = [
     ...writePlans(reference),
     ...watchPlans(reference),
     ...timeTravels(reference),
     ...secondCopy(reference),
     ...storePlans(reference),
+    ...lifePlans(reference),
+    ...recoveryPlans(reference),
+    ...childPlans(reference),
   ];
-  const counts = new Map<FaultKind, number>();
-  const placed = all.map((plan) => {
+  // Of a program that neither writes nor watches, these would show nothing.
+  if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpoints));
+  const counts = new Map<PlanKind, number>();
+  const placed = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {
     counts.set(plan.kind, (counts.get(plan.kind) ?? 0) + 1);
-    return { plan, place: (counts.get(plan.kind) ?? 0) * SPACING[plan.kind] };
+    return { plan, place: (counts.get(plan.kind) ?? 0) * PLAN_KINDS[plan.kind].spacing };
   });
-  return placed.sort((a, b) => a.place - b.place).map(({ plan }) => plan);
+  const ordered = placed.sort((a, b) => a.place - b.place).map(({ plan }) => plan);
+  const firsts = new Map<Family, Plan>();
+  for (const plan of ordered) if (!firsts.has(PLAN_KINDS[plan.kind].family)) firsts.set(PLAN_KINDS[plan.kind].family, plan);
+  return [...new Set([...firsts.values(), ...ordered])];
 }

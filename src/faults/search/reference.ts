@@ -1,6 +1,7 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
 import { ABSENT, differences, type Lens } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
+import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, type Finding, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
@@ -16,7 +17,11 @@ export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly lens: Lens;
-  readonly maskedFields: number;
+  /** A difference that is no alarm. */
+  readonly isIgnored: (difference: Difference) => boolean;
+  /** The fields that differ between the runs, as "OBJECT PATH". */
+  readonly masked: readonly string[];
+  readonly relations: Relations;
   /** Leader locks that are not Leases: their writes are no work of the program. */
   readonly locks: ReadonlySet<string>;
   /** The program ends by itself, so a failure is followed by another attempt, as with a Job. */
@@ -39,7 +44,7 @@ export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string
         write.outcome === "stored" && !isHousekeeping(write) && !write.changed.some(({ name }) => locks.has(writtenId(write, name))),
     );
 
-export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
+export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: Reference["isIgnored"] = () => false): Learned {
   const [first = []] = runs;
   const idsOf = (run: readonly Phase[]) =>
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
@@ -51,7 +56,10 @@ export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
   };
   for (const [phase, { snapshot }] of first.entries()) {
-    const found = runs.slice(1).flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens));
+    const found = runs
+      .slice(1)
+      .flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens))
+      .filter((one) => !isIgnored(one));
     const objects = found.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
     for (const difference of found)
@@ -67,9 +75,12 @@ export function learnReference(runs: readonly (readonly Phase[])[]): Learned {
       locks,
     ),
   );
-  const maskedFields = [...masks.values()].reduce((sum, paths) => sum + paths.size, 0);
+  const masked = [...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
-  return { kind: "agreed", reference: { runs, checkpoints, lens, maskedFields, locks, isJob } };
+  return {
+    kind: "agreed",
+    reference: { runs, checkpoints, lens, isIgnored, masked, relations: learnRelations(runs, isIgnored), locks, isJob },
+  };
 }
 
 /** A key with a random part, such as a lock's, is known by its folder. */
@@ -98,12 +109,33 @@ const checkpointOf = ({ snapshot, watches }: Phase, all: readonly Phase[], locks
  * scaled away again. Returns whether a difference is such an omission.
  */
 export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
-  const [from = 0] = actions.flatMap((action) => (action.do === "hold" && "before" in action ? [action.before] : []));
-  const [to = 0] = actions.flatMap((action) => (action.do === "release" && "after" in action ? [action.after] : []));
+  const [from = 0] = actions.flatMap((action) =>
+    (action.do === "hold" || action.do === "stop") && "before" in action ? [action.before] : [],
+  );
+  const [to = 0] = actions.flatMap((action) =>
+    (action.do === "release" || action.do === "start") && "after" in action ? [action.after] : [],
+  );
   const before = run[from - 1]?.snapshot;
   const made = run.slice(from, to).flatMap(({ snapshot }) => [...snapshot].filter(([id]) => !before?.has(id)));
   const places = [...new Set(made.map(([, { resource, name }]) => (resource === "" ? folderOf(name) : `${resource}/`)))];
   return ({ object, isMissing }) => isMissing === true && places.some((place) => object.startsWith(place));
+}
+
+/**
+ * The watches that must be open after the last step. `life`: the events of the present process. A watch that it never had may be one that
+ * is opened on demand, and after a fault another candidate may wait for a lock.
+ */
+export function watchesOwed({ checkpoints }: Reference, life: readonly ClientEvent[]): readonly WatchTarget[] {
+  const last = checkpoints.at(-1);
+  const owed = [
+    ...(checkpoints[0]?.watches ?? []),
+    ...life.filter((event) => event.kind === "watch ended" && event.how !== "by the client"),
+  ];
+  const leased = [...(last?.snapshot.values() ?? [])].filter(({ isLeased }) => isLeased);
+  return (last?.watches ?? []).filter(
+    (watch) =>
+      owed.some((other) => isSameWatch(watch, other)) && !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
+  );
 }
 
 function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
@@ -122,7 +154,7 @@ const timesText = (count: number): string => (count === 0 ? "never deleted" : co
  * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:
  * one that missed a state rightly does less, and what it makes again for an owner that is gone is the garbage collector's to delete.
  */
-export function surplusDeletions({ runs, lens, locks }: Reference, events: readonly ClientEvent[]): Finding | undefined {
+export function surplusDeletions({ runs, lens, locks, isIgnored }: Reference, events: readonly ClientEvent[]): Finding | undefined {
   const allowed = runs.map((run) =>
     deletionsIn(
       run.flatMap((phase) => phase.events),
@@ -131,7 +163,8 @@ export function surplusDeletions({ runs, lens, locks }: Reference, events: reado
   );
   const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
     const most = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
-    return lens.isFixed(object) && count > most ? [{ object, path: "", expected: timesText(most), actual: timesText(count) }] : [];
+    const difference = { object, path: "", expected: timesText(most), actual: timesText(count) };
+    return lens.isFixed(object) && count > most && !isIgnored(difference) ? [difference] : [];
   });
   return found.length === 0
     ? undefined

@@ -1,4 +1,5 @@
 import type { ClientEvent, ClientFault, Side } from "../table/index.js";
+import type { PlanKind } from "./kinds.js";
 
 /** One object of the API, or one key of the store. */
 export interface Item {
@@ -35,6 +36,7 @@ export interface Phase {
   readonly watches: readonly WatchTarget[];
   /** The longest time in which nothing happened, before something did again. */
   readonly longestPauseMs: number;
+  readonly tookMs?: number;
   /** The program had exited with 0. */
   readonly hasExited: boolean;
 }
@@ -47,8 +49,18 @@ export type Action =
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
   /** Events wait until a `release`. No state is compared meanwhile. */
   | { readonly do: "hold"; readonly watch: WatchTarget }
-  /** The watch that is held ends in this way, and what it held is never sent. */
-  | { readonly do: "release"; readonly fault: PlannedFault }
+  /** The watch that is held ends in this way, and what it held is never sent. `again` ends its successor too, before that has caught up. */
+  | { readonly do: "release"; readonly fault: PlannedFault; readonly again?: PlannedFault }
+  /** From `stop` to `start` the program is down, and from `cordon` to `uncordon` new pods stay pending. No state is compared meanwhile. */
+  | { readonly do: "stop" | "start" | "restart" | "cordon" | "resume" }
+  /** `owners`: ids of the objects that must not claim to be ready by then. */
+  | { readonly do: "uncordon"; readonly owners: readonly string[] }
+  /** SIGSTOP where the fault would kill, until `resume`. A second copy takes over. */
+  | { readonly do: "pause"; readonly fault: PlannedFault }
+  /** These four end the run when the program has repaired the damage. `path` is a field and a key in it. */
+  | { readonly do: "delete child"; readonly id: string }
+  | { readonly do: "edit child"; readonly id: string; readonly path: readonly [string, string]; readonly value: string | number }
+  | { readonly do: "fail pod" | "evict pod" }
   /** Restarts the program, whose lists then show the moment before its deletion number `nth` (from 0) of that resource. */
   | { readonly do: "time travel"; readonly resource: string; readonly nth: number }
   | { readonly do: "second copy" }
@@ -59,10 +71,13 @@ export type Action =
 export type Cue = { readonly before: number } | { readonly after: number };
 
 export interface Plan {
-  /** The row of the table of faults that it tries. */
-  readonly kind: ClientFault["kind"];
+  readonly kind: PlanKind;
   readonly text: string;
   readonly actions: readonly (Cue & Action)[];
+  /** Added to the patience: a correct client's own timers may take this long. */
+  readonly graceMs?: number;
+  /** The program is right to exit, and is started again, as a pod would be. */
+  readonly excusesExit?: boolean;
 }
 
 export interface Difference {
@@ -75,7 +90,7 @@ export interface Difference {
   readonly isMissing?: true;
 }
 
-export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step";
+export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step" | "check";
 export interface Finding {
   readonly kind: FindingKind;
   readonly text: string;

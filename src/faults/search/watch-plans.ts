@@ -13,7 +13,7 @@ const ENDINGS = {
 } as const satisfies Partial<Record<FaultKind, string>>;
 type Ending = keyof typeof ENDINGS;
 
-const faultOf = (kind: FaultKind, { side, resource }: WatchTarget): PlannedFault => ({
+export const faultOf = (kind: FaultKind, { side, resource }: WatchTarget): PlannedFault => ({
   kind,
   side,
   ...(resource !== "*" && { target: resource }),
@@ -46,7 +46,7 @@ function hold(watch: WatchTarget, [from, to]: readonly [number, number], ending:
 }
 
 /** Steps between which an object is made and deleted, or deleted and made again: a client that misses both sees no change of names. */
-function cancellingPairs(run: readonly Phase[], watch: WatchTarget): readonly (readonly [number, number])[] {
+export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): readonly (readonly [number, number])[] {
   const last = new Map<string, { readonly step: number; readonly isGone: boolean }>();
   const pairs = new Map<string, readonly [number, number]>();
   for (const [step, phase] of run.entries()) {
@@ -60,10 +60,19 @@ function cancellingPairs(run: readonly Phase[], watch: WatchTarget): readonly (r
   return [...pairs.values()];
 }
 
-function plansOf(watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly Plan[] {
-  const isOpenBefore = (step: number): boolean => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) === true;
-  const steps = [...run.keys()].filter((step) => isOpenBefore(step) && sentIn(run[step], watch).length > 0);
-  const pairs = cancellingPairs(run, watch).filter(([from]) => isOpenBefore(from));
+/** The steps of which an open watch tells the program. */
+export const stepsHeard = (watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly number[] =>
+  [...run.keys()].filter(
+    (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && sentIn(run[step], watch).length > 0,
+  );
+
+function plansOf(watch: WatchTarget, reference: Reference): readonly Plan[] {
+  const {
+    runs: [run = []],
+    checkpoints,
+  } = reference;
+  const steps = stepsHeard(watch, reference);
+  const pairs = cancellingPairs(run, watch).filter(([from]) => steps.includes(from));
   const late = (step: number): Plan => ({
     kind: "watch-late",
     text: `its watch of ${watch.resource} is ${durationText(SKEW_MS)} late during step ${step}`,

@@ -9,7 +9,7 @@ export const LATE_MS = 3_000;
 const OUTAGE_MS = 1_000;
 
 type Trigger = Omit<PlannedFault, "kind">;
-interface Aim {
+export interface Aim {
   readonly write: Write;
   /** "the n-th update of this object": a number among all requests would not hit the same write twice. */
   readonly trigger: Trigger;
@@ -20,11 +20,13 @@ interface Aim {
 
 const TEXTS: Partial<Record<FaultKind, (write: string) => string>> = {
   kill: (write) => `killed after its ${write}`,
+  "kill-before": (write) => `killed before its ${write}, is stored`,
   "write-timeout": (write) => `its ${write}, is stored and answered with a timeout`,
   "write-cut": (write) => `its ${write}, is stored and its stream is reset`,
   "write-error": (write) => `its ${write}, fails`,
   "write-throttle": (write) => `its ${write}, is refused: too many requests`,
   "write-conflict": (write) => `a rival is faster than its ${write}`,
+  "write-rival": (write) => `a rival annotates the object just before its ${write}`,
   "echo-late": (write) => `its ${write}, comes back ${durationText(LATE_MS)} late while a rival writes`,
   "kill-leader": (write) => `the leader is killed at its ${write}`,
 };
@@ -38,7 +40,7 @@ function triggerOf(write: Write, { lens }: Reference): Trigger {
 }
 
 /** The writes of the first run that the other runs made too. */
-function aimsOf(reference: Reference): readonly Aim[] {
+export function aimsOf(reference: Reference): readonly Aim[] {
   const { runs, locks } = reference;
   const stored = runs.map((run) =>
     run.flatMap(({ events }) => events).filter((event) => event.kind === "write" && event.outcome === "stored"),
@@ -60,6 +62,7 @@ function aimsOf(reference: Reference): readonly Aim[] {
 
 function canHit(kind: FaultKind, { write }: Aim, { checkpoints }: Reference): boolean {
   if (rowOf(kind)[write.side] === undefined) return false;
+  if (kind === "write-rival") return write.verb === "update" && write.subresource === "";
   if (kind === "write-conflict") return write.verb === "update" || write.verb === "patch" || write.comparesVersion === true;
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }

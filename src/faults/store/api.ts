@@ -1,12 +1,14 @@
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import { FaultyCalls, type StoreParts, userOf } from "./calls.js";
 import { storeSubject } from "./subjects.js";
+import { ExpiredTokens } from "./tokens.js";
 import { GatedStream, onNoLeader } from "./watch.js";
 
 /** The store as its gRPC clients see it: keys, watches and leases meet the injector's faults. Membership and maintenance do not. */
 export function withClientFaults(parts: StoreParts): EtcdApi {
   const { api, injector } = parts;
-  const calls = new FaultyCalls(parts);
+  const tokens = new ExpiredTokens(injector);
+  const calls = new FaultyCalls(parts, tokens);
   /** Undefined: the call goes straight to the store. */
   const observed = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
@@ -43,10 +45,15 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
     },
     leaseRevoke: async (context, id) => {
       const user = observed(context);
-      if (user !== undefined) await calls.needLeader(storeSubject(user, "revoke"), context);
+      if (user !== undefined) await calls.admit(storeSubject(user, "revoke"), context);
       return api.leaseRevoke(context, id);
     },
-    watch: (context, sink) => new GatedStream(parts, context, sink),
+    watch: (context, sink) => {
+      const user = observed(context);
+      // The store then refuses each watcher of the stream in its own words.
+      const isRefused = user !== undefined && tokens.refuses(user, context);
+      return new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink);
+    },
     openKeepAlive: (context, end) => openKeepAlive(parts, context, end),
   };
 }

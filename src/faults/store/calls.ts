@@ -18,6 +18,7 @@ import {
 import { type Armed, type Injector, SHOWN_MAX } from "../injector/index.js";
 import { ANONYMOUS_USER, type FaultKind, type Subject } from "../table/index.js";
 import { changesOf, firstWritten, rangesIn, rangeText, shownOf, storeSubject } from "./subjects.js";
+import type { ExpiredTokens } from "./tokens.js";
 
 export interface StoreParts {
   readonly api: EtcdApi;
@@ -44,23 +45,34 @@ export function userOf({ gate, portUser = ANONYMOUS_USER }: StoreParts, context:
 
 /** How long etcd lets a request wait for a leader, with its default election timeout. */
 const LEADER_WAIT_MS = 7_000;
-const REFUSALS: Partial<Record<FaultKind, EtcdCode>> = { "write-error": "timeoutLeaderFail", "write-throttle": "tooManyRequests" };
+const REFUSALS: Partial<Record<FaultKind, EtcdCode>> = {
+  "kill-before": "timeout",
+  "write-error": "timeoutLeaderFail",
+  "write-throttle": "tooManyRequests",
+};
 
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
 /** The calls of a user who is observed, or at whom a fault is aimed. */
 export class FaultyCalls {
   readonly #parts: StoreParts;
-  constructor(parts: StoreParts) {
+  readonly #tokens: ExpiredTokens;
+  constructor(parts: StoreParts, tokens: ExpiredTokens) {
+    this.#tokens = tokens;
     this.#parts = parts;
   }
 
   async range(user: string, context: CallContext, request: RangeRequest): ReturnType<EtcdApi["range"]> {
     const subject = storeSubject(user, "range", rangeText(request));
-    if (!request.serializable) await this.needLeader(subject, context);
+    const { injector } = this.#parts;
+    this.#checkToken(subject, context);
+    if (!request.serializable) await this.#needLeader(subject, context);
+    const isPaged = request.limit > 0 && request.revision > 0;
+    const armed = injector.take("read", subject) ?? (isPaged ? injector.take("page", subject) : undefined);
+    if (armed !== undefined) throw new EtcdError(armed.fault.kind === "page-expire" ? "compacted" : "timeout");
     const result = await this.#parts.api.range(context, request);
     const shown = result.kvs.slice(0, SHOWN_MAX).map(shownOf);
-    this.#parts.injector.record(subject, { kind: "read", shown, revision: result.header.revision });
+    injector.record(subject, { kind: "read", shown, revision: result.header.revision, ...(isPaged && { isPaged }) });
     return result;
   }
 
@@ -84,7 +96,7 @@ export class FaultyCalls {
       });
     const { revision } = result.header;
     for (const range of rangesIn(request))
-      injector.record(storeSubject(user, "range", rangeText(range)), { kind: "read", shown: [], revision });
+      injector.record(storeSubject(user, "txn", rangeText(range)), { kind: "read", shown: [], revision });
     if (written === undefined) return result;
     const changed = changesOf(request, result, revision);
     injector.record(subject, {
@@ -102,7 +114,7 @@ export class FaultyCalls {
 
   async grant(user: string, context: CallContext, request: Parameters<EtcdApi["leaseGrant"]>[1]): ReturnType<EtcdApi["leaseGrant"]> {
     const subject = storeSubject(user, "grant");
-    await this.needLeader(subject, context);
+    await this.admit(subject, context);
     const result = await this.#parts.api.leaseGrant(context, request);
     this.#parts.injector.record(subject, { kind: "lease granted", lease: hexId(result.id) });
     return result;
@@ -111,7 +123,7 @@ export class FaultyCalls {
   async renew(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseKeepAlive"]> {
     const { api, injector } = this.#parts;
     const subject = storeSubject(user, "renew");
-    await this.needLeader(subject, context);
+    await this.#needLeader(subject, context);
     const armed = injector.take("renewal", subject);
     // The renewal itself reports a lease that is gone already, or is not this user's.
     if (armed?.fault.kind === "lease-end") await api.leaseRevoke(context, id).catch(() => undefined);
@@ -119,8 +131,15 @@ export class FaultyCalls {
     return api.leaseKeepAlive(context, id);
   }
 
+  async admit(subject: Subject, context: CallContext): Promise<void> {
+    this.#checkToken(subject, context);
+    await this.#needLeader(subject, context);
+  }
+  #checkToken({ user }: Subject, context: CallContext): void {
+    if (this.#tokens.refuses(user, context)) throw new EtcdError("invalidAuthToken");
+  }
   /** As a member without a leader: refuses a call that asks for that, and lets any other wait. */
-  async needLeader(subject: Subject, context: CallContext): Promise<void> {
+  async #needLeader(subject: Subject, context: CallContext): Promise<void> {
     const armed = this.#parts.injector.take("call", subject);
     if (armed === undefined) return;
     if (context.requireLeader) throw new EtcdError("noLeader");
@@ -129,10 +148,11 @@ export class FaultyCalls {
 
   /** `write`: undefined for a transaction that only reads. */
   async #before(subject: Subject, context: CallContext, write: Write | undefined): Promise<void> {
-    await this.needLeader(subject, context);
+    await this.admit(subject, context);
     if (write === undefined) return;
     const compared = comparedIn(write);
     const armed = this.#parts.injector.take("write", subject, (kind) => kind !== "write-conflict" || compared !== undefined);
+    if (armed?.fault.kind === "kill-before") await this.#hold(armed, context);
     const refusal = armed && REFUSALS[armed.fault.kind];
     if (refusal !== undefined) throw new EtcdError(refusal);
     if (armed === undefined || compared === undefined) return;

@@ -1,14 +1,14 @@
 import { type Bytes, utf8Text } from "../../lib/base/index.js";
 import type { KeyRange, KeyValue, OpResult, RequestOp } from "../../store/etcd/api/index.js";
-import type { Shown, Subject } from "../table/index.js";
+import { KEY_BYTES_MAX, type Shown, type Subject } from "../table/index.js";
 
-/** Keys are cut here: a journal must not keep a megabyte for each. */
-const KEY_BYTES_MAX = 256;
 export const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
 /** A key, or what all keys of a range begin with and a star. */
 export function rangeText({ key, rangeEnd }: KeyRange): string {
   if (rangeEnd.length === 0) return keyText(key);
+  // A single zero byte means "no end", and is no key with which the first could share a prefix.
+  if (rangeEnd.length === 1 && rangeEnd[0] === 0) return "*";
   let shared = 0;
   while (shared < key.length && key[shared] === rangeEnd[shared]) shared++;
   const isPrefix = shared === key.length - 1 && rangeEnd.length === key.length && rangeEnd[shared] === (key[shared] ?? 0) + 1;

@@ -1,6 +1,9 @@
 import type { ClientFault, Subject } from "./fault.js";
 import type { Side } from "./kinds.js";
 
+/** Keys are cut here: a journal must not keep a megabyte for each. */
+export const KEY_BYTES_MAX = 256;
+
 /** One version of an object or key, as a client was shown it. */
 export interface Shown {
   readonly name: string;
@@ -23,8 +26,16 @@ export interface WatchSubject extends Subject {
 }
 
 export type Happening =
-  /** `revision`: of a list, which shows all objects as they were then. */
-  | { readonly kind: "read"; readonly shown: readonly Shown[]; readonly revision?: number; readonly acceptsStale?: true }
+  /** `revision`: of a list, which shows all objects as they were then. `isPaged`: a fault of later pages could hit it. */
+  | {
+      readonly kind: "read";
+      readonly shown: readonly Shown[];
+      readonly revision?: number;
+      readonly acceptsStale?: true;
+      readonly isPaged?: true;
+    }
+  /** Of discovery, `resource` is the path. */
+  | { readonly kind: "discovered" | "new token" }
   | {
       readonly kind: "write";
       readonly outcome: Outcome;
@@ -33,6 +44,8 @@ export type Happening =
       readonly replaced?: { readonly revision: number; readonly createdAt: number };
       /** A transaction that a rival's write would make fail. */
       readonly comparesVersion?: true;
+      /** Of an update whose body has managed fields: whether the version that it was made from had the write of `write-rival`. */
+      readonly knowsRival?: boolean;
       /** Of a Lease that was stored: its holder from now on. */
       readonly holder?: string;
       /** For a write that stored nothing: the time from its arrival to this event. */
@@ -55,6 +68,8 @@ export interface FaultView extends ClientFault {
   /** The same on all masters. */
   readonly id: string;
   readonly hits: number;
+  /** In the report of one master: `hits` includes those on the others. */
+  readonly isTotal?: true;
   /** Absent: until it is healed. */
   readonly leftMs?: number;
 }
@@ -91,6 +106,9 @@ export function isOwnComponent(user: string): boolean {
 
 /** Equal for a request and its repetitions, whatever their outcomes are. */
 export const requestOf = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
+
+/** The client has asked for objects or keys, or met a fault. Discovery and a login only prepare that. */
+export const isRequest = ({ kind }: Happening): boolean => !["sent", "watch ended", "discovered", "new token"].includes(kind);
 
 export const LEASES = "leases.coordination.k8s.io";
 /** Writes that keep a client alive or tell about it, and are no part of its work. */

@@ -1,4 +1,4 @@
-import { FAULT_KINDS, type FaultKind, isFaultKind, rowOf, type Side } from "./kinds.js";
+import { FAULT_KINDS, type FaultKind, isDiscoveryPath, isFaultKind, killsClient, rowOf, type Side } from "./kinds.js";
 
 /** The user of requests without credentials, on both sides. */
 export const ANONYMOUS_USER = "system:anonymous";
@@ -56,8 +56,9 @@ export function isAimedAt(fault: ClientFault, subject: Subject): boolean {
   );
 }
 
+/** A duration does not repeat `token-expire`: no server refuses every token that it has just issued. */
 export const timesOf = ({ kind, times, forMs }: ClientFault): number =>
-  times ?? (rowOf(kind).isOnce && forMs === undefined ? 1 : Number.POSITIVE_INFINITY);
+  times ?? (rowOf(kind).isOnce && (forMs === undefined || kind === "token-expire") ? 1 : Number.POSITIVE_INFINITY);
 
 const WRITE_VERBS: Readonly<Record<Side, readonly string[]>> = {
   api: ["create", "update", "patch", "delete", "deletecollection"],
@@ -84,29 +85,38 @@ export function problemOf(fault: ClientFault): string | undefined {
   if (!isTime(delayMs) || !isTime(forMs)) return "a delay or a duration is between 1 ms and 24 days";
   if (!isCount(skip, 0) || !isCount(times, 1) || !isCount(revision, 1)) return "a count or a revision is a whole number, at least 1";
   if (![fault.target, fault.verb, fault.subresource, fault.name].every(isText)) return "a resource, a key, a verb or a name is a text";
-  return narrowingProblem(fault) ?? effectProblem(fault);
+  return narrowingProblem(fault) ?? targetProblem(fault) ?? effectProblem(fault);
 }
 
 function narrowingProblem({ kind, side, target, verb, subresource, name, skip }: ClientFault): string | undefined {
   const { at } = rowOf(kind);
   const isWrite = at === "write" || at === "stored write";
-  if (!isWrite && (verb ?? subresource ?? name ?? skip) !== undefined)
-    return `${kind} hits no writes: it takes no verb, name or writes to skip`;
+  const isNamedRead = at === "read" && side === "api" && skip === undefined;
+  if (!isWrite && !isNamedRead && (verb ?? subresource ?? name ?? skip) !== undefined)
+    return `${kind} hits no writes: it takes no ${at === "read" && side === "api" ? "" : "verb, name or "}writes to skip`;
   if (side === "store" && (subresource ?? name) !== undefined) return "the store has keys, and no names of objects";
-  if (verb !== undefined && !WRITE_VERBS[side].includes(verb)) return `${verb} is no write; there are ${WRITE_VERBS[side].join(", ")}`;
+  const [what, verbs] = isWrite ? ["write", WRITE_VERBS[side]] : ["read", ["get", "list"]];
+  if (verb !== undefined && !verbs.includes(verb)) return `${verb} is no ${what}; there are ${verbs.join(", ")}`;
   if (name !== undefined && ((verb === "create" && subresource === undefined) || target === undefined))
     return "a name needs a resource, and a creation has none yet";
-  if (target !== undefined && (at === "renewal" || at === "call")) return `${kind} takes no ${side === "api" ? "resource" : "key"}`;
   return undefined;
 }
 
+function targetProblem({ kind, side, target }: ClientFault): string | undefined {
+  const { at } = rowOf(kind);
+  if (target === undefined) return undefined;
+  if (at === "discovery" && !isDiscoveryPath(target)) return `${kind} takes a path such as /apis or /apis/apps/v1, not ${target}`;
+  return ["renewal", "call", "token", "connection"].includes(at) ? `${kind} takes no ${side === "api" ? "resource" : "key"}` : undefined;
+}
+
 /** Settings that would never have an effect. */
-function effectProblem({ kind, side, verb, name, times }: ClientFault): string | undefined {
-  if (kind === "write-conflict" && verb !== undefined && !RIVALLED[side].includes(verb))
+function effectProblem({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
+  if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !RIVALLED[side].includes(verb))
     return `no rival can make a ${verb} fail; ${kind} hits ${RIVALLED[side].join(", ")}`;
-  if (name !== undefined && verb === "deletecollection") return "a deletecollection has no name";
-  if ((kind === "kill" || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
-  const lasts = kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone";
+  if (name !== undefined && (verb === "deletecollection" || verb === "list")) return `a ${verb} has no name`;
+  if (kind === "goaway" && (times ?? forMs) !== undefined) return `${kind} hits once, and has neither a count nor a duration`;
+  if ((killsClient(kind) || kind === "kill-leader") && (times ?? 1) > 1) return `${kind} hits once`;
+  const lasts = kind === "no-leader" || kind === "watch-expire" || kind === "watch-gone" || rowOf(kind).at === "connection";
   return lasts && times !== undefined ? `${kind} lasts until it is healed, and has no count` : undefined;
 }
 

@@ -2,7 +2,18 @@
 export type Side = "api" | "store";
 
 /** What a fault waits for. A `write` is met before it is carried out, a `stored write` after it has changed something. */
-export type Moment = "write" | "stored write" | "watch" | "list" | "renewal" | "call";
+export type Moment =
+  | "write"
+  | "stored write"
+  | "watch"
+  | "list"
+  | "renewal"
+  | "call"
+  | "read"
+  | "page"
+  | "discovery"
+  | "token"
+  | "connection";
 
 export interface FaultRow {
   readonly at: Moment;
@@ -26,6 +37,14 @@ export const FAULTS = {
     api: "its process is killed after a write is stored, before the answer",
     store: "its process is killed after a write is stored, before the answer",
     finds: "states in between",
+    isOnce: true,
+    holds: true,
+  },
+  "kill-before": {
+    at: "write",
+    api: "its process is killed at a write, which is lost",
+    store: "its process is killed at a write, which is lost",
+    finds: "outside effects that are done twice",
     isOnce: true,
     holds: true,
   },
@@ -64,7 +83,12 @@ export const FAULTS = {
     at: "write",
     api: "a rival writes the object first, so that an update gets 409",
     store: "a rival writes the compared key first, so that a transaction fails",
-    finds: "swallowed conflicts, lost updates",
+    finds: "swallowed conflicts",
+  },
+  "write-rival": {
+    at: "write",
+    api: "a rival annotates the object first, so that an update gets 409",
+    finds: "lost updates",
   },
   "echo-late": {
     at: "write",
@@ -144,9 +168,73 @@ export const FAULTS = {
     finds: "swallowed errors, dead watchers",
     holds: true,
   },
+  "read-error": {
+    at: "read",
+    api: "a get or a list is refused with 500",
+    store: "a read is answered with a timeout",
+    finds: "errors taken for absence",
+  },
+  "page-error": {
+    at: "page",
+    api: "a list with a limit gets a short page, and the next is refused with 500",
+    store: "a read with a limit and a revision is answered with a timeout",
+    finds: "half a list taken for the whole",
+  },
+  "page-expire": {
+    at: "page",
+    api: "a list with a limit gets a short page, and the next gets 410",
+    store: "a read with a limit and a revision finds it compacted",
+    finds: "half a list taken for the whole, endless retries",
+    isOnce: true,
+  },
+  "discovery-error": {
+    at: "discovery",
+    api: "discovery is refused with 503",
+    finds: "kinds taken for not installed",
+  },
+  "token-expire": {
+    at: "token",
+    store: "its token is no longer valid, and a new one is",
+    finds: "clients that log in only once",
+    isOnce: true,
+    holds: true,
+  },
+  "server-away": {
+    at: "connection",
+    api: "its connections are reset, and new ones are refused",
+    store: "its connections are reset, and new ones are refused",
+    finds: "clients that give up",
+  },
+  "endpoint-down": {
+    at: "connection",
+    store: "its connections are reset, and the endpoint that it used last refuses new ones",
+    finds: "no failover",
+  },
+  "connection-dead": {
+    at: "connection",
+    api: "its open connections go silent, pings too, while new ones work",
+    store: "its open connections go silent, pings too, while new ones work",
+    finds: "no pings or timeouts",
+  },
+  goaway: {
+    at: "connection",
+    api: "its open connections take no new requests (GOAWAY)",
+    store: "its open connections take no new requests (GOAWAY)",
+    finds: "clients that never connect again",
+    isOnce: true,
+  },
 } as const satisfies Record<string, FaultRow>;
 
 export type FaultKind = keyof typeof FAULTS;
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 export const isFaultKind = (text: string): text is FaultKind => Object.hasOwn(FAULTS, text);
 export const rowOf = (kind: FaultKind): FaultRow => FAULTS[kind];
+export const killsClient = (kind: string): boolean => kind === "kill" || kind === "kill-before";
+/** Its target is the path of a discovery document, and no resource. */
+export const targetsPath = (kind: string): boolean => kind === "discovery-error";
+export function isDiscoveryPath(path: string): boolean {
+  const [root, first, ...rest] = path.split("/");
+  return root === "" && !rest.includes("") && (first === "api" ? rest.length <= 1 : first === "apis" && rest.length <= 2);
+}
+/** What `write-rival` adds, and its field manager. The value is the object's UID, which tells the original from copies in other objects. */
+export const RIVAL = { annotation: "trimast.dev/rival", manager: "trimast-rival" } as const;

@@ -6,20 +6,29 @@ describe("steps", () => {
     ["are lines, without comments and blank ones", "#!/bin/sh\n\n# first\na\r\n  b\rc\n", ["a", "b", "c"]],
     ["go on behind a backslash, a pipe and &&", "a \\\n  b |\n  c &&\n  d\ne", ["a \\\n  b |\n  c &&\n  d", "e"]],
     ["include their here-document", "a <<'EOF'\n# kept\n\nEOF\nb", ["a <<'EOF'\n# kept\n\nEOF", "b"]],
-    ["know a here-string from a here-document", "a <<<word\nb", ["a <<<word", "b"]],
     [
-      "inherit what earlier lines did to the shell",
-      'set -e\nNS="a b"\nx\ncd sub\ny',
-      ['set -e\nNS="a b"\nx', 'set -e\nNS="a b"\ncd sub\ny'],
+      "may span lines",
+      "for i in 1 2\ndo a\ndone\nb '{\n}'\nif a\nthen b\nfi",
+      ["for i in 1 2\ndo a\ndone", "b '{\n}'", "if a\nthen b\nfi"],
     ],
-    ["are commands even if they begin with an assignment", "A=1 x\ncd sub && y", ["A=1 x", "cd sub && y"]],
-  ])("%s", (_, text, steps) => expect(parseSteps(text)).toEqual(steps));
+    ["are not misled by quotes and comments", "a '<<EOF' # |\nb\nEOF", ["a '<<EOF' # |", "b", "EOF"]],
+    ["take along what needs no rest", 'set -e\nNS="a b"\nx\ncd sub\ny', ['set -e\nNS="a b"\n#:step\nx', "cd sub\n#:step\ny"]],
+    ["are commands even if they begin with an assignment", 'A=1 x\ncd sub && y\nB="$(z)"', ["A=1 x", "cd sub && y", 'B="$(z)"']],
+  ])("%s", async (_, text, steps) => expect(await parseSteps(text, "sh")).toEqual(steps));
 
-  test("with an open here-document are refused with their line", () => {
-    expect(() => parseSteps("a\nb <<EOF\nc")).toThrow("line 2: the here-document has no line EOF");
+  test("know a here-string from a here-document", async () => {
+    expect(await parseSteps("a <<<word\nb", "bash")).toEqual(["a <<<word", "b"]);
   });
-  test("are named by their own first line", () => {
-    expect(parseSteps("set -e\nkubectl apply -f - <<EOF\nx\nEOF").map(titleOf)).toEqual(["kubectl apply -f - <<EOF"]);
+  test("repeat earlier settings if each has its own shell", async () => {
+    expect(await parseSteps("cd sub\nx\ny", undefined)).toEqual(["cd sub\nx", "cd sub\ny"]);
+  });
+  test.each(["a\nb <<EOF\nc", "a\nb 'c", "a\ndone\nb"])("that the shell cannot parse are refused with their line: %j", async (text) => {
+    await expect(parseSteps(text, "sh")).rejects.toThrow(/^line 2: /);
+  });
+  test("are named by their own first line", async () => {
+    expect((await parseSteps("set -e\nf() {\nx\n}\nkubectl apply -f - <<EOF\nx\nEOF", "sh")).map(titleOf)).toEqual([
+      "kubectl apply -f - <<EOF",
+    ]);
   });
 });
 

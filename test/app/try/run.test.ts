@@ -32,7 +32,8 @@ interface Scene {
   readonly stage: Stage;
   at(ms: number, act: () => void): void;
   every(ms: number, act: () => void): void;
-  endStep(): void;
+  /** With an error it fails. */
+  endStep(error?: string): void;
 }
 interface Script {
   readonly scenario?: Partial<Scenario>;
@@ -72,7 +73,12 @@ function follow({ start = read, step = ({ endStep }) => endStep() }: Script): vo
         act();
         every(ms, act);
       });
-    step({ stage: this, at, every, endStep: () => Object.assign(process, { hasEnded: true, hasSucceeded: true }) });
+    step({
+      stage: this,
+      at,
+      every,
+      endStep: (error) => Object.assign(process, { hasEnded: true, hasSucceeded: error === undefined, lastLines: error ? [error] : [] }),
+    });
     return process as unknown as GroupProcess;
   });
 }
@@ -197,8 +203,10 @@ describe("a step", () => {
   test("of the setup has the same limit", async () => {
     follow(taking(2 * PATIENCE_MS));
     const scenario = { ...SCENARIO, setup: ["slow"], steps: [] };
-    expect((await prepare(scenario, surroundings, () => {})).reference.runs).toHaveLength(3);
-    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings, () => {})).rejects.toThrow("does not end");
+    const prepared = await prepare(scenario, surroundings);
+    await prepared.learn();
+    expect(prepared.reference.runs).toHaveLength(3);
+    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings)).rejects.toThrow("does not end");
   });
 });
 
@@ -235,6 +243,63 @@ describe("a fault that is meant for a step", () => {
     };
     const { outcome, endMs } = await play(HOLD, { step });
     expect([outcome.kind, endMs < withinMs]).toEqual(["not reached", true]);
+  });
+});
+
+test.each([
+  ["has ended", false],
+  ["waits for it", true],
+])("held events are released although the program keeps changing things without them, and the step %s", async (_, waits) => {
+  const actions: Plan["actions"] = [
+    { before: 1, do: "hold", watch: { side: "api", resource: "pods" } },
+    { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
+  ];
+  const step = ({ stage, every, endStep }: Scene): void => {
+    every(POLL_MS, () => (stage.injector.faults().some(({ kind }) => kind === "watch-silent") ? stage.touch() : endStep()));
+    if (!waits) endStep();
+  };
+  expect((await play(actions, { step })).outcome).toEqual({ kind: "not reached" });
+});
+
+describe("every plan ends", () => {
+  test("although the program retries against a fault that lasts", async () => {
+    const step = ({ stage, every, endStep }: Scene): void => {
+      every(500, () => stage.injector.take("write", subjectOf(PROGRAM)));
+      endStep();
+    };
+    const { endMs } = await play([{ before: 0, do: "set", fault: { kind: "write-error", side: "api" } }], { step });
+    expect(endMs).toBeLessThan(2 * PATIENCE_MS);
+  });
+  test("although a step waits while the program keeps changing things", async () => {
+    const { outcome } = await play([], { step: ({ stage, every }) => every(500, () => stage.touch()) });
+    expect(outcome).toMatchObject({ kind: "failed", finding: { text: expect.stringContaining("deadline") } });
+  });
+});
+
+test.each([
+  ["succeeds then", undefined, "passed"],
+  ["fails in another way", "already exists", "inconclusive"],
+  ["fails in the same way", "refused", "failed"],
+])("a step that fails while the program is killed is repeated, and %s", async (_, second, kind) => {
+  const errors = ["refused", second];
+  const step = ({ stage, at, endStep }: Scene): void => {
+    stage.injector.takeStored(subjectOf(PROGRAM));
+    at(100, () => endStep(errors.shift()));
+  };
+  const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
+  expect([outcome.kind, errors]).toEqual([kind, []]);
+});
+
+test("a failure before the plan's fault has hit is not blamed on the plan", async () => {
+  const step = ({ endStep }: Scene): void => endStep("no such file");
+  const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
+  expect(outcome).toEqual({ kind: "inconclusive", why: expect.stringMatching(/^before the fault hit, step 1/) });
+});
+
+test("a watch that stays away after the last step is an alarm", async () => {
+  const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
+  expect((await play([], {}, { ...idle, checkpoints })).outcome).toMatchObject({
+    finding: { text: expect.stringContaining("pods stays away") },
   });
 });
 

@@ -5,11 +5,13 @@ import { FAULT_KINDS, problemOf, rowOf } from "../../../src/faults/table/index.j
 
 test.each(["api", "store"] as const)("every fault of the table for the %s is offered, and can be set as it is offered", (side) => {
   const faults = offersFor({ user: "app", side, target: "x", delayMs: 500, forMs: 10_000 }).flatMap(([, some]) => some);
-  expect(faults.map(({ kind }) => kind).sort()).toEqual(FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined).sort());
+  expect(faults.map(({ kind }) => kind).sort()).toEqual(
+    FAULT_KINDS.filter((kind) => rowOf(kind)[side] !== undefined && rowOf(kind).at !== "connection").sort(),
+  );
   const problems = faults.flatMap((fault) => problemOf(rowOf(fault.kind).needs === "revision" ? { ...fault, revision: 7 } : fault) ?? []);
   expect(problems).toEqual([]);
   expect(faults.filter(({ target }) => target === undefined).map(({ kind }) => kind)).toEqual(
-    side === "api" ? ["renewals-withheld"] : ["renewals-withheld", "lease-end", "no-leader"],
+    side === "api" ? ["discovery-error", "renewals-withheld"] : ["renewals-withheld", "lease-end", "no-leader", "token-expire"],
   );
 });
 

@@ -32,8 +32,8 @@ export class CleanupProcess {
     return this.#directory;
   }
   /** Starts a cluster in the directory, and returns its data directory when its nodes have joined. */
-  async up(flags: UpFlags): Promise<string> {
-    this.#order({ kind: "up", flags });
+  async up(flags: UpFlags, env: NodeJS.ProcessEnv = {}): Promise<string> {
+    this.#order({ kind: "up", flags, env });
     await this.#next("ready");
     return join(this.#directory, CLUSTER_FOLDER);
   }

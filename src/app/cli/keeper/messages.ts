@@ -8,7 +8,8 @@ export interface Guarded extends ProcessRef {
 }
 
 export type CleanupRequest =
-  | { readonly kind: "up"; readonly flags: UpFlags }
+  /** `env`: more variables for the cluster's processes, also for those that are started again. */
+  | { readonly kind: "up"; readonly flags: UpFlags; readonly env: NodeJS.ProcessEnv }
   /** Replaces the list before it. */
   | { readonly kind: "guard"; readonly processes: readonly Guarded[] }
   /** The parent ends by itself: what its command left running on purpose stays. */

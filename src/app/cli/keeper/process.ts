@@ -25,7 +25,8 @@ let guarded: readonly Guarded[] = [];
 let isParentDone = false;
 let cluster: Promise<unknown> = Promise.resolve();
 
-async function runCluster(flags: UpFlags): Promise<void> {
+async function runCluster(flags: UpFlags, env: NodeJS.ProcessEnv): Promise<void> {
+  Object.assign(process.env, env);
   const own = { ...flags, dataDir: join(directory, CLUSTER_FOLDER), ports: "auto", context: false, json: true };
   const failed = (error: unknown): void => {
     const { code, message, fix } = toCliError(error);
@@ -63,7 +64,7 @@ const exitAfterEnd = (): void => {
 process.on("message", (order: CleanupRequest) => {
   if (order.kind === "guard") guarded = order.processes;
   else if (order.kind === "done") isParentDone = true;
-  else cluster = runCluster(order.flags);
+  else cluster = runCluster(order.flags, order.env);
 });
 // Signals for a whole tree of processes come here too. The parent decides when the command is over, and its end closes the channel.
 for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, silent);

@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
 import { type ClusterSpec, clientEnvironment, kubeconfigPath } from "../../cluster/index.js";
-import { CliError, type ExitCode, toCliError } from "../errors.js";
+import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import { CleanupProcess } from "../keeper/keeper.js";
 import type { Out } from "../out.js";
@@ -13,6 +13,8 @@ import { clusterIn } from "../view.js";
 export interface RunFlags extends UpFlags {
   /** False: none is made. */
   readonly recording?: string | false;
+  /** A seed, or true for any. */
+  readonly chaos?: string | true;
 }
 
 /** As a shell reports them. */
@@ -20,22 +22,29 @@ const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;
 const SIGNAL_BASE = 128;
 
-/** A cluster for one command. The exit code is the command's. */
-export async function run([program = "", ...args]: readonly string[], { recording, ...flags }: RunFlags, out: Out): Promise<ExitCode> {
+/** A cluster for one command. The exit code is the command's, or 1 if `--chaos` finds a lost write. */
+export async function run(
+  [program = "", ...args]: readonly string[],
+  { recording, chaos: seed, ...flags }: RunFlags,
+  out: Out,
+): Promise<ExitCode> {
   checkFlags(flags);
   if (typeof recording === "string") refuseExisting(recording);
+  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
   const cleanup = await CleanupProcess.start(out);
   try {
-    const dataDir = await cleanup.up(flags);
+    const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
     const { spec } = clusterIn(dataDir);
     out.complain(ok(out.errorStyle, readyText(spec)));
-    const env = environmentOf(spec, dataDir, cleanup.directory);
+    const env = { ...environmentOf(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     const child = await startProgram(program, args, { stdio: "inherit", env }).catch(notStarted);
     cleanup.guard(child, false);
-    const { code, wasInterrupted } = await follow(child);
-    if (code !== 0 && !wasInterrupted && recording !== false)
+    const ended = follow(child);
+    const hasLoss = (await chaos?.during(ended, dataDir, cleanup.directory)) === true;
+    const { code, wasInterrupted } = await ended;
+    if ((code !== 0 || hasLoss) && !wasInterrupted && recording !== false)
       await keepRecording({ dataDir, file: recording ?? recordingName(new Date()), code }, out);
-    return code as ExitCode;
+    return hasLoss ? EXIT.failed : (code as ExitCode);
   } finally {
     await cleanup.end();
   }
@@ -80,7 +89,7 @@ async function keepRecording(
   { dataDir, file, code }: { readonly dataDir: string; readonly file: string; readonly code: number },
   out: Out,
 ): Promise<void> {
-  const failed = `the command ended with ${code}`;
+  const failed = code === 0 ? "a write was lost" : `the command ended with ${code}`;
   try {
     await recordPast(dataDir, file);
     out.complain(bad(out.errorStyle, `${failed}. What the cluster did: trimast replay ${quoted(file)}`));

@@ -1,19 +1,41 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { plansFor } from "../../../faults/search/index.js";
-import { NoVerdict, type PlanResult, playPlans, prepare, REFERENCE_RUNS } from "../../try/index.js";
+import { type Plan, plansFor } from "../../../faults/search/index.js";
+import {
+  alarmLines,
+  NoVerdict,
+  type PlanResult,
+  playCarried,
+  playPlans,
+  prepare,
+  REFERENCE_RUNS,
+  type SearchOptions,
+  type StoppedPlan,
+} from "../../try/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { CleanupProcess } from "../keeper/keeper.js";
 import { TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
+import { warn } from "../style.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
-import { junitOfNoVerdict, junitText, progressText, referenceLine, reportJson, resultText, summaryText, type TryReport } from "./report.js";
+import {
+  CARRIED_LINE,
+  junitOfNoVerdict,
+  junitText,
+  progressText,
+  referenceLine,
+  reportJson,
+  resultText,
+  summaryText,
+  type TryReport,
+} from "./report.js";
+import { TimeLimit } from "./time-limit.js";
 
 const CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
 
 /** Searches for faults that the program does not survive. */
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
-  const request = tryRequestOf(flags);
+  const request = await tryRequestOf(flags);
   const saveJunit = (text: string): void => {
     if (flags.junit === undefined) return;
     mkdirSync(dirname(flags.junit), { recursive: true });
@@ -28,6 +50,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   try {
     const report = await search({ command, request, flags, cleanup, screen, signal: interrupted.signal });
     saveJunit(junitText(report));
+    saveAlarms(report);
     screen.print(summaryText(out.style, report));
     const json = reportJson(report);
     if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
@@ -54,45 +77,76 @@ interface Search {
   readonly signal: AbortSignal;
 }
 
-async function search({ command, request, flags, cleanup, screen, signal }: Search): Promise<TryReport> {
-  const { scenario, choose, jobs, limitMs, filesOf } = request;
-  const beganMs = performance.now();
-  const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
-  played(0);
-  const prepared = await prepare(
-    scenario,
-    { command, temporary: cleanup.directory, guard: (child) => cleanup.guard(child, true), signal },
-    played,
+function saveAlarms({ results, alarmsFile }: TryReport): void {
+  const lines = results.flatMap(({ plan, verdict, outcome }) =>
+    verdict === "failed" && outcome.kind === "failed" ? alarmLines(plan, outcome.finding) : [],
   );
-  const { reference } = prepared;
-  screen.print(referenceLine(screen.style, reference));
-  const all = plansFor(reference);
-  const plans = choose(all);
-  if (plans.length === 0 && all.length === 0)
+  if (lines.length > 0) writeFileSync(alarmsFile, `${[...new Set(lines)].sort().join("\n")}\n`);
+}
+
+function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly Plan[] {
+  const plans = request.choose(all);
+  if (plans.length > 0) return plans;
+  if (all.length === 0)
     throw new NoVerdict("reference", "the program neither writes nor watches, so no fault can hit it", "give it work with --steps");
-  if (plans.length === 0) {
-    const kinds = [...new Set(all.map(({ kind }) => kind))].join(",");
-    throw new NoVerdict("input", "--only and --except leave no plan for this program", `its plans have these faults: ${kinds}`);
-  }
-  const untilMs = beganMs + limitMs;
-  const sofar: PlanResult[] = [];
-  const showProgress = (): void =>
-    screen.progress(progressText({ results: sofar, plans: plans.length }, { jobs, limitMs: untilMs - performance.now() }));
+  const faults = `its plans have these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
+  if (flags.shard !== undefined) throw new NoVerdict("input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faults}`);
+  throw new NoVerdict("input", "--only and --except leave no plan for this program", faults);
+}
+
+async function search(given: Search): Promise<TryReport> {
+  const { command, request, flags, cleanup, screen, signal } = given;
+  const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile } = request;
+  const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
+  const beganMs = performance.now();
+  const denied = new Set<string>();
+  screen.progress("  setting up");
+  const prepared = await limit.beforePlans(() =>
+    prepare(scenario, {
+      command,
+      temporary: cleanup.directory,
+      guard: (child) => cleanup.guard(child, true),
+      signal: AbortSignal.any([signal, limit.signal]),
+      referenceFiles,
+      isParallel: jobs > 1,
+      denied: (what) => {
+        if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
+        denied.add(what);
+      },
+    }),
+  );
+  const sofar = { command, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
+  const showProgress = (): void => screen.progress(progressText(sofar, { jobs, limitMs: limit.leftMs }));
   const finished = (result: PlanResult): void => {
-    sofar.push(result);
-    const text = resultText(screen.style, result, { command, plans: plans.length });
+    sofar.results.push(result);
+    const text = resultText(screen.style, result, sofar);
     if (text !== undefined) screen.print(text);
     showProgress();
   };
+  const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
+  const options: SearchOptions = { jobs, failuresMax, stemOf, accepted, finished, stopped: (plan) => sofar.stopped.push(plan) };
+  const report = (played: Pick<TryReport, "reference" | "results" | "isCarried">): TryReport => {
+    const unusedAccepted = saved === undefined ? accepted.unused : [];
+    return { ...sofar, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
+  };
+
+  const carried = saved && (await playCarried(prepared, saved, options));
+  if (carried !== undefined) {
+    screen.print(CARRIED_LINE);
+    carried.results.forEach(finished);
+    return report({ ...carried, isCarried: true });
+  }
+  const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
+  played(0);
+  await limit.beforePlans(() => prepared.learn(played));
+  const { reference } = prepared;
+  screen.print(referenceLine(screen.style, reference));
+  const all = saved === undefined ? plansFor(reference, scenario.endpoints) : [saved.plan];
+  const plans = choosePlans(all, given);
+  [sofar.plans, sofar.allPlans] = [plans.length, all.length];
   showProgress();
-  const results = await playPlans(prepared, plans, {
-    jobs,
-    untilMs,
-    failuresMax: flags.failFast ? 1 : Number.POSITIVE_INFINITY,
-    filesOf,
-    finished,
-  });
-  return { command, scenario, reference, plans: plans.length, results, tookMs: performance.now() - beganMs };
+  const results = await limit.during(() => playPlans(prepared, plans, options));
+  return report({ reference, results, isCarried: false });
 }
 
 /** Results, and below them one line of progress on standard error. A pipe gets that line now and then. */

@@ -5,6 +5,7 @@ import {
   type FaultView,
   faultText,
   isFaultKind,
+  killsClient,
   rowOf,
 } from "../../../faults/table/index.js";
 import { filled, nearest } from "../../../lib/base/index.js";
@@ -61,7 +62,7 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
         `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, and meet it. Give your client a name: kubectl --as NAME`,
       ),
     );
-  if (set.kind === "kill" || set.kind === "kill-leader") return killAtHit({ view, dataDir, set, victim }, out);
+  if (killsClient(set.kind) || set.kind === "kill-leader") return killAtHit({ view, dataDir, set, victim }, out);
   out.print(inDirectory(`    ${set.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
   return EXIT.done;
 }
@@ -71,9 +72,9 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   if (given !== undefined)
     throw new CliError("TE0001", `--${given} is given, but no fault is named`, { fix: "trimast fault   lists the faults" });
   const rows = FAULT_KINDS.map((kind) => {
-    const { api, store, needs } = rowOf(kind);
+    const { api, store, needs, at } = rowOf(kind);
     const sides = [api && "API", store && "store"].filter(Boolean).join(", ");
-    return [needs === "delay" ? `${kind} DELAY` : kind, sides, api ?? store ?? ""];
+    return [needs === "delay" ? `${kind} DELAY` : kind, sides, `${api ?? store}${at === "connection" ? " (only in try and tests)" : ""}`];
   });
   out.print(table([["FAULT", "FOR", "WHAT THE CLIENT MEETS"], ...rows]));
   out.print("\n    next: trimast clients      trimast fault --user NAME watch-late secrets 3s");
@@ -113,10 +114,10 @@ function countOf(text: string | undefined, flag: string): number | undefined {
 
 function victimOf(kind: FaultKind, text: string | undefined): ProcessRef | undefined {
   const pid = countOf(text, "--pid");
-  if (kind !== "kill" && pid === undefined) return undefined;
-  const fix = "trimast fault --user NAME kill --pid PID";
-  if (kind !== "kill") throw new CliError("TE0001", `--pid is for the fault kill, not for ${kind}`, { fix });
-  if (pid === undefined) throw new CliError("TE0001", "kill needs --pid: a master does not know the process of its client", { fix });
+  if (!killsClient(kind) && pid === undefined) return undefined;
+  const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
+  if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
+  if (pid === undefined) throw new CliError("TE0001", `${kind} needs --pid: a master does not know the process of its client`, { fix });
   const process_ = pid > 1 ? refOf(pid) : undefined;
   if (process_ === undefined || processState(process_) === "gone")
     throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
@@ -143,7 +144,8 @@ async function killAtHit({ view, dataDir, set, victim }: Waiting, out: Out): Pro
       if (now.hits === 0) continue;
       if (victim === undefined) return await kill("leader", { dataDir }, out);
       if (!signal(victim, "SIGKILL")) throw new CliError("TE0002", `process ${victim.pid} is gone already, or is another user's`);
-      out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write is stored, and was never answered`));
+      const fate = set.kind === "kill-before" ? "is not stored" : "is stored";
+      out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${fate}, and was never answered`));
       return EXIT.done;
     }
     return EXIT.interrupted;

@@ -1,6 +1,18 @@
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { resolve } from "node:path";
 import { type ClientsView, mergeFaults, viewOfClients } from "../../../faults/conduct/index.js";
 import type { InjectorAnswer, InjectorRequest } from "../../../faults/injector/index.js";
-import { type ClientFault, type FaultView, faultText, isFaultKind, problemOf, rowOf, timesOf } from "../../../faults/table/index.js";
+import {
+  type ClientFault,
+  type FaultKind,
+  type FaultView,
+  faultText,
+  isFaultKind,
+  problemOf,
+  rowOf,
+  timesOf,
+} from "../../../faults/table/index.js";
 import { ControlRefused, controlPost } from "../index.js";
 import type { ClusterView, MemberView } from "./view.js";
 
@@ -8,6 +20,16 @@ import type { ClusterView, MemberView } from "./view.js";
 export class ClientFaultRefused extends Error {
   override readonly name = "ClientFaultRefused";
 }
+
+const USER_UNKNOWN = "a master would have to refuse a connection before it knows the user";
+const USER_UNTRACKED = "masters know the users of requests, not of connections";
+/** Why masters cannot aim each fault of connections at one user, and what comes closest. */
+const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
+  "server-away": `${USER_UNKNOWN}. For all clients: trimast kill NAME for each master, then trimast start --all`,
+  "endpoint-down": `${USER_UNKNOWN}. For all clients: trimast kill NAME`,
+  "connection-dead": `${USER_UNTRACKED}. For all clients of a master: trimast pause NAME`,
+  goaway: `${USER_UNTRACKED}. For all clients of a master: trimast partition NAME (its API sends GOAWAY), or trimast restart NAME`,
+};
 
 const ask = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorAnswer> =>
   controlPost<InjectorAnswer>(process?.socket ?? "", "/clients", request);
@@ -28,20 +50,27 @@ export async function setClientFault(view: ClusterView, asked: ClientFault): Pro
   const fault = isFaultKind(asked.kind) && rowOf(asked.kind).needs === "revision" ? { revision, ...asked } : asked;
   const problem = problemOf(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
   if (problem !== undefined) throw new ClientFaultRefused(problem);
+  if (rowOf(fault.kind).at === "connection")
+    throw new ClientFaultRefused(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
   const hasSide = ({ name }: MemberView): boolean =>
     fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
   const masters = running(view).filter(hasSide);
   if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
   // The same fault, set again, replaces the earlier one.
   const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
-  const answers = await Promise.allSettled(masters.map((master) => ask(master, { kind: "set", id, fault })));
+  const file = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
+  const answers = await Promise.allSettled(
+    masters.map((master, seat) => ask(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),
+  );
+  // The masters keep it open until the fault ends.
+  if (file !== undefined) await rm(file, { force: true });
   const failed = answers.findIndex(({ status }) => status === "rejected");
   const [set] = mergeFaults(answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value.set ?? []) : [])));
   if (failed >= 0 || set === undefined) {
     await endClientFault(view, id);
     throw new ClientFaultRefused(refusalText(masters[failed]?.name ?? "", (answers[failed] as PromiseRejectedResult).reason));
   }
-  // Each master counts for itself: those without the client's watch would hit it again when it comes back.
+  // Masters of earlier releases count for themselves: those without the client's watch would hit it again when it comes back.
   if (set.hits >= timesOf(set) && !rowOf(set.kind).holds) await endClientFault(view, id);
   return set;
 }

@@ -1,13 +1,15 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
+import { targetsPath } from "../../../faults/table/index.js";
 import { type Log, type LogFields, type LogLevel, startOrUnwind } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../../lib/host/node/index.js";
 import { sharedMemory, ThreadTotals } from "../../../lib/wire/socket/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 import { EtcdStub } from "../../../store/etcd/rpc/stub/index.js";
 import { ThreadCalls } from "../../../store/etcd/thread/index.js";
+import { keepJournalFile } from "../../chaos/journal/index.js";
 import type { Links } from "../../cluster/index.js";
-import { offsetClock } from "../faults/index.js";
+import { offsetClock, openTally } from "../faults/index.js";
 import { type ServeApi, type ServedApi, serveApi } from "./api.js";
 import type { ApiArguments, ApiNews, ApiOrder, LinkState } from "./api-messages.js";
 
@@ -91,6 +93,7 @@ let faultsReport: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
   faultsReport ??= setTimeout(reportFaults, FAULTS_REPORT_MS);
 });
+keepJournalFile(injector, "api");
 function reportFaults(): void {
   clearTimeout(faultsReport);
   faultsReport = undefined;
@@ -98,11 +101,12 @@ function reportFaults(): void {
 }
 
 async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
-  if (request.kind !== "set" || request.fault.target === undefined) return answerRequest(injector, request);
+  if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
+    return answerRequest(injector, request, openTally);
   const api = await running;
   await api?.ready;
   const target = (await api?.resourceNamed(request.fault.target, request.fault.name)) ?? request.fault.target;
-  return answerRequest(injector, { ...request, fault: { ...request.fault, target } });
+  return answerRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
 }
 async function answerClients({ serial, request }: Extract<ApiOrder, { readonly kind: "clients" }>): Promise<void> {
   const answer = await askInjector(request).catch((error: Error) => ({ refused: error.message }));

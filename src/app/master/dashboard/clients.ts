@@ -1,5 +1,5 @@
 import { type ClientsFrame, type FaultOrder, faultArguments } from "../../../dashboard/server/feed/index.js";
-import { type ClientFault, problemOf } from "../../../faults/table/index.js";
+import { type ClientFault, killsClient, problemOf } from "../../../faults/table/index.js";
 import {
   ClientFaultRefused,
   type ClusterView,
@@ -50,8 +50,8 @@ export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ 
   if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and takes no faults");
   if (order.act === "end") return endClientFault(view, order.id).then(() => ({}));
   const { fault } = order;
-  if (fault.kind === "kill")
-    throw new ActRefused("only the command line signals a client's process: trimast fault --user NAME kill --pid PID");
+  if (killsClient(fault.kind))
+    throw new ActRefused(`only the command line signals a client's process: trimast fault --user NAME ${fault.kind} --pid PID`);
   if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
   const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
     throw error instanceof ClientFaultRefused ? new ActRefused(error.message) : error;

@@ -1,6 +1,8 @@
 import { answerRequest, Injector, type InjectorAnswer, type InjectorRequest } from "../../../faults/injector/index.js";
 import type { FaultView } from "../../../faults/table/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
+import { keepJournalFile } from "../../chaos/journal/index.js";
+import { openTally } from "./tally.js";
 
 /** The injector in the thread of the API. */
 export interface ApiInjector {
@@ -16,17 +18,21 @@ export class ClientFaults {
   /** Undefined for a master without an API. */
   api: ApiInjector | undefined;
 
+  constructor() {
+    keepJournalFile(this.store, "store");
+  }
+
   get all(): readonly FaultView[] {
     return [...this.store.faults(), ...(this.api?.faults() ?? [])];
   }
 
   async answer(request: InjectorRequest): Promise<InjectorAnswer> {
-    if (request.kind === "set" && request.fault.side === "store") return answerRequest(this.store, request);
+    if (request.kind === "set" && request.fault.side === "store") return answerRequest(this.store, request, openTally);
     if (request.kind === "set") {
       if (this.api === undefined) throw new Error("this master has no API");
       return this.api.ask(request);
     }
-    const { reports } = answerRequest(this.store, request);
+    const { reports } = answerRequest(this.store, request, openTally);
     return { reports: [...reports, ...((await this.api?.ask(request))?.reports ?? [])] };
   }
 }

@@ -1,3 +1,5 @@
+export { changedKeys } from "./changes.js";
 export type { ApiInjector } from "./clients.js";
 export { offsetClock } from "./clock.js";
 export { MasterFaults } from "./faults.js";
+export { openTally } from "./tally.js";

@@ -2,4 +2,4 @@
 export { type Image, type Started, startIn } from "../cluster.js";
 export { atHit } from "../faults.js";
 export { followStore } from "../front.js";
-export { type Keys, realWorld } from "../world.js";
+export { type Keys, realWorld, type World } from "../world.js";

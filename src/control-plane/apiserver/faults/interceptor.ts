@@ -6,9 +6,10 @@ import { type ApiResponse, isLongRunning, requestWith } from "../chain/index.js"
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
+import { acceptsPages, meetDiscoveryFaults, meetReadFaults, withShortPage } from "./reads.js";
 import { replacedBy } from "./replaced.js";
-import { touch, touchOwner } from "./rival.js";
-import { nameIn, subjectOf, watchSubjectOf } from "./subjects.js";
+import { annotate, showsRival, touch, touchOwner } from "./rival.js";
+import { nameIn, ruleTextOf, subjectOf, watchSubjectOf } from "./subjects.js";
 import { GatedSink, tooOld } from "./watch.js";
 
 type Serve = (x: Exchange) => Promise<ApiResponse>;
@@ -16,6 +17,7 @@ type Serve = (x: Exchange) => Promise<ApiResponse>;
 const RETRY_AFTER_SECONDS = 1;
 /** The messages name the injected fault, so that it is not mistaken for a real one. */
 const REFUSALS: Partial<Record<FaultKind, () => StatusError>> = {
+  "kill-before": () => internalError("injected by the fault kill-before"),
   "write-error": () => internalError("injected by the fault write-error"),
   "write-throttle": () => tooManyRequests("Too many requests, injected by the fault write-throttle", RETRY_AFTER_SECONDS),
 };
@@ -32,19 +34,25 @@ export class FaultInterceptor implements Interceptor {
   get isActive(): boolean {
     return this.#injector.isActive;
   }
+  clientNameOf: Interceptor["clientNameOf"] = (user) => this.#injector.clientNameOf(user);
+  denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), ruleTextOf(info));
   watch: Interceptor["watch"] = (x, watch) => new GatedSink(this.#injector, x, watch);
+  path: Interceptor["path"] = (path, user) => meetDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
 
   async request(x: Exchange, serve: Serve): Promise<ApiResponse> {
-    if (x.found.row.stored === undefined || !this.#injector.observes(x.user.name)) return serve(x);
+    if (x.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(x.user))) return serve(x);
     const subject = subjectOf(x);
     if (subject.verb === "watch") return this.#beginWatch(x, serve);
     if (isLongRunning(x.info)) return serve(x);
+    if (subject.verb === "list" || subject.verb === "get") meetReadFaults(this.#injector, subject, x.info);
     if (subject.verb === "list") return this.#list(x, subject, serve);
     return subject.verb === "get" ? this.#get(x, subject, serve) : this.#write(x, subject, serve);
   }
 
   async #beginWatch(x: Exchange, serve: Serve): Promise<ApiResponse> {
     const subject = watchSubjectOf(x);
+    // Informers use such a watch in place of a list.
+    if (x.info.query.get("sendInitialEvents") === "true") meetReadFaults(this.#injector, { ...subject, verb: "list" }, x.info);
     const armed = this.#injector.expiredFor(subject, x.api.cacher.revision);
     if (armed?.fault.kind !== "watch-gone") return serve(x);
     this.#injector.hit(armed, subject);
@@ -67,11 +75,19 @@ export class FaultInterceptor implements Interceptor {
 
   async #list(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = x.info.query.get("resourceVersion") === "0";
+    const isPaged = acceptsPages(x.info);
     const observed: Exchange = {
       ...x,
+      info: isPaged && this.#injector.awaits("page", subject) ? withShortPage(x.info) : x.info,
       listed: (items, revision) => {
         const shown = items.slice(0, SHOWN_MAX).map((item) => ({ name: nameIn(x, item.key), revision: item.revision }));
-        this.#injector.record(subject, { kind: "read", shown, revision, ...(acceptsStale && { acceptsStale }) });
+        this.#injector.record(subject, {
+          kind: "read",
+          shown,
+          revision,
+          ...(acceptsStale && { acceptsStale }),
+          ...(isPaged && { isPaged }),
+        });
       },
     };
     const revision = acceptsStale ? this.#injector.take("list", subject)?.fault.revision : undefined;
@@ -92,7 +108,9 @@ export class FaultInterceptor implements Interceptor {
     const own = prefixOf({ row: x.found.row, namespace: "" });
     let before: Armed | undefined;
     let isBlind = subject.verb === "delete";
+    let knowsRival: boolean | undefined;
     const noteObject = (object: KubeObject): void => {
+      if (subject.verb === "update") knowsRival = showsRival(object);
       isBlind = subject.verb === "update" && subject.subresource === "" && !object.metadata?.resourceVersion;
       x.request.noteObject?.(object);
     };
@@ -121,7 +139,7 @@ export class FaultInterceptor implements Interceptor {
       .map(({ key, revision, value }): Shown => ({ name: nameIn(x, key), revision, ...(value === undefined && { isGone: true }) }));
     const last = writes.at(-1)?.value;
     const holder = subject.resource === LEASES && last !== undefined ? holderIn(x, last) : undefined;
-    const known = filled({ holder, replaced: isBlind && writes[0] !== undefined ? await replacedBy(x, writes[0]) : undefined });
+    const known = filled({ holder, knowsRival, replaced: isBlind && writes[0] !== undefined ? await replacedBy(x, writes[0]) : undefined });
     const result = writes.length > 0 ? ({ outcome: "stored" } as const) : ({ outcome: "unchanged", ...attempt() } as const);
     this.#injector.record(subject, { kind: "write", ...result, changed, ...known });
     if (before?.fault.kind === "echo-late" && last !== undefined) await touchOwner(x, last);
@@ -138,10 +156,16 @@ export class FaultInterceptor implements Interceptor {
       await withheld.ended(x.request.signal);
       throw timeout("injected by the fault renewals-withheld");
     }
-    const armed = this.#injector.take("write", subject, (kind) => kind !== "write-conflict" || (name !== "" && verb !== "create"));
+    const armed = this.#injector.take(
+      "write",
+      subject,
+      (kind) => (kind !== "write-conflict" && kind !== "write-rival") || (name !== "" && verb !== "create"),
+    );
     const { kind, delayMs } = armed?.fault ?? {};
+    if (kind === "kill-before") await armed?.ended(x.request.signal);
     const refusal = kind && REFUSALS[kind];
     if (refusal !== undefined) throw refusal();
+    if (kind === "write-rival") await annotate(x);
     // An update would be refused after a rival's write, and nothing would be left to come back late.
     if (kind === "write-conflict" || (kind === "echo-late" && verb === "patch")) await touch(x);
     if (kind === "echo-late" && delayMs !== undefined) {

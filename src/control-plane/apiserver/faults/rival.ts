@@ -1,11 +1,38 @@
-import { parseApiVersion } from "../../../kube/meta/index.js";
+import { RIVAL } from "../../../faults/table/index.js";
+import { type KubeObject, parseApiVersion } from "../../../kube/meta/index.js";
 import { type Bytes, NO_BYTES, utf8 } from "../../../lib/base/index.js";
 import { EtcdError, putRequest } from "../../../store/etcd/api/index.js";
-import { keyOf, prefixOf, storedObjects } from "../registry/index.js";
+import { keyOf, prefixOf, readSoon, storedObjects } from "../registry/index.js";
 import { type Api, type Exchange, targetOf } from "../verbs/index.js";
 
 /** A rival's write of the request's object. */
 export const touch = (x: Exchange): Promise<void> => rewrite(x.api, keyOf(targetOf(x)));
+
+/** The same with an annotation. It bypasses admission: the client may be its own webhook, and is waiting. If another writer is faster, that is the rival. */
+export async function annotate(x: Exchange): Promise<void> {
+  const [{ row }, { registry, cacher }] = [x.found, x.api];
+  const { found } = await registry.store.get(keyOf(targetOf(x)));
+  if (found === undefined) return;
+  const object = await readSoon(row, found);
+  const { annotations, uid = "", managedFields = [] } = object.metadata;
+  if (annotations?.[RIVAL.annotation] === uid) return touch(x);
+  const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${RIVAL.annotation}`]: {} } } };
+  const entry = { manager: RIVAL.manager, operation: "Update", apiVersion: object.apiVersion, fieldsType: "FieldsV1", fieldsV1 } as const;
+  const metadata = {
+    ...object.metadata,
+    annotations: { ...annotations, [RIVAL.annotation]: uid },
+    managedFields: [...managedFields, entry],
+  };
+  const { value } = await storedObjects(row).encode({ ...object, metadata }, x.work);
+  const written = await registry.store.update(found.key, found.revision, value, { ttlSeconds: row.stored?.ttlSeconds });
+  if (written.kind === "ok") await cacher.waitFor(written.revision);
+}
+
+/** Undefined: the body of the update does not show which version it was made from. It has not been validated yet. */
+export function showsRival({ metadata }: KubeObject): boolean | undefined {
+  const entries = metadata?.managedFields;
+  return Array.isArray(entries) && entries.length > 0 ? entries.some((entry) => entry?.manager === RIVAL.manager) : undefined;
+}
 
 /** A rival's write of the object that controls the one with these bytes, which makes a controller look at both again. */
 export async function touchOwner(x: Exchange, value: Bytes): Promise<void> {

@@ -8,11 +8,25 @@ import type { Exchange } from "../verbs/index.js";
 /** "namespace/name" or "name", from a key of the request's resource. */
 export const nameIn = ({ found }: Exchange, key: string): string => key.slice(prefixOf({ row: found.row, namespace: "" }).length);
 
-export function subjectOf({ info, found, user }: Exchange): Subject {
+export function subjectOf({ api, info, found, user }: Exchange): Subject {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
   const own = isCollection ? "" : namespace === "" ? name : `${namespace}/${name}`;
-  return { side: "api", user: user.name, verb, resource: groupResourceText(found.row), subresource, name: own };
+  return {
+    side: "api",
+    user: api.interceptor?.clientNameOf(user) ?? user.name,
+    verb,
+    resource: groupResourceText(found.row),
+    subresource,
+    name: own,
+  };
+}
+
+/** What an RBAC rule would have to allow: "update deployments.apps/status in namespace shop". */
+export function ruleTextOf(info: Exchange["info"]): string {
+  const { isResource, verb, path, subresource, namespace } = info;
+  if (!isResource) return `${verb} ${path}`;
+  return `${verb} ${groupResourceText(info)}${subresource && `/${subresource}`}${namespace && ` in namespace ${namespace}`}`;
 }
 
 export function watchSubjectOf(x: Exchange): WatchSubject {

@@ -7,7 +7,12 @@ import type { Exchange } from "./exchange.js";
 export interface Interceptor {
   /** False: requests go straight to their verbs. */
   readonly isActive: boolean;
+  clientNameOf(user: Exchange["user"]): string;
+  /** Authorization has denied the request. */
+  denied(user: Exchange["user"], info: Exchange["info"]): void;
   request(x: Exchange, serve: (x: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
+  /** Before a request for a path that is no resource. Throws to refuse it. */
+  path(path: string, user: Exchange["user"]): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
   watch(x: Exchange, watch: InterceptedWatch): WatchOutlet;
 }

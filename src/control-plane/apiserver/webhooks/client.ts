@@ -12,7 +12,13 @@ import { CallError, type Called, type CallOptions, type ClientConfig, type Webho
 
 const HTTPS = 443;
 
+/** A program on this machine that stands in for the pods of a Service. `caPem` is trusted beside the webhook's own bundle. */
+interface LocalWebhook {
+  readonly port: number;
+  readonly caPem: string;
+}
 export interface WebhookParts {
+  readonly localWebhook?: ((service: Required<Omit<ServiceAt, "path">>) => LocalWebhook | undefined) | undefined;
   /** How addresses are reached. Default: directly. */
   readonly dial?: Dial | undefined;
   readonly reader: Pick<ObjectReader, "get" | "list">;
@@ -44,10 +50,12 @@ export class WebhookClient implements Webhooks {
   async call(config: ClientConfig, body: Json, options: CallOptions): Promise<Called> {
     const { timeoutMs, credentials } = options;
     const query = `timeout=${Math.max(1, Math.ceil(timeoutMs / 1_000))}s`;
-    const { service, url = "", caBundle } = config;
+    const { service, url = "" } = config;
+    const local = service && this.#x.localWebhook?.({ port: HTTPS, ...service });
+    const caBundle = local === undefined ? config.caBundle : btoa(`${local.caPem}\n${atob(config.caBundle ?? "")}`);
     const login = credentials && (await loginFor(config, credentials));
     const tls = this.#tlsOf(service === undefined ? undefined : `${service.name}.${service.namespace}.svc`, caBundle, login);
-    const route = service === undefined ? urlRoute(url, tls, query) : await this.#serviceRoute(service, tls, query);
+    const route = service === undefined ? urlRoute(url, tls, query) : await this.#serviceRoute(service, tls, query, local);
     return route === undefined ? { kind: "hollow" } : { kind: "answer", body: await this.#ask(route, body, options, login) };
   }
 
@@ -87,14 +95,15 @@ export class WebhookClient implements Webhooks {
   }
 
   /** undefined: there are only hollow pods behind the service, or none in a cluster whose pods are all hollow. */
-  async #serviceRoute(service: ServiceAt, tls: ClientTls, query: string): Promise<Route | undefined> {
+  async #serviceRoute(service: ServiceAt, tls: ClientTls, query: string, local: LocalWebhook | undefined): Promise<Route | undefined> {
     const { namespace, name, port = HTTPS } = service;
     const path = cleanPath(service.path ?? "");
     const { reader } = this.#x;
     const at = { service: { namespace, name, port } };
-    const reached = await reachService(at, reader);
     const host = `${name}.${namespace}.svc`;
     const shown = `https://${host}:${port}${path}?${query}`;
+    if (local !== undefined) return { target: { host: "127.0.0.1", port: local.port, tls }, path: `${path}?${query}`, shown };
+    const reached = await reachService(at, reader);
     if (reached.kind === "refused") {
       if (reached.isHollow || (await this.#isAllHollow())) return undefined;
       throw failedPost(shown, refusalText(reached.verdict.reason, name, port));

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { ClientView } from "../../../faults/conduct/index.js";
-import { type ClientFault, durationText, faultText, rowOf, type Side, timesOf } from "../../../faults/table/index.js";
+import { type ClientFault, durationText, faultText, killsClient, rowOf, type Side, timesOf } from "../../../faults/table/index.js";
 import { faultArguments } from "../../server/feed/index.js";
 import { Command } from "../parts/copy.jsx";
 import { say } from "../parts/notices.jsx";
@@ -99,7 +99,7 @@ function Offer({ fault }: { readonly fault: ClientFault }) {
       ({ hits = 0 }) => say(`${user}: ${faultText(fault)} ${hits > 0 ? "has hit its open watches" : "is set"}`),
       (error: Error) => say(error.message, "bad"),
     );
-  const isByCommand = kind === "kill";
+  const isByCommand = killsClient(kind);
   const tags = [target, delayMs !== undefined && durationText(delayMs), timesOf(fault) === 1 && "once"].filter(Boolean);
   return (
     <li class={isOpen ? "open" : ""}>

@@ -11,13 +11,19 @@ export interface Choice {
   readonly forMs: number;
 }
 
-const GROUPS: Readonly<Record<Moment, string>> = {
+/** Faults of connections need a port for one client, which masters do not have. */
+const GROUPS: Readonly<Record<Moment, string | undefined>> = {
   watch: "Watches and lists",
   list: "Watches and lists",
+  read: "Reads",
+  page: "Reads",
+  discovery: "Reads",
   write: "Writes",
   "stored write": "Writes",
   renewal: "Leases and leaders",
   call: "Leases and leaders",
+  token: "Logins",
+  connection: undefined,
 };
 
 /** Every fault of the table that the side has, by group, each with as much of the choice as it takes. */
@@ -29,5 +35,8 @@ export function offersFor({ user, side, target, delayMs, forMs }: Choice): reado
     const takesTarget = problemOf({ ...fault, target, ...(needs === "revision" && { revision: 1 }) }) === undefined;
     return target !== "" && takesTarget ? { ...fault, target } : fault;
   });
-  return [...new Set(Object.values(GROUPS))].map((group) => [group, faults.filter(({ kind }) => GROUPS[rowOf(kind).at] === group)]);
+  return [...new Set(Object.values(GROUPS))]
+    .filter((group) => group !== undefined)
+    .map((group) => [group, faults.filter(({ kind }) => GROUPS[rowOf(kind).at] === group)] as const)
+    .filter(([, some]) => some.length > 0);
 }

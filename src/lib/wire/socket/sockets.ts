@@ -15,6 +15,7 @@ export interface Session {
     | "takeOutput"
     | "ping"
     | "cut"
+    | "drain"
     | "lost"
     | "pace"
     | "isBurstOver"
@@ -79,6 +80,10 @@ export class Http2Sockets {
   /** Starts HTTP/2 on a socket. */
   take(socket: Socket, session: (events: SessionEvents, at: Http2Socket) => Session): void {
     this.#sockets.add(new Http2Socket(socket, this.#shared, session));
+  }
+  /** Sends GOAWAY on all connections. Their streams go on. */
+  sendAway(): void {
+    for (const socket of this.#sockets) socket.sendAway();
   }
   /** Closes all connections at once. */
   close(): void {
@@ -158,6 +163,9 @@ export class Http2Socket implements Holder {
   /** Closes the connection, unless its settings arrived while this process did not run. */
   #unsettled(): void {
     if (this.#timer !== undefined && !this.#ending) this.destroy();
+  }
+  sendAway(): void {
+    this.#session.connection.drain();
   }
   destroy(): void {
     this.#session.connection.lost("destroyed");

@@ -23,6 +23,8 @@ export interface ClientPort {
   readonly port: number;
   /** Bytes of all connections so far. */
   traffic(): { readonly receivedBytes: number; readonly sentBytes: number };
+  /** Asks clients to connect again. Calls in progress go on. */
+  sendAway(): void;
   close(): Promise<void>;
 }
 
@@ -104,13 +106,10 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
   const address = server.address();
   return {
     port: typeof address === "object" && address !== null ? address.port : 0,
-    traffic: () => {
-      const total = { ...past };
-      for (const socket of sockets) {
-        total.receivedBytes += socket.bytesRead;
-        total.sentBytes += socket.bytesWritten;
-      }
-      return total;
+    traffic: () => addTraffic(past, sockets),
+    sendAway: () => {
+      grpc.sendAway?.();
+      http.closeIdleConnections();
     },
     close: async () => {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
@@ -121,6 +120,15 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
       await closed;
     },
   };
+}
+
+function addTraffic(past: ReturnType<ClientPort["traffic"]>, sockets: Iterable<Socket>): ReturnType<ClientPort["traffic"]> {
+  const total = { ...past };
+  for (const socket of sockets) {
+    total.receivedBytes += socket.bytesRead;
+    total.sentBytes += socket.bytesWritten;
+  }
+  return total;
 }
 
 function serveCounted(http: HttpServer, socket: Socket): void {

@@ -6,6 +6,8 @@ import type { RpcMethod } from "./method.js";
 export interface GrpcServer {
   /** `commonName`: of the client's verified certificate, if it identifies users. `refusal`: what every call is told instead of an answer. */
   take(socket: Socket, commonName?: string, refusal?: string): void;
+  /** Sends GOAWAY on all connections. grpc-js cannot. */
+  sendAway?(): void;
   /** Ends what runs, at once. */
   close(): void;
 }

@@ -42,6 +42,7 @@ export function wireServer(options: WireServerOptions): GrpcServer {
         const connection = new WireConnection({ ...shared, commonName, serverName: serverNameOf(socket), refusal }, at);
         return connection.session(events);
       }),
+    sendAway: () => sockets.sendAway(),
     close: () => sockets.close(),
   };
 }

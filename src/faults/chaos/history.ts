@@ -1,3 +1,10 @@
+import type { Shown, Side } from "../table/index.js";
+
+/** A change that a master acknowledged to any client, as its journal names it. */
+export interface Receipt extends Shown {
+  readonly side: Side;
+}
+
 /** What clients did and heard, and what the store says happened. Times are milliseconds on the recorder's monotonic clock. */
 export interface Change {
   readonly revision: number;

@@ -1,7 +1,8 @@
-import { type Change, type History, LEASED, type Operation, type Read, type WatchRecord, type Write } from "./history.js";
+import { utf8 } from "../../lib/base/index.js";
+import { KEY_BYTES_MAX } from "../table/index.js";
+import { type Change, type History, LEASED, type Operation, type Read, type Receipt, type WatchRecord, type Write } from "./history.js";
 
-/** One broken promise, in words. */
-/** `late` is a missed time limit. All other rules are safety. */
+/** One broken promise, in words. `late` is a missed time limit. All other rules are safety. */
 export type Finding = {
   readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members" | "late";
   readonly text: string;
@@ -12,12 +13,14 @@ export class Log {
   readonly changes: readonly Change[];
   readonly last: number;
   readonly #byKey = new Map<string, Change[]>();
+  readonly #byRevision = new Map<number, Change[]>();
   readonly #byValue = new Map<string, Change[]>();
 
   constructor(changes: readonly Change[]) {
     this.changes = changes;
     this.last = changes.at(-1)?.revision ?? 1;
     for (const c of changes) {
+      append(this.#byRevision, c.revision, c);
       append(this.#byKey, c.key, c);
       if (c.value !== undefined) append(this.#byValue, `${c.key}=${c.value}`, c);
     }
@@ -41,6 +44,16 @@ export class Log {
   /** The revisions at which the key was deleted. */
   deletes(key: string): readonly number[] {
     return (this.#byKey.get(key) ?? []).filter((c) => c.value === undefined).map((c) => c.revision);
+  }
+  /** Whether the change is at the revision with which it was acknowledged. */
+  has({ side, name, revision, isGone }: Receipt): boolean {
+    // The keys of a range may share only a part of a character.
+    const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
+    // A journal cuts long keys.
+    const isSame = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
+    const isNamed = (key: string): boolean =>
+      side === "api" ? key.endsWith(`/${name}`) : prefix === undefined ? isSame(key) : key.startsWith(prefix);
+    return (this.#byRevision.get(revision) ?? []).some(({ key, value }) => (value === undefined) === (isGone === true) && isNamed(key));
   }
   keys(): Iterable<string> {
     return this.#byKey.keys();
@@ -109,7 +122,7 @@ function checkDeletion(
 ): Finding[] {
   const { key, revision, changed } = told;
   if (changed)
-    return log.deletes(key).includes(revision)
+    return log.has({ side: "store", name: key, revision, isGone: true })
       ? []
       : [{ rule: "lost", text: `acknowledged ${describe(w)} at revision ${revision} is not in the log` }];
   const held = log.at(key, revision);

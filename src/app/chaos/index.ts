@@ -1,0 +1,2 @@
+export { type ChaosReport, runChaos } from "./chaos.js";
+export { commandKubeconfig } from "./client.js";

@@ -1,0 +1,37 @@
+import { appendFileSync, closeSync, openSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import type { Injector } from "../../../faults/injector/index.js";
+import { isOwnComponent, type Side } from "../../../faults/table/index.js";
+
+/** Names a folder. Only `trimast run --chaos` sets it, for its masters. */
+export const JOURNALS_VARIABLE = "TRIMAST_CHAOS_JOURNALS";
+export const BROKEN_SUFFIX = ".broken";
+const FILE_BYTES_MAX = 1024 ** 3;
+
+export function keepJournalFile(injector: Injector, side: Side, folder = process.env[JOURNALS_VARIABLE], bytesMax = FILE_BYTES_MAX): void {
+  if (folder === undefined) return;
+  const path = join(folder, `${process.pid}-${Date.now()}-${side}`);
+  const file = openSync(path, "ax");
+  let bytes = 0;
+  const append = (line: Buffer): boolean => {
+    bytes += line.length;
+    try {
+      if (bytes <= bytesMax) appendFileSync(file, line);
+      return bytes <= bytesMax;
+    } catch {
+      return false;
+    }
+  };
+  const listening = injector.listen((event) => {
+    // The command may use a name like those of the cluster's components, such as an account in kube-system: every stored write is checked.
+    const isNeeded = !isOwnComponent(event.user) || (event.kind === "write" && event.changed.length > 0);
+    if (!isNeeded || append(Buffer.from(`${JSON.stringify(event)}\n`))) return;
+    listening.stop();
+    try {
+      renameSync(path, `${path}${BROKEN_SUFFIX}`);
+      closeSync(file);
+    } catch {
+      // The file was deleted, which the reader notices too. The client's request must not fail for it.
+    }
+  });
+}

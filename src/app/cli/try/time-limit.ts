@@ -1,0 +1,36 @@
+import { NoVerdict } from "../../try/index.js";
+import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.js";
+
+/** `--time-limit`, counted from its construction. */
+export class TimeLimit {
+  readonly #overdue = new AbortController();
+  readonly signal: AbortSignal = this.#overdue.signal;
+  readonly #untilMs: number;
+  readonly #log: string;
+
+  /** `log`: of a run without faults that is stopped. */
+  constructor(limitMs: number, log: string) {
+    this.#untilMs = performance.now() + limitMs;
+    this.#log = log;
+  }
+  get leftMs(): number {
+    return this.#untilMs - performance.now();
+  }
+  /** Aborts the signal if the time is over before the work ends. */
+  during<T>(work: () => Promise<T>, graceMs = 0): Promise<T> {
+    const check = (): void => void (this.leftMs + graceMs <= 0 && this.#overdue.abort());
+    const timer = setInterval(check, TRY_LIMIT_CHECK_MS);
+    check();
+    return work().finally(() => clearInterval(timer));
+  }
+  /** A step without faults has no deadline while the cluster keeps changing. Throws NoVerdict. */
+  async beforePlans<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await this.during(work, TRY_LEARNING_GRACE_MS);
+    } catch (error) {
+      if (!this.signal.aborted) throw error;
+      const fix = `raise it, or look for a step that does not end in ${this.#log}`;
+      throw new NoVerdict("reference", "the setup and the runs without faults did not end within --time-limit", fix);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+import type { Armed, Injector } from "../../faults/injector/index.js";
+import { isAimedAt, rowOf, type Subject } from "../../faults/table/index.js";
+import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
+import { admitOwner } from "../../lib/host/node/index.js";
+import { Relay } from "./relay.js";
+
+/** A server's socket on loopback. */
+export interface Port {
+  readonly port: number;
+  sendAway(): void;
+  close(): Promise<void>;
+}
+export interface Endpoints {
+  readonly ports: readonly number[];
+  close(): Promise<void>;
+}
+interface Client extends Pick<Subject, "side" | "user"> {
+  readonly injector: Injector;
+  readonly endpoints: number;
+}
+
+/** The endpoints of one client, where it meets the faults of connections. They own `server`, which has no other client. */
+export const openEndpoints = (server: Port, client: Client): Promise<Endpoints> =>
+  startOrUnwind((disposers) => assemble(server, client, disposers));
+
+async function assemble(server: Port, { injector, side, user, endpoints }: Client, disposers: Disposers): Promise<Endpoints> {
+  const subject: Subject = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
+  const relays: Relay[] = [];
+  /** A refused connection cannot be seen, so a fault waits for a client that is not connected. */
+  const waiting = new Set<Armed>();
+  let latest: Relay | undefined;
+  const strike = (armed: Armed): void => {
+    const { kind } = armed.fault;
+    waiting.delete(armed);
+    if (kind === "goaway") server.sendAway();
+    for (const relay of relays) {
+      if (kind === "connection-dead") armed.whenEnded(relay.silence());
+      if (kind === "server-away" || (kind === "endpoint-down" && relay === latest)) armed.whenEnded(relay.refuse());
+      if (kind === "server-away" || kind === "endpoint-down") relay.reset();
+    }
+    injector.hit(armed, subject);
+  };
+  const used = (relay: Relay): void => {
+    latest = relay;
+    for (const armed of waiting) strike(armed);
+  };
+  disposers.defer(() => server.close());
+  const admit = side === "store" ? admitOwner([]) : undefined;
+  while (relays.length < endpoints) {
+    const relay = await Relay.open({ serverPort: server.port, admit, used });
+    relays.push(relay);
+    disposers.defer(() => relay.close());
+  }
+  const stopListening = injector.onSet((armed) => {
+    if (rowOf(armed.fault.kind).at !== "connection" || !isAimedAt(armed.fault, subject)) return;
+    if (latest !== undefined && relays.some(({ hasClients }) => hasClients)) return strike(armed);
+    if (armed.fault.kind === "goaway") return injector.end(armed.id);
+    waiting.add(armed);
+    armed.whenEnded(() => waiting.delete(armed));
+  });
+  disposers.defer(stopListening);
+  return { ports: relays.map(({ port }) => port), close: () => disposers.dispose() };
+}

@@ -1,0 +1,108 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import type { AdmitSocket } from "../../lib/host/node/index.js";
+
+export const HOST = "127.0.0.1";
+const CONNECTIONS_MAX = 4_096;
+
+interface RelayOptions {
+  readonly serverPort: number;
+  /** The server sees only this process as its client, so its check of the user is made here. */
+  readonly admit: AdmitSocket | undefined;
+  /** A client has connected, or sent something. */
+  readonly used: (relay: Relay) => void;
+}
+
+/** A loopback port that passes TCP on to a server, and can fail as a machine or a network does. */
+export class Relay {
+  port = 0;
+  readonly #options: RelayOptions;
+  readonly #listener = createServer({ noDelay: true });
+  readonly #clients = new Set<Socket>();
+  /** The clients that are not silenced, each with its connection to the server once it is admitted. */
+  readonly #live = new Map<Socket, Socket | undefined>();
+  /** Both ends of a connection to itself. While it does not listen, they keep the system from giving its port to another server. */
+  #placeholder: readonly Socket[] = [];
+  #refusals = 0;
+  #failure: Error | undefined;
+
+  private constructor(options: RelayOptions) {
+    this.#options = options;
+  }
+  static async open(options: RelayOptions): Promise<Relay> {
+    const relay = new Relay(options);
+    const listener = relay.#listener;
+    listener.maxConnections = CONNECTIONS_MAX;
+    await once(listener.listen(0, HOST), "listening");
+    relay.port = (listener.address() as AddressInfo).port;
+    const own = connect(relay.port, HOST);
+    const [[accepted]] = await Promise.all([once(listener, "connection"), once(own, "connect")]).catch((error: unknown) => {
+      listener.close();
+      throw error;
+    });
+    relay.#placeholder = [own, accepted as Socket].map((socket) => socket.on("error", () => {}));
+    listener.on("connection", (client) => void relay.#accept(client).catch(() => client.destroy()));
+    listener.on("error", (error) => {
+      relay.#failure = error;
+    });
+    return relay;
+  }
+
+  get hasClients(): boolean {
+    return this.#live.size > 0;
+  }
+  reset(clients: readonly Socket[] = [...this.#clients]): void {
+    for (const client of clients) {
+      this.#detach(client);
+      // A socket that is shutting down cannot be reset.
+      if (client.writableEnded || client.destroyed) client.destroy();
+      else client.resetAndDestroy();
+    }
+  }
+  /** Refuses new connections. Returns what ends that. */
+  refuse(): () => void {
+    if (this.#refusals++ === 0) this.#listener.close();
+    return () => void (--this.#refusals === 0 && this.#listener.listen(this.port, HOST));
+  }
+  /** The open connections discard what they get, and send nothing. Returns what resets them. */
+  silence(): () => void {
+    const clients = [...this.#live.keys()];
+    for (const client of clients) {
+      this.#detach(client);
+      client.resume();
+    }
+    return () => this.reset(clients);
+  }
+  /** Throws if its clients have met an outage that no fault asked for. */
+  close(): void {
+    this.refuse();
+    this.reset();
+    for (const socket of this.#placeholder) socket.destroy();
+    if (this.#failure !== undefined) throw new Error(`port ${this.port} could not listen: ${this.#failure.message}`);
+  }
+
+  async #accept(client: Socket): Promise<void> {
+    const { serverPort, admit, used } = this.#options;
+    this.#clients.add(client);
+    this.#live.set(client, undefined);
+    client.on("error", () => client.destroy());
+    client.on("close", () => {
+      this.#detach(client);
+      this.#clients.delete(client);
+    });
+    if ((await admit?.(client)) !== undefined) return this.reset([client]);
+    used(this);
+    if (!this.#live.has(client)) return;
+    const server = connect({ port: serverPort, host: HOST, noDelay: true });
+    this.#live.set(client, server);
+    server.on("error", () => this.#live.has(client) && this.reset([client]));
+    client.pipe(server).pipe(client);
+    client.on("data", () => this.#live.has(client) && used(this));
+  }
+  #detach(client: Socket): void {
+    const server = this.#live.get(client);
+    this.#live.delete(client);
+    client.unpipe();
+    server?.unpipe().destroy();
+  }
+}

@@ -1,0 +1,89 @@
+import { type Finding, isPlanKind, type Plan } from "../../../faults/search/index.js";
+
+const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
+
+/** It has a digit, or ends as the names do that the API generates. */
+const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
+
+/** Without revisions, times and random names. Resources stay, although many have a digit, as in `k8s.io`. */
+function maskVarying(line: string): string {
+  const masked = wordsOf(line).map((word, at, words) => {
+    const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[at - 1] === "of");
+    return word.split("/").map((part, i) => (mayVary(part) && !(hasResource && i === 0) ? "*" : part));
+  });
+  return masked.map((parts) => parts.join("/")).join(" ");
+}
+
+/** The first line of a finding, without what differs between plans of one cause. A step keeps its number: many begin with the same line. */
+function gistOf({ kind, text }: Finding): string {
+  const [line = ""] = text.split("\n");
+  if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
+  if (kind === "step") return line.replace(/^step /, "");
+  return kind === "check" || kind === "died" ? line : maskVarying(line);
+}
+
+/** What is wrong, in words that are the same in every run. */
+export function symptomsOf(finding: Finding): readonly string[] {
+  const { kind, differences } = finding;
+  // Whether it has reacted at all can depend on timing.
+  const alarm = kind === "deaf" ? "state" : kind;
+  const places = differences.map(({ object, path, isMissing }) => {
+    const count = kind === "deleted" ? "" : isMissing ? "(missing)" : "(surplus)";
+    return `${alarm} ${object} ${path || count}`;
+  });
+  return [...new Set(places.length > 0 ? places : [`${kind} ${gistOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
+}
+
+/** Equal for findings that get one report. Only its output tells one crash or failed command from another. */
+export function causeOf(finding: Finding): string {
+  const output = finding.text.split("\n").filter((line) => line.startsWith("| "));
+  return [...symptomsOf(finding), ...output.map(maskVarying)].join("\n");
+}
+
+type Played = Pick<Plan, "kind" | "actions">;
+
+/** Where the plan's last fault is aimed, or else the step of its first action. */
+function placeOf({ actions }: Played): string {
+  const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
+  const aim = wordsOf(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
+  const [first = { before: 0 }] = actions;
+  return aim || `step ${"before" in first ? first.before : first.after}`;
+}
+
+/** An exit and a failed check name no object. Without the fault's place, accepting one of them would accept all. */
+const placedSymptoms = (plan: Played, finding: Finding): readonly string[] =>
+  symptomsOf(finding).map((symptom) =>
+    finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${placeOf(plan)})` : symptom,
+  );
+
+/** The lines that would accept this alarm. */
+export const alarmLines = (plan: Played, finding: Finding): readonly string[] =>
+  placedSymptoms(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
+
+/** A file of alarms that do not fail the search. Each line is a fault or `*`, and a symptom. */
+export class AcceptedAlarms {
+  readonly #lines = new Set<string>();
+  readonly #used = new Set<string>();
+
+  /** Throws a SyntaxError. */
+  constructor(text = "") {
+    for (const [i, words] of text.split("\n").map(wordsOf).entries()) {
+      const [fault = ""] = words;
+      if (fault === "" || fault.startsWith("#")) continue;
+      if (words.length < 3 || !(fault === "*" || isPlanKind(fault)))
+        throw new SyntaxError(`line ${i + 1} is not FAULT ALARM WHAT: copy lines from the alarms.txt of a search`);
+      this.#lines.add(words.join(" "));
+    }
+  }
+  /** One new symptom makes it a new alarm. */
+  accept(plan: Played, finding: Finding): boolean {
+    const matches = placedSymptoms(plan, finding).map((symptom) =>
+      [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),
+    );
+    for (const line of matches.flat()) this.#used.add(line);
+    return matches.every((lines) => lines.length > 0);
+  }
+  get unused(): readonly string[] {
+    return [...this.#lines].filter((line) => !this.#used.has(line));
+  }
+}

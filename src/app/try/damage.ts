@@ -1,0 +1,48 @@
+import { type Action, bodyOf, type Item, idOf, podsOf, type Snapshot } from "../../faults/search/index.js";
+import { RESOURCES } from "../../kube/api/index.js";
+import type { Stage } from "./stage.js";
+
+export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
+/** What has been done to one of the program's children. */
+export interface Damage {
+  readonly action: DamageAction;
+  readonly victim: Item;
+}
+
+/** As a kubelet reports a pod that it has ended for lack of memory. */
+const FAILED = { status: { phase: "Failed", reason: "Evicted", conditions: [{ type: "Ready", status: "False" }] } };
+
+function pathOf(item: Item): string {
+  const { apiVersion = "v1" } = bodyOf(item);
+  const [name, namespace] = item.name.split("/").reverse();
+  const scope = namespace === undefined ? "" : `/namespaces/${namespace}`;
+  return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}${scope}/${item.resource.split(".")[0]}/${name}`;
+}
+
+/** Undefined if this run has no such child. */
+export async function damageChild(stage: Stage, action: DamageAction): Promise<Damage | undefined> {
+  const { history, events, cluster } = stage;
+  const victim = "id" in action ? history.present.get(action.id) : podsOf(events, history.present)[0];
+  if (victim === undefined) return undefined;
+  const path = pathOf(victim);
+  const patch = { method: "PATCH", contentType: "application/merge-patch+json" } as const;
+  if (action.do === "fail pod") await cluster.client.json({ ...patch, path: `${path}/status`, body: FAILED });
+  else if (action.do === "edit child")
+    await cluster.client.json({ ...patch, path, body: { [action.path[0]]: { [action.path[1]]: action.value } } });
+  else await cluster.client.json({ method: "DELETE", path });
+  stage.disturb(`${action.do}: ${idOf(victim)}`);
+  return { action, victim };
+}
+
+/** A failed or terminating child may stay for long, and is no replacement for itself. */
+export function withoutVictim(present: Snapshot, { action, victim }: Damage): Snapshot {
+  const left = present.get(idOf(victim));
+  if (action.do === "edit child" || left === undefined || bodyOf(left).metadata?.uid !== bodyOf(victim).metadata?.uid) return present;
+  return new Map([...present].filter(([, item]) => item !== left));
+}
+
+export async function cordonNodes(stage: Stage, unschedulable: boolean): Promise<void> {
+  for (const { name } of [...stage.history.present.values()].filter(({ resource }) => resource === "nodes"))
+    await stage.cluster.client.resource(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } });
+  stage.disturb(unschedulable ? "all nodes are cordoned" : "the nodes take pods again");
+}

@@ -1,0 +1,41 @@
+import type { Finding } from "../../faults/search/index.js";
+import type { Stage } from "./stage.js";
+import { stepLimitOf, titleOf } from "./steps.js";
+import { NoVerdict } from "./types.js";
+
+type WaitUntil = (isDone: () => boolean) => Promise<void>;
+
+/** Returns how it failed, with its last output. */
+async function runHook(stage: Stage, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
+  const untilMs = stage.nowMs + stepLimitOf(stage.base.scenario);
+  const command = await stage.startCommand(text, name);
+  await waitUntil(() => command.hasEnded || stage.nowMs > untilMs);
+  if (command.hasSucceeded) return undefined;
+  const what = `--${name} ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(text)}`;
+  await command.kill();
+  return [what, ...command.lastLines.map((line) => `| ${line}`)].join("\n");
+}
+
+/** Throws NoVerdict: the program has not started, so a failure is not its fault. */
+export async function runBeforeEach(stage: Stage): Promise<void> {
+  const { beforeEach } = stage.base.scenario;
+  if (beforeEach === undefined) return;
+  const failure = await runHook(stage, "before-each", beforeEach, async (isDone) => {
+    while (!isDone()) await stage.look();
+  });
+  if (failure !== undefined) throw new NoVerdict("input", failure, "it must succeed before the first run, and after any other");
+}
+
+/** Rest says nothing about work outside the cluster. So the check is repeated, and may fail for as long as a state may be wrong. */
+export async function runCheck(stage: Stage, waitUntil: WaitUntil): Promise<Finding | undefined> {
+  const { check, quietMs, patienceMs } = stage.base.scenario;
+  if (check === undefined) return undefined;
+  const untilMs = stage.nowMs + patienceMs;
+  for (;;) {
+    const text = await runHook(stage, "check", check, waitUntil);
+    if (text === undefined) return undefined;
+    if (stage.nowMs >= untilMs) return { kind: "check", text, differences: [] };
+    const againMs = Math.min(untilMs, stage.nowMs + quietMs);
+    await waitUntil(() => stage.nowMs >= againMs);
+  }
+}

@@ -1,0 +1,98 @@
+import { connect, type Server, type Socket } from "node:net";
+import { type Child, signalChild, startChild, waitForEnd, whyNotStarted } from "../../lib/host/programs/index.js";
+import { START_MS_MAX } from "./limits.js";
+import { NoVerdict } from "./types.js";
+
+const HOST = "127.0.0.1";
+/** Runs in the namespace, and hands out sockets, which stay in the namespace that made them. It ends with its parent's channel. */
+const HOLDER = `const net = require("node:net");
+process.on("disconnect", () => process.exit()).on("message", ({ id, verb, port }) => {
+  const send = () => process.send({ id }, handle, () => verb === "listen" && handle.close());
+  const handle = verb === "listen" ? net.createServer().listen(port, "${HOST}", send) : net.connect(port, "${HOST}", send);
+  handle.on("error", ({ code, message }) => process.send({ id, error: { code, message } }));
+});`;
+
+interface Reply {
+  readonly id: number;
+  readonly error?: { readonly code: string; readonly message: string };
+}
+const isRoot = (): boolean => process.getuid?.() === 0;
+
+/** A network namespace with only a loopback interface, on which some ports of this process appear. */
+export class Network {
+  readonly #holder: Child;
+  readonly #waiting = new Map<number, (result: Error | Server | Socket) => void>();
+  readonly #servers = new Map<number, Promise<Server>>();
+  readonly #sockets = new Set<Socket>();
+  #requests = 0;
+  #failure: Error | undefined;
+
+  constructor() {
+    const user = isRoot() ? [] : ["--user", "--map-root-user"];
+    const args = [...user, "--net", "sh", "-c", 'ip link set lo up && exec "$0" -e "$1"', process.execPath, HOLDER];
+    this.#holder = startChild("unshare", args, { stdio: ["ignore", "ignore", "pipe", "ipc"], detached: true });
+    let complaint = "its process has ended";
+    this.#holder.stderr?.setEncoding("utf8").once("data", (text: string) => {
+      complaint = text.trim();
+    });
+    this.#holder.once("error", (error) => this.#fail(whyNotStarted("unshare", error)));
+    this.#holder.once("close", () => this.#fail(complaint));
+    this.#holder.on("message", ({ id, error }: Reply, handle) =>
+      this.#waiting.get(id)?.(
+        error === undefined && handle ? (handle as Server | Socket) : Object.assign(new Error("connection closed"), error),
+      ),
+    );
+  }
+
+  /** Returns the words that run a command in the namespace, where it reaches these ports. Rejects with NoVerdict. */
+  async enter(ports: readonly number[]): Promise<readonly string[]> {
+    for (const port of ports) {
+      const server =
+        this.#servers.get(port) ??
+        this.#ask<Server>("listen", port).then((one) => one.on("connection", (inner) => this.#relay(inner, port)));
+      this.#servers.set(port, server);
+      await server;
+    }
+    return ["nsenter", `--target=${this.#holder.pid}`, "--net", ...(isRoot() ? [] : ["--user", "--preserve-credentials"]), "--"];
+  }
+  /** To a port in the namespace. */
+  async dial(port: number): Promise<Socket> {
+    return this.#track(await this.#ask<Socket>("connect", port));
+  }
+  async close(): Promise<void> {
+    signalChild(this.#holder, "SIGKILL");
+    for (const server of await Promise.allSettled(this.#servers.values())) if (server.status === "fulfilled") server.value.close();
+    for (const socket of this.#sockets) socket.destroy();
+    await waitForEnd(this.#holder);
+  }
+
+  #ask<Handle extends Server | Socket>(verb: "listen" | "connect", port: number): Promise<Handle> {
+    return new Promise((resolve, reject) => {
+      if (this.#failure !== undefined) return reject(this.#failure);
+      const id = this.#requests++;
+      const late = setTimeout(() => this.#fail("its process does not respond"), START_MS_MAX);
+      this.#waiting.set(id, (result) => {
+        clearTimeout(late);
+        this.#waiting.delete(id);
+        if (result instanceof Error) reject(result);
+        else resolve(result as Handle);
+      });
+      if (this.#holder.connected) this.#holder.send({ id, verb, port }, () => {});
+    });
+  }
+  #fail(why: string): void {
+    const fix = "it needs unshare, nsenter and ip, and root or user namespaces. Otherwise leave it out, and give the program free ports";
+    this.#failure ??= new NoVerdict("input", `--isolate has no network namespace: ${why}`, fix);
+    for (const settle of this.#waiting.values()) settle(this.#failure);
+  }
+  #track(socket: Socket): Socket {
+    this.#sockets.add(socket);
+    return socket.setNoDelay().once("close", () => this.#sockets.delete(socket));
+  }
+  #relay(inner: Socket, port: number): void {
+    const outer = this.#track(connect(port, HOST));
+    this.#track(inner).pipe(outer).pipe(inner);
+    inner.on("error", () => outer.destroy());
+    outer.on("error", () => (inner.destroyed || inner.writableEnded ? inner.destroy() : inner.resetAndDestroy()));
+  }
+}

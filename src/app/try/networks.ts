@@ -1,0 +1,29 @@
+import { readFileSync } from "node:fs";
+import { type Dial, dialTcp } from "../../lib/http/index.js";
+import { Network } from "./network.js";
+
+/** The ports that a client's environment leads to. */
+function portsOf({ KUBECONFIG = "", ETCD_ENDPOINTS = "" }: NodeJS.ProcessEnv): readonly number[] {
+  const [, server = ""] = /server: (\S+)/.exec(readFileSync(KUBECONFIG, "utf8")) ?? [];
+  return [server, ...ETCD_ENDPOINTS.split(",")].map((url) => Number(new URL(url).port));
+}
+
+/** The namespaces of one run: one for the program and the steps, and one for a second copy. Each is made at its first use. */
+export class Networks {
+  readonly #byName = new Map<"first" | "second", Network>();
+
+  enter(name: "first" | "second", env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+    const network = this.#byName.get(name) ?? new Network();
+    this.#byName.set(name, network);
+    return network.enter(portsOf(env));
+  }
+  /** For webhooks. A second copy is preferred, because the first may be paused. */
+  readonly dial: Dial = (target, signal) => {
+    const [first, second] = [this.#byName.get("first"), this.#byName.get("second")];
+    if (first === undefined || !["127.0.0.1", "localhost"].includes(target.host)) return dialTcp(target, signal);
+    return second?.dial(target.port).catch(() => first.dial(target.port)) ?? first.dial(target.port);
+  };
+  async close(): Promise<void> {
+    await Promise.all([...this.#byName.values()].map((network) => network.close()));
+  }
+}

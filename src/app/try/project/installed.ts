@@ -1,0 +1,79 @@
+// What `--for` and `--as` find among the objects that the setup has installed.
+import type { Snapshot } from "../../../faults/search/index.js";
+import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
+import { present } from "../../../lib/base/index.js";
+import { NoVerdict, type Scenario } from "../types.js";
+
+export interface Account {
+  readonly namespace: string;
+  readonly name: string;
+}
+/** The program stands in for this container. */
+export interface Workload {
+  readonly pod: Pod;
+  readonly container: Container;
+}
+export interface Installed {
+  readonly account?: Account | undefined;
+  readonly workload?: Workload | undefined;
+}
+
+export const objectsOf = <T>(snapshot: Snapshot, resource: string, namespace?: string): readonly T[] =>
+  [...snapshot.values()]
+    .filter((item) => item.resource === resource && (namespace === undefined || item.name.startsWith(`${namespace}/`)))
+    .map(({ text }) => JSON.parse(text) as T);
+
+/** `name` is NAME or NAMESPACE/NAME. */
+function findOne<T extends Deployment | ServiceAccount>(snapshot: Snapshot, resource: string, name: string, flag: string): T {
+  const all = objectsOf<T>(snapshot, resource);
+  const placeOf = ({ metadata }: T): string => `${metadata.namespace}/${metadata.name}`;
+  const matches = all.filter((one) => one.metadata.name === name || placeOf(one) === name);
+  if (matches.length > 1)
+    throw new NoVerdict("input", `${flag}: several ${resource} are named ${name}`, `name one of ${matches.map(placeOf).join(", ")}`);
+  if (matches[0] !== undefined) return matches[0];
+  const others = all.map(placeOf).filter((place) => !place.startsWith("kube-"));
+  const fix = `install it with --setup${others.length > 0 ? `, or name one of ${others.join(", ")}` : ""}`;
+  throw new NoVerdict("input", `${flag}: after the setup, ${name} is not among the ${resource}`, fix);
+}
+
+const selects = (selector: Readonly<Record<string, string>> | undefined, { metadata }: Pod): boolean =>
+  Object.keys(selector ?? {}).length > 0 && Object.entries(selector ?? {}).every(([key, value]) => metadata.labels?.[key] === value);
+
+function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
+  const { name, namespace, uid } = metadata;
+  // Programs look up their own pod, so it has the name of a hollow one if there is any.
+  const hollow = objectsOf<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
+  const pod = {
+    ...template,
+    metadata: hollow?.metadata ?? { ...template.metadata, name, namespace, uid },
+    spec: { ...template.spec, nodeName: hollow?.spec.nodeName },
+  } as Pod;
+  const { containers } = pod.spec;
+  const main = pod.metadata.annotations?.["kubectl.kubernetes.io/default-container"] ?? "manager";
+  return { pod, container: present(containers.find((one) => one.name === main) ?? containers[0], "a pod has a container") };
+}
+
+/** Throws NoVerdict. */
+export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): Installed {
+  const workload = deployment === undefined ? undefined : workloadOf(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
+  const place = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
+  if (place === undefined) return {};
+  // Without controllers, no default account is made.
+  if (place.endsWith("/default")) return { workload, account: { namespace: place.slice(0, place.indexOf("/")), name: "default" } };
+  const { namespace = "", name } = findOne(snapshot, "serviceaccounts", place, account === undefined ? "--for" : "--as").metadata;
+  return { workload, account: { namespace, name } };
+}
+
+export const servicesOf = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>
+  objectsOf<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => selects(spec.selector, pod));
+
+/** The program's port behind a port of a Service. Undefined if that leads elsewhere. */
+export function targetPortOf(
+  workload: Workload,
+  snapshot: Snapshot,
+  at: { readonly namespace: string; readonly name: string; readonly port: number },
+): number | undefined {
+  const service = servicesOf(workload, snapshot).find(({ metadata }) => metadata.namespace === at.namespace && metadata.name === at.name);
+  const target = service?.spec.ports?.find(({ port }) => port === at.port)?.targetPort;
+  return typeof target === "string" ? workload.container.ports?.find(({ name }) => name === target)?.containerPort : target;
+}

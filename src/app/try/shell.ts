@@ -1,0 +1,131 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { POLL_MS, SHELL_EXIT_MS_MAX } from "./limits.js";
+import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
+import { leadInOf, settingsOf } from "./steps.js";
+import type { ShellName } from "./types.js";
+
+/** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
+const STATUS_MARK = "\u001etrimast-status ";
+/** In place of the status 0, if the step's fork goes on. After `exit 0` or `exec` it is gone, with the settings that led up to the step. */
+const KEPT = "ok";
+
+/**
+ * Reads one step from each line of its input, and forks for it. If the step succeeds, the fork goes on to serve the later steps, with all that the
+ * step has defined. If it fails, also by `exit` or `set -e`, the parent goes on: the step can be repeated from the state in which it began.
+ */
+const DRIVER = `exec 8<&0 9>&1 2>&1 </dev/null
+_try_newline='
+'
+_try_options=
+_try_report() { command printf '${STATUS_MARK}%s\\n' "$1" >&9; }
+_try_serve() {
+  while IFS= read -r _try_step <&8; do
+    (
+      eval "_try_step=$_try_step"
+      case $_try_options in *e*) set -e;; esac
+      case $_try_options in *x*) _try_step="set -x; $_try_step";; esac
+      eval "$_try_step" 8<&- 9>&-
+      { _try_status=$? _try_options=$-; set +ex; } 2>/dev/null
+      [ "$_try_status" = 0 ] || exit "$_try_status"
+      _try_report ${KEPT}
+      _try_serve "$@"
+    )
+    _try_report "$?"
+  done
+}
+_try_serve`;
+
+const toLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
+
+/** Beside ETCDCTL_ENDPOINTS, etcdctl refuses this flag. */
+export const namesEndpoints = (text: string): boolean => text.includes("--endpoints");
+
+class Step implements Command {
+  readonly name: string;
+  readonly tail = new OutputTail();
+  readonly settings: string;
+  status: string | undefined;
+  readonly #shell: GroupProcess;
+
+  constructor(name: string, settings: string, shell: GroupProcess) {
+    this.settings = settings;
+    this.name = name;
+    this.#shell = shell;
+  }
+  get hasEnded(): boolean {
+    return this.status !== undefined || this.#shell.hasEnded;
+  }
+  get hasSucceeded(): boolean {
+    return this.status === KEPT || this.status === "0";
+  }
+  get endText(): string {
+    return this.status === undefined ? `lost its shell (${this.#shell.endText})` : `exited with ${this.hasSucceeded ? 0 : this.status}`;
+  }
+  get lastLines(): readonly string[] {
+    return this.tail.lines;
+  }
+  /** A step that still runs takes the shell with it. */
+  async kill(): Promise<void> {
+    if (!this.hasEnded) await this.#shell.kill();
+  }
+}
+
+/** The shell of one run. It runs one step at a time. */
+export class StepShell {
+  readonly #process: GroupProcess;
+  readonly #log: RunLog;
+  #step: Step | undefined;
+  /** The beginning of a mark whose rest has not arrived. */
+  #pending = "";
+  #definesEndpoints = false;
+  /** They run again with the next step. */
+  #lostSettings = "";
+
+  constructor(name: ShellName, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {
+    this.#log = log;
+    // With a socket for its input, bash would read ~/.bashrc, which may set another KUBECONFIG.
+    this.#process = spawn([name, ...(name === "bash" ? ["--norc"] : []), "-c", DRIVER], (text) => this.#read(text));
+  }
+
+  get isInStep(): boolean {
+    return this.#step?.hasEnded === false;
+  }
+  get isRunnable(): boolean {
+    return this.isInStep && this.#process.isRunnable;
+  }
+  start(step: string, name: string): Command {
+    this.#definesEndpoints ||= namesEndpoints(leadInOf(step));
+    const forEtcdctl =
+      this.#definesEndpoints || namesEndpoints(step)
+        ? "unset ETCDCTL_ENDPOINTS"
+        : `export ETCDCTL_ENDPOINTS="\${ETCDCTL_ENDPOINTS-\${ETCD_ENDPOINTS-}}"`;
+    if (this.#step?.status === KEPT) this.#lostSettings = "";
+    if (this.#step?.status === "0") this.#lostSettings += `${this.#step.settings}\n`;
+    this.#step = new Step(name, settingsOf(step), this.#process);
+    this.#process.input?.write(toLine(`${forEtcdctl}; ${this.#lostSettings}${step}`));
+    return this.#step;
+  }
+  /** An idle shell first gets to run its EXIT traps. */
+  async kill(): Promise<void> {
+    this.#process.input?.end();
+    for (let ms = 0; ms < SHELL_EXIT_MS_MAX && this.#step?.hasEnded && !this.#process.hasEnded; ms += POLL_MS) await sleep(POLL_MS);
+    await this.#process.kill();
+  }
+
+  #read(chunk: string): void {
+    const lines = (this.#pending + chunk).split("\n");
+    const open = lines.pop() ?? "";
+    for (const line of lines) {
+      const [output = "", status] = line.split(STATUS_MARK);
+      this.#print(`${output}\n`);
+      if (status !== undefined && this.#step !== undefined) this.#step.status ??= status;
+    }
+    const markAt = open.indexOf(STATUS_MARK.charAt(0), open.length - `${STATUS_MARK}255`.length);
+    this.#pending = markAt < 0 ? "" : open.slice(markAt);
+    this.#print(markAt < 0 ? open : open.slice(0, markAt));
+  }
+  #print(text: string): void {
+    this.#step?.tail.add(text);
+    if (text.trim() !== "") this.#log.add(this.#step?.name ?? "shell", text);
+  }
+}

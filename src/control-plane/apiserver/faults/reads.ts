@@ -1,0 +1,30 @@
+import type { Injector } from "../../../faults/injector/index.js";
+import { isDiscoveryPath, type Subject } from "../../../faults/table/index.js";
+import { expired, failure, internalError } from "../../../kube/meta/index.js";
+import type { RequestInfo } from "../chain/index.js";
+
+/** Throws the refusal of a fault. */
+export function meetReadFaults(injector: Injector, subject: Subject, { query }: RequestInfo): void {
+  const isLaterPage = subject.verb === "list" && Boolean(query.get("continue"));
+  const kind = (injector.take("read", subject) ?? (isLaterPage ? injector.take("page", subject) : undefined))?.fault.kind;
+  if (kind === "page-expire") throw expired("The provided continue parameter is too old, injected by the fault page-expire");
+  if (kind !== undefined) throw internalError(`injected by the fault ${kind}`);
+}
+
+/** A list with resourceVersion=0 comes whole from the cache. */
+export const acceptsPages = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
+
+/** A server may send fewer items than the limit. Without that, a small cluster would have no later page to fail. */
+export function withShortPage(info: RequestInfo): RequestInfo {
+  const query = new URLSearchParams(info.query);
+  query.set("limit", "1");
+  return { ...info, query };
+}
+
+export function meetDiscoveryFaults(injector: Injector, path: string, user: string): void {
+  const resource = path.endsWith("/") ? path.slice(0, -1) : path;
+  if (!isDiscoveryPath(resource) || !injector.observes(user)) return;
+  const subject: Subject = { side: "api", user, verb: "get", resource, subresource: "", name: "" };
+  if (injector.take("discovery", subject)) throw failure("ServiceUnavailable", "injected by the fault discovery-error");
+  injector.record(subject, { kind: "discovered" });
+}

@@ -1,0 +1,83 @@
+import { present, type Random } from "../../lib/base/index.js";
+
+/** What can be done to the masters of a cluster, by name. */
+export interface Masters {
+  readonly names: readonly string[];
+  leader(): Promise<string | undefined>;
+  kill(name: string): Promise<void>;
+  pause(name: string): void;
+  /** Nothing passes between these and the others; connections stay open. */
+  cut(side: readonly string[]): Promise<void>;
+  slow(name: string, delayMs: number): Promise<void>;
+  /** Resolves when all run, are connected, and take writes. */
+  heal(): Promise<void>;
+}
+
+interface AttackContext {
+  readonly masters: Masters;
+  readonly random: Random;
+  readonly harmMs: number;
+  readonly wait: (ms: number) => Promise<void>;
+}
+
+export interface Attack {
+  readonly name: string;
+  readonly weight: number;
+  /** A factor for the time of harm. Peers see a kill immediately, and other faults only after a timeout. */
+  readonly length: number;
+  /** Resolves with the victims when the harm has lasted long enough. The nemesis heals it. */
+  perform(context: AttackContext): Promise<readonly string[]>;
+}
+
+const SLOW_MS_MIN = 10;
+const SLOW_MS_MAX = 160;
+
+export function shuffled<T>(random: Random, list: readonly T[]): T[] {
+  const copy = [...list];
+  for (let i = copy.length - 1; i > 0; i--) {
+    const j = random.below(i + 1);
+    [copy[i], copy[j]] = [copy[j] as T, copy[i] as T];
+  }
+  return copy;
+}
+
+type Choose = (context: AttackContext) => Promise<readonly string[]>;
+/** It draws no number if there is no leader: the cluster's state must not change what a seed does next. */
+const chooseLeader: Choose = async ({ masters }) => [(await masters.leader()) ?? present(masters.names[0], "a master")];
+const chooseOne: Choose = async ({ masters: { names }, random }) => [present(names[random.below(names.length)], "a master")];
+const chooseMinority: Choose = async ({ masters: { names }, random }) =>
+  shuffled(random, names).slice(0, 1 + random.below(Math.max(1, Math.floor((names.length - 1) / 2))));
+
+const defineAttack =
+  (length: number, harm: (context: AttackContext, victims: readonly string[]) => unknown) =>
+  (name: string, weight: number, choose: Choose): Attack => ({
+    name,
+    weight,
+    length,
+    perform: async (context) => {
+      const victims = await choose(context);
+      await harm(context, victims);
+      await context.wait(context.harmMs);
+      return victims;
+    },
+  });
+
+export const killAttack = defineAttack(1, ({ masters }, victims) => Promise.all(victims.map((name) => masters.kill(name))));
+const pauseAttack = defineAttack(2, ({ masters }, victims) => {
+  for (const name of victims) masters.pause(name);
+});
+const cutAttack = defineAttack(2, ({ masters }, victims) => masters.cut(victims));
+const slowAttack = defineAttack(2, ({ masters, random }, victims) =>
+  Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
+);
+
+/** Three or more masters keep their quorum through each of these. */
+export const MINORITY_ATTACKS: readonly Attack[] = [
+  killAttack("kill leader", 5, chooseLeader),
+  killAttack("kill", 3, chooseMinority),
+  pauseAttack("pause leader", 3, chooseLeader),
+  pauseAttack("pause", 2, chooseMinority),
+  cutAttack("cut leader", 3, chooseLeader),
+  cutAttack("cut", 3, chooseMinority),
+  slowAttack("slow", 2, chooseOne),
+];

@@ -1,0 +1,95 @@
+import type { ChangesPage, RevisionRange } from "./changes.js";
+import { Log } from "./checker.js";
+import type { Receipt } from "./history.js";
+
+const PAGE_REVISIONS_MAX = 10_000;
+/** Writes that wait for their first check. */
+const PENDING_MAX = 1_000_000;
+const EXAMPLES_MAX = 10;
+
+interface AuditedWrite extends Receipt {
+  readonly resource: string;
+}
+export interface AuditResult {
+  readonly lost: number;
+  readonly examples: readonly (AuditedWrite & { readonly master: string })[];
+  /** Why further writes may be lost. Empty: each was checked on every master. */
+  readonly unknown: readonly string[];
+}
+
+const placeOf = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
+
+/** A store that has lost a write gives its revision away again. If the same name gets it, the history alone looks complete. */
+function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
+  const latest = new Map<string, AuditedWrite>();
+  for (const write of writes) {
+    const existing = latest.get(placeOf(write));
+    if (existing !== undefined) yield existing;
+    latest.set(placeOf(write), write);
+  }
+}
+
+/** It must reflect all writes that were acknowledged before the call. */
+type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage>;
+
+/**
+ * Looks for acknowledged writes in each master's history. It does so in rounds, because a compaction removes the evidence. A log loses its end
+ * first, so the newest writes that were found are checked again in the next round, on behalf of all earlier ones.
+ */
+export class WriteAudit {
+  readonly #masters: readonly string[];
+  readonly #read: ReadHistory;
+  readonly #examples: AuditResult["examples"][number][] = [];
+  readonly #unknown = new Set<string>();
+  #pending: AuditedWrite[] = [];
+  #previous = new Set<AuditedWrite>();
+  #lost = 0;
+
+  constructor(masters: readonly string[], read: ReadHistory) {
+    this.#masters = masters;
+    this.#read = read;
+  }
+
+  get result(): AuditResult {
+    return { lost: this.#lost, examples: this.#examples, unknown: [...this.#unknown] };
+  }
+  /** The changes of one request. Several may have one name, because long keys and ranges are shortened. */
+  add(changes: readonly AuditedWrite[]): void {
+    if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [placeOf(write), write])).values());
+    else this.#unknown.add(`more than ${PENDING_MAX} writes came between two checks`);
+  }
+
+  async check(): Promise<void> {
+    const fresh = this.#pending;
+    this.#pending = [];
+    const writes = [...this.#previous, ...fresh].sort((a, b) => a.revision - b.revision);
+    const lost = new Map<AuditedWrite, string>();
+    for (const master of this.#masters) {
+      try {
+        for await (const write of this.#findMissing(master, writes)) if (!lost.has(write)) lost.set(write, master);
+      } catch (error) {
+        this.#unknown.add(`the history of ${master} could not be read: ${(error as Error).message}`);
+      }
+    }
+    for (const write of findReplaced(writes)) if (!lost.has(write)) lost.set(write, "any master");
+    this.#lost += lost.size;
+    for (const [write, master] of lost) if (this.#examples.length < EXAMPLES_MAX) this.#examples.push({ ...write, master });
+    this.#previous = new Set((fresh.length > 0 ? fresh : writes).filter((write) => !lost.has(write)));
+  }
+
+  async *#findMissing(master: string, writes: readonly AuditedWrite[]): AsyncGenerator<AuditedWrite> {
+    for (let rest = writes; rest[0] !== undefined; ) {
+      const from = rest[0].revision;
+      const to = Math.min(from + PAGE_REVISIONS_MAX - 1, rest.at(-1)?.revision ?? from);
+      const page = await this.#read(master, { from, to });
+      const end = page.kind === "compacted" ? Math.max(from, page.revision) : to;
+      const covered = rest.filter(({ revision }) => revision <= end);
+      rest = rest.slice(covered.length);
+      if (page.kind === "changes") {
+        const log = new Log(page.changes);
+        yield* covered.filter((write) => !log.has(write));
+      } else if (covered.some((write) => !this.#previous.has(write)))
+        this.#unknown.add("some writes were compacted before they were checked");
+    }
+  }
+}

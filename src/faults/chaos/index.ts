@@ -1,0 +1,18 @@
+export { type Attack, killAttack, type Masters, MINORITY_ATTACKS, shuffled } from "./attacks.js";
+export { type AuditResult, WriteAudit } from "./audit.js";
+export { type ChangesPage, type RevisionRange, readChanges } from "./changes.js";
+export { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
+export {
+  type Change,
+  emptyHistory,
+  type History,
+  LEASED,
+  type LeaseRecord,
+  type Operation,
+  type Read,
+  type Receipt,
+  type WatchRecord,
+  type Write,
+  type WriteOutcome,
+} from "./history.js";
+export { type FaultRecord, faultsDuring, type Gap, Nemesis } from "./nemesis.js";

@@ -1,0 +1,91 @@
+import type { Random } from "../../lib/base/index.js";
+import { type Attack, type Masters, shuffled } from "./attacks.js";
+
+/** One fault. A time that has not come is infinite. */
+export interface FaultRecord {
+  readonly name: string;
+  who: readonly string[];
+  readonly startMs: number;
+  /** The harm ended. */
+  endMs: number;
+  /** All masters took writes again. */
+  healedMs: number;
+}
+
+export interface NemesisOptions {
+  readonly masters: Masters;
+  readonly attacks: readonly Attack[];
+  readonly random: Random;
+  /** The longest harm of an attack of length 1, and the mean time between two faults. */
+  readonly harmMs: number;
+  readonly calmMs: number;
+  readonly nowMs: () => number;
+  readonly wait: (ms: number) => Promise<void>;
+  /** The next fault waits for it. */
+  readonly beforeFault?: () => Promise<void>;
+}
+
+/** One fault after another, each healed before the next, so that every effect has one cause. */
+export class Nemesis {
+  readonly done: FaultRecord[] = [];
+  readonly #options: NemesisOptions;
+  #isStopped = false;
+
+  constructor(options: NemesisOptions) {
+    this.#options = options;
+  }
+
+  /** Goes through every kind once, in a random order, then draws by weight. */
+  async run(): Promise<void> {
+    const { attacks, random, calmMs, wait, beforeFault } = this.#options;
+    const first = shuffled(random, attacks);
+    while (!this.#isStopped) {
+      await wait(calmMs / 2 + random.below(calmMs));
+      if (!this.#isStopped) await beforeFault?.();
+      if (!this.#isStopped) await this.#attack(first.pop() ?? drawAttack(random, attacks));
+    }
+  }
+  /** `run` ends when the present fault is healed. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #attack(attack: Attack): Promise<void> {
+    const { masters, random, harmMs, nowMs, wait } = this.#options;
+    const record: FaultRecord = {
+      name: attack.name,
+      who: [],
+      startMs: nowMs(),
+      endMs: Number.POSITIVE_INFINITY,
+      healedMs: Number.POSITIVE_INFINITY,
+    };
+    this.done.push(record);
+    const halfMs = (harmMs * attack.length) / 2;
+    try {
+      record.who = await attack.perform({ masters, random, wait, harmMs: halfMs + random.below(halfMs) });
+      record.endMs = nowMs();
+    } finally {
+      await masters.heal();
+    }
+    record.healedMs = nowMs();
+  }
+}
+
+/** A stretch of time without an answer. */
+export interface Gap {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** The faults that began before the gap ended, and were not yet healed when it began. */
+export const faultsDuring = (faults: readonly FaultRecord[], gap: Gap): readonly FaultRecord[] =>
+  faults.filter(({ startMs, healedMs }) => startMs < gap.endMs && healedMs > gap.startMs);
+
+function drawAttack(random: Random, list: readonly Attack[]): Attack {
+  let left = random.below(list.reduce((sum, a) => sum + a.weight, 0));
+  for (const a of list) {
+    left -= a.weight;
+    if (left < 0) return a;
+  }
+  return list[0] as Attack;
+}

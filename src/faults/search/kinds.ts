@@ -1,0 +1,63 @@
+import type { FaultKind } from "../table/index.js";
+
+export const FAMILIES = ["life", "watches", "writes", "rival", "leases", "reads", "recovery", "children", "outages"] as const;
+export type Family = (typeof FAMILIES)[number];
+
+/** `spacing`: how far apart the plans of a kind stand in the order, so that the kinds which found most in published studies get most of a short time. */
+const row = (family: Family, spacing: number) => ({ family, spacing });
+
+const OF_SERVERS = {
+  kill: row("life", 1),
+  "kill-before": row("life", 2),
+  "watch-expire": row("watches", 1),
+  "stale-list": row("reads", 1),
+  "lease-end": row("leases", 1),
+  "echo-late": row("watches", 2),
+  "watch-end": row("watches", 2),
+  "write-timeout": row("writes", 2),
+  "write-error": row("writes", 2),
+  "watch-silent": row("watches", 3),
+  "write-conflict": row("rival", 3),
+  "watch-gone": row("watches", 3),
+  "watch-late": row("watches", 4),
+  "watch-reset": row("watches", 4),
+  "no-leader": row("outages", 4),
+  "watch-fragments": row("watches", 4),
+  "kill-leader": row("writes", 6),
+  "write-cut": row("writes", 8),
+  "write-throttle": row("writes", 8),
+  "write-rival": row("rival", 2),
+  "read-error": row("reads", 2),
+  "discovery-error": row("reads", 4),
+  "page-error": row("reads", 6),
+  "page-expire": row("reads", 6),
+  "server-away": row("outages", 4),
+  "endpoint-down": row("outages", 4),
+  "token-expire": row("outages", 6),
+  goaway: row("outages", 8),
+  "connection-dead": row("outages", 12),
+  "renewals-withheld": row("leases", 10),
+} satisfies Record<FaultKind, unknown>;
+
+/** No server injects these: they need the program's process, the steps, or a plain request. */
+const OF_TRY = {
+  down: row("life", 1),
+  restart: row("life", 2),
+  pause: row("life", 6),
+  "second-fault": row("recovery", 2),
+  "pod-unready": row("children", 2),
+  "child-deleted": row("children", 2),
+  "child-edited": row("children", 3),
+  "pod-fails": row("children", 4),
+  "pod-evicted": row("children", 4),
+};
+
+export const PLAN_KINDS = { ...OF_SERVERS, ...OF_TRY };
+export type PlanKind = keyof typeof PLAN_KINDS;
+export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
+
+/** The kinds that the name of a kind or of a family stands for. */
+export const kindsNamed = (name: string): readonly PlanKind[] =>
+  Object.keys(PLAN_KINDS)
+    .filter(isPlanKind)
+    .filter((kind) => kind === name || PLAN_KINDS[kind].family === name);

@@ -1,0 +1,97 @@
+import { LEASES } from "../table/index.js";
+import type { Reference } from "./reference.js";
+import type { Plan } from "./types.js";
+import { cancellingPairs, faultOf, stepsHeard, watchesOf } from "./watch-plans.js";
+import { type Aim, aimsOf } from "./write-plans.js";
+
+const downDuring = (from: number, to: number): Plan => ({
+  kind: "down",
+  text: `it is down during ${from === to ? `step ${from}` : `steps ${from} to ${to}`}`,
+  actions: [
+    { before: from, do: "stop" },
+    { after: to, do: "start" },
+  ],
+});
+
+/** The first write with which the program reacts to each step. */
+function reactions(reference: Reference): readonly (Aim & { readonly step: number })[] {
+  const aims = aimsOf(reference);
+  return (reference.runs[0] ?? []).flatMap(({ events }, step) => {
+    const aim = step === 0 ? undefined : aims.find(({ write }) => events.includes(write));
+    return aim === undefined ? [] : [{ ...aim, step }];
+  });
+}
+
+/** It resumes after the next step, so that the rest of its work is outdated. Each plan waits for the Lease to expire, so a step gets only one. */
+function pauses(reference: Reference): readonly Plan[] {
+  const [run = []] = reference.runs;
+  const leads = run.findIndex(({ events }) => events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder));
+  return reactions(reference)
+    .filter(({ step, isInside }) => leads >= 0 && step > leads && isInside)
+    .map(({ step, trigger, text }) => ({
+      kind: "pause",
+      text: `it is paused at its ${text}, until a second copy has taken over and acted`,
+      actions: [
+        { before: 0, do: "pause", fault: { kind: "kill", ...trigger, times: 1 } },
+        { before: Math.min(step + 2, run.length), do: "resume" },
+      ],
+    }));
+}
+
+export function lifePlans(reference: Reference): readonly Plan[] {
+  const {
+    runs: [run = []],
+    checkpoints,
+    isJob,
+  } = reference;
+  if (isJob) return [];
+  const watches = watchesOf(reference);
+  const heard = watches.flatMap((watch) => stepsHeard(watch, reference));
+  const busy = [...run.keys()].filter((step) => checkpoints[step]?.hasReacted || heard.includes(step));
+  const restart = (step: number): Plan => ({
+    kind: "restart",
+    text: `it is restarted at rest ${step === 0 ? "after its start" : `after step ${step}`}`,
+    actions: [{ before: step + 1, do: "restart" }],
+  });
+  return [
+    // Deletions tend to come last.
+    ...busy
+      .filter((step) => step > 0)
+      .toReversed()
+      .map((step) => downDuring(step, step)),
+    ...watches.flatMap((watch) => cancellingPairs(run, watch)).map(([from, to]) => downDuring(from, to)),
+    ...busy.map(restart),
+    ...pauses(reference),
+  ];
+}
+
+/** A second fault while the program catches up from the first. */
+export function recoveryPlans(reference: Reference): readonly Plan[] {
+  const ofWatches = watchesOf(reference).flatMap((watch) =>
+    stepsHeard(watch, reference)
+      .slice(-1)
+      .flatMap((step) =>
+        (["watch-end", "watch-expire"] as const).map(
+          (first): Plan => ({
+            kind: "second-fault",
+            text: `its watch of ${watch.resource} misses step ${step} and ${first === "watch-end" ? "ends" : "expires"}; the next one ends before its first event`,
+            actions: [
+              { before: step, do: "hold", watch },
+              { after: step, do: "release", fault: faultOf(first, watch), again: faultOf("watch-end", watch) },
+            ],
+          }),
+        ),
+      ),
+  );
+  const ofWrites = (reference.isJob ? [] : reactions(reference)).flatMap(({ step, trigger, text }) => {
+    const down = downDuring(step, step);
+    return (["write-error", "kill"] as const).map(
+      (kind): Plan => ({
+        kind: "second-fault",
+        text: `${down.text}; then ${kind === "kill" ? `it is killed after its ${text}` : `its ${text}, fails`}`,
+        actions: [...down.actions, { before: step, do: "set", fault: { kind, ...trigger, skip: 0, times: 1 } }],
+      }),
+    );
+  });
+  return [...ofWatches, ...ofWrites];
+}

@@ -1,0 +1,54 @@
+import { durationText, type FaultKind, type Side } from "../table/index.js";
+import type { Reference } from "./reference.js";
+import type { Plan } from "./types.js";
+
+/** A server that restarts. A client's backoff has reached some seconds by then. */
+const SHORT = { forMs: 3_000, graceMs: 10_000 };
+/** Longer than the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
+const LONG = { forMs: 35_000, graceMs: 60_000 };
+/** client-go notices a dead connection after 45 s, and may then back off. */
+const DEAD_GRACE_MS = 75_000;
+
+/** The first step in which the program needs this side. Without one: the end, if it still watches then. */
+function busyStep(side: Side, { runs: [run = []], checkpoints }: Reference): number | undefined {
+  const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
+  const end = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
+  return steps.find((step) => checkpoints[step]?.hasReacted) ?? steps[0] ?? end;
+}
+
+function plansOf(side: Side, reference: Reference, endpoints: number): readonly Plan[] {
+  const [run = []] = reference.runs;
+  const events = run.flatMap((phase) => phase.events).filter((event) => event.side === side);
+  if (events.length === 0) return [];
+  const server = side === "api" ? "the API" : "the store";
+  const step = busyStep(side, reference);
+  const planOf = (kind: FaultKind, before: number, what: string, forMs?: number): Plan => {
+    const when = before === 0 ? "at its start" : before === run.length ? "at the end" : `at step ${before}`;
+    // At the start the time counts from the first connection: a program that starts slowly would miss the fault.
+    const timed = forMs === undefined ? {} : before === 0 ? { lastsMs: forMs } : { fault: { kind, side, forMs } };
+    return { kind, text: `${what} ${when}`, actions: [{ before, do: "set", fault: { kind, side }, ...timed }], graceMs: SHORT.graceMs };
+  };
+  const away = (before: number, { forMs, graceMs }: typeof SHORT): Plan => ({
+    ...planOf("server-away", before, `${server} is away for ${durationText(forMs)}`, forMs),
+    graceMs,
+    excusesExit: true,
+  });
+  const oneDown = (before: number): readonly Plan[] =>
+    side === "store" && endpoints > 1 ? [planOf("endpoint-down", before, `one of its ${endpoints} endpoints goes down`)] : [];
+  if (step === undefined) return [away(0, SHORT), ...oneDown(0)];
+  return [
+    away(step, SHORT),
+    away(0, SHORT),
+    away(step, LONG),
+    ...oneDown(step),
+    ...oneDown(0),
+    planOf("goaway", step, `${server} sends GOAWAY`),
+    // A leader rightly exits when it cannot renew its Lease.
+    { ...planOf("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },
+    ...(events.some(({ kind }) => kind === "new token") ? [planOf("token-expire", step, "its token expires")] : []),
+  ];
+}
+
+/** They wait for the client's timers, so each is played at one step only. */
+export const outagePlans = (reference: Reference, endpoints: number): readonly Plan[] =>
+  (["api", "store"] as const).flatMap((side) => plansOf(side, reference, endpoints));

@@ -1,0 +1,131 @@
+import { filled } from "../../lib/base/index.js";
+import { type ClientEvent, durationText, isHousekeeping } from "../table/index.js";
+import { folderOf, type Reference } from "./reference.js";
+import { idOf, type Plan, type PlannedFault } from "./types.js";
+
+/** Outlasts a few quick retries. */
+const FAILING_MS = 2_000;
+/** controller-runtime repeats a failed discovery after 10 s. */
+const RETRY_GRACE_MS = 10_000;
+/** Of a program that reads many objects in a step, or discovers every group, a few stand for all. */
+const READS_MAX = 6;
+const DOCUMENTS_MAX = 4;
+
+type Event = Extract<ClientEvent, { readonly kind: "read" }>;
+interface Read {
+  readonly step: number;
+  readonly event: Event;
+  readonly fault: PlannedFault;
+  readonly text: string;
+}
+
+function firstOfEach<T>(all: readonly T[], keyOf: (one: T) => string): readonly T[] {
+  const firsts = new Map<string, T>();
+  for (const one of all) if (!firsts.has(keyOf(one))) firsts.set(keyOf(one), one);
+  return [...firsts.values()];
+}
+const whenText = (step: number): string => (step === 0 ? "at its start" : `in step ${step}`);
+const hasFound = ({ event }: Read): boolean => event.shown.some(({ isGone }) => !isGone);
+
+function readOf(event: Event, step: number, { lens }: Reference): Read {
+  const { side, verb, resource } = event;
+  const target = side === "api" || resource.endsWith("*") || lens.isFixed(resource) ? resource : folderOf(resource);
+  const name = side === "api" && lens.isFixed(idOf(event)) ? event.name : undefined;
+  const aim = filled({ target: target || undefined, verb: side === "api" ? verb : undefined, name });
+  return { step, event, fault: { kind: "read-error", side, ...aim }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
+}
+
+/** The reads of the program's work that every run made in the same step. */
+function readsOf(reference: Reference): readonly Read[] {
+  const [first = [], ...others] = reference.runs.map((run) =>
+    run.map(({ events }, step) =>
+      events
+        .filter((event) => event.kind === "read")
+        .filter((event) => event.verb !== "txn" && !isHousekeeping(event) && !reference.locks.has(idOf(event)))
+        .map((event) => readOf(event, step, reference)),
+    ),
+  );
+  return first.flatMap((reads, step) =>
+    firstOfEach(reads, ({ text, event }) => `${text} ${event.isPaged}`)
+      .filter((read) => others.every((run) => run[step]?.some(({ text }) => text === read.text)))
+      .toSorted((a, b) => Number(hasFound(b)) - Number(hasFound(a)))
+      .slice(0, READS_MAX),
+  );
+}
+
+const failOnce = (fault: PlannedFault, step: number, what: string): Plan => ({
+  kind: fault.kind,
+  text: `${what} ${whenText(step)}`,
+  actions: [{ before: step, do: "set", fault: { ...fault, times: 1 } }],
+  ...(step === 0 && { excusesExit: true, graceMs: RETRY_GRACE_MS }),
+});
+const failAWhile = (fault: PlannedFault, step: number, what: string): Plan => ({
+  ...failOnce(fault, step, `${what} for ${durationText(FAILING_MS)}`),
+  actions: [{ before: step, do: "set", fault, lastsMs: FAILING_MS }],
+  graceMs: RETRY_GRACE_MS,
+});
+
+/** The reads at the first start find little. Nothing if there never are `least` objects to read. */
+function failAfterRestart(fault: PlannedFault, what: string, least: number, { checkpoints, isJob }: Reference): readonly Plan[] {
+  const { side, target = "" } = fault;
+  const prefix = side === "api" ? `${target}/${fault.name ?? ""}` : target.replace("*", "");
+  const counts = checkpoints.map(({ snapshot }) => [...snapshot.keys()].filter((id) => id.startsWith(prefix)).length);
+  const most = Math.max(...counts);
+  const step = counts.lastIndexOf(most);
+  if (isJob || step === 0 || most < least) return [];
+  const actions: Plan["actions"] = [
+    { before: step + 1, do: "stop" },
+    { before: step + 1, do: "set", fault: { ...fault, times: 1 } },
+    { before: step + 1, do: "start" },
+  ];
+  return [{ ...failOnce(fault, 0, what), text: `it restarts after step ${step}, and ${what}`, actions }];
+}
+
+function pagePlans(reads: readonly Read[], reference: Reference): readonly Plan[] {
+  const plans = reads
+    .filter(({ event }) => event.isPaged)
+    .flatMap(({ step, event, fault: { side, target }, text }) =>
+      (["page-error", "page-expire"] as const).flatMap((kind) => {
+        const fault = { kind, side, ...filled({ target }) };
+        const what = `a later page of its ${text} ${kind === "page-error" ? "fails" : "has expired"}`;
+        const restarted = step === 0 ? failAfterRestart(fault, what, 2, reference) : [];
+        const inPlace = side === "store" || event.shown.length > 1 ? [failOnce(fault, step, what)] : [];
+        return [...restarted, ...inPlace].map((plan) => ({ plan, what }));
+      }),
+    );
+  return firstOfEach(plans, ({ what }) => what).map(({ plan }) => plan);
+}
+
+/** The last documents are those of the program's own kinds. */
+function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
+  const all = run.flatMap(({ events }, step) =>
+    events.filter(({ kind }) => kind === "discovered").map(({ resource: path }) => ({ step, path })),
+  );
+  if (all[0] === undefined) return [];
+  const fault = { kind: "discovery-error", side: "api" } as const;
+  const single = firstOfEach(all, ({ path }) => path)
+    .slice(-DOCUMENTS_MAX)
+    .toReversed()
+    .map(({ step, path }) => failOnce({ ...fault, target: path }, step, `its discovery of ${path} fails`));
+  return [...single, failAWhile(fault, all[0].step, "its discovery fails")];
+}
+
+/** Reads that find something come first: only there does an error differ from "not there". */
+export function readPlans(reference: Reference): readonly Plan[] {
+  const reads = readsOf(reference);
+  const found = reads.filter(hasFound);
+  const once = ({ fault, step, text }: Read): Plan => failOnce(fault, step, `its ${text} fails`);
+  const kindOf = ({ fault }: Read): string => `${fault.verb} ${fault.side === "api" ? fault.target : folderOf(fault.target ?? "")}`;
+  const ofStart = reads.filter(({ step }) => step === 0);
+  const sides = [...new Set([...ofStart.map(({ event }) => event), ...(reference.checkpoints[0]?.watches ?? [])].map(({ side }) => side))];
+  const later = [...found, ...reads].filter(({ step }) => step > 0);
+  return [
+    ...found.map(once),
+    ...ofStart.flatMap(({ fault, text }) => failAfterRestart(fault, `its ${text} fails`, 1, reference)),
+    ...firstOfEach(reads, kindOf).map(once),
+    ...firstOfEach(later, kindOf).map(({ fault, step, text }) => failAWhile(fault, step, `its ${text} fails`)),
+    ...sides.map((side) => failAWhile({ kind: "read-error", side }, 0, `its reads of the ${side === "api" ? "API" : "store"} fail`)),
+    ...pagePlans(reads, reference),
+    ...discoveryPlans(reference),
+  ];
+}

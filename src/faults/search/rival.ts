@@ -1,0 +1,38 @@
+import { type ClientEvent, RIVAL } from "../table/index.js";
+import { ABSENT } from "./compare.js";
+import { parsed } from "./fields.js";
+import { type Change, type Finding, type Item, idOf } from "./types.js";
+
+function isMarked(item: Item): boolean {
+  if (item.resource === "" || !item.text.includes(RIVAL.annotation)) return false;
+  const { metadata } = parsed(item) as {
+    readonly metadata: { readonly uid: string; readonly annotations?: Readonly<Record<string, string>> };
+  };
+  return metadata.annotations?.[RIVAL.annotation] === metadata.uid;
+}
+
+/** `open`: the program has not written the object again yet. */
+export type RivalVerdict = { readonly kind: "open" | "passed" } | { readonly kind: "lost"; readonly finding: Finding };
+
+/**
+ * What has become of the rival's annotation. A program may delete the object, remove an annotation that it has seen, and write an object
+ * of its own from scratch. It must not remove one with an update that was made from an older version, or from nothing for another's object.
+ */
+export function judgeRival(changes: readonly Change[], events: readonly ClientEvent[]): RivalVerdict {
+  const marked = changes.find(({ item }) => isMarked(item));
+  if (marked === undefined) return { kind: "open" };
+  const object = idOf(marked.item);
+  const writes = events
+    .filter((event) => event.kind === "write")
+    .filter(({ resource, changed }) => changed.some(({ name }) => idOf({ resource, name }) === object));
+  const writeOf = (change: Change) => writes.find(({ changed }) => changed.some(({ revision }) => revision === change.revision));
+  const later = changes.filter(({ item, revision }) => revision > marked.revision && idOf(item) === object);
+  const loss = later.find(({ item, isGone }) => isGone || !isMarked(item));
+  if (loss === undefined) return { kind: later.some((change) => writeOf(change)?.subresource === "") ? "passed" : "open" };
+  const write = writeOf(loss);
+  const isOwn = writes.some(({ verb }) => verb === "create");
+  if (loss.isGone || write?.verb !== "update" || (write.knowsRival ?? isOwn)) return { kind: "passed" };
+  const difference = { object, path: `metadata.annotations.${RIVAL.annotation}`, expected: "kept", actual: ABSENT };
+  const text = "its update has undone a rival's write: after a conflict, read the object again and change that version";
+  return { kind: "lost", finding: { kind: "state", text, differences: [difference] } };
+}

@@ -1,0 +1,65 @@
+import { readdirSync } from "node:fs";
+import { afterAll, describe, expect, test } from "vitest";
+import { PROGRAM } from "../kit/api.js";
+import { clientProgram } from "../kit/clients.js";
+import { Workshop } from "../kit/command-line.js";
+import { missingLinux, missingUnless } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+
+const at = new Workshop();
+afterAll(() => at.close());
+
+const KUBECTL = clientProgram("kubectl", "1.35");
+const PRELUDE = `set -e; trimast() { "${process.execPath}" "${PROGRAM}" "$@"; }; kubectl() { command "${KUBECTL}" "$@"; }; cd "$TRIMAST_DATA_DIR"`;
+/** Its first fault kills the leader. */
+const SEED = "2";
+
+async function runScript(flags: readonly string[], script: string) {
+  const ended = await at.run(["run", "--no-recording", ...flags, "--chaos", SEED, "--", "sh", "-c", `${PRELUDE}\n${script}`], {
+    env: { TMPDIR: at.directory },
+  });
+  expect(readdirSync(at.directory).filter((name) => name.startsWith("trimast"))).toEqual([]);
+  return ended;
+}
+
+describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run --chaos", () => {
+  test("kills a master under the command, finds all writes, and passes the exit code on", async () => {
+    const script = `before=$(cat cluster.json)
+      write() { until "$@" >&2; do sleep 0.2; done; }
+      write kubectl annotate --overwrite namespace default a=1
+      write trimast kv put a/1 1
+      while [ "$(cat cluster.json)" = "$before" ]; do sleep 0.2; done
+      write trimast kv del a/ --prefix
+      echo done; exit 7`;
+    const { code, stdout, stderr } = await runScript(["--nodes", "1"], script);
+    expect([code, stdout], stderr).toEqual([7, "done\n"]);
+    expect(stderr).toMatch(/\+[\d.]+ m?s +kill leader +m\d.*longest gap \d.*conduct: no broken.* 0 of [1-4] acknowledged writes? lost/s);
+  });
+
+  test("reports a write that all disks have lost, with exit code 1", async () => {
+    // `run` is held meanwhile, because it would start the masters again while their files are copied.
+    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+      crash() { for master in m1 m2 m3; do trimast kill $master || true; done; }
+      crash; mkdir ../old; cp -a m1 m2 m3 ../old; trimast start --all
+      until trimast kv put precious 1; do sleep 0.2; done
+      crash; rm -r m1 m2 m3; mv ../old/* .; echo rolled back`;
+    const { code, stdout, stderr } = await runScript(["--roles", "store"], script);
+    expect([code, stdout], stderr).toEqual([1, expect.stringContaining("rolled back")]);
+    expect(stderr).toMatch(/1 acknowledged write lost\n +the write of key "precious" at revision \d+ is not in the history of m1/);
+  });
+
+  test("a signal ends the wait for a master that does not recover", async () => {
+    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+      trimast kill m2; rm -r m2
+      (while kill -0 $$; do sleep 0.2; done; while [ -e cluster.json ] && kill -TERM $PPID; do sleep 0.2; done) >/dev/null 2>&1 &`;
+    const { stderr } = await runScript(["--roles", "store"], script);
+    expect(stderr).toMatch(/Ctrl-C skips that.*lost is unknown.*the last check was interrupted/s);
+  });
+
+  test.each([
+    [["--chaos", "sh", "e2e.sh"], /sh is not a seed.*put -- before the command/s],
+    [["--masters", "1", "--roles", "store", "--chaos", "--", "echo", "ran"], /needs at least 3/],
+  ])("refuses %j", async (args, words) => {
+    expect(await at.run(["run", ...args])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });
+  });
+});
