@@ -1,12 +1,13 @@
 // `trimast`: low-level functions for programs. Every name here is promised for good, so the command line imports from index.ts instead.
+import type { WatchedMember } from "./control.js";
 import * as internal from "./index.js";
+import type { ReleasedMasterFaults } from "./released.js";
 
 export type {
   BackupFacts,
   Imported,
   ImportOptions,
   MasterArguments,
-  MasterOptions,
   NewMember,
   ProxyOptions,
   RecordedFacts,
@@ -37,9 +38,17 @@ export {
   StoreAway,
   serveRemote,
   startFailureOf,
-  startMaster,
   startProxy,
 } from "./index.js";
+
+export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
+  /** Through it the caller slows this master's disk, moves its clock and cuts its links. It must come from `new MasterFaults()`. */
+  readonly faults?: ReleasedMasterFaults;
+  /** The member is open. The start goes on after this, and may still fail. */
+  readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
+}
+/** A start that fails leaves nothing open, so the caller may try again. */
+export const startMaster = internal.startMaster as (options: MasterOptions) => Promise<internal.RunningMaster>;
 
 /** @deprecated Part of `trimast join`: run that command. */
 export const becomeMember = internal.becomeMember;
@@ -56,6 +65,6 @@ export const holdsKubernetes = internal.holdsKubernetes;
 /** @deprecated Part of `trimast kube-apiserver`: run that command. */
 export const serveKubeApiserver = internal.serveKubeApiserver;
 /** @deprecated Part of a master's process. `trimast/testing` and `trimast fault` inject faults. */
-export const MasterFaults = internal.MasterFaults;
+export const MasterFaults = internal.MasterFaults as { new (): ReleasedMasterFaults; readonly prototype: ReleasedMasterFaults };
 /** @deprecated Part of a master's process. `trimast/testing` and `trimast fault` inject faults. */
-export type MasterFaults = internal.MasterFaults;
+export type MasterFaults = ReleasedMasterFaults;

@@ -1,6 +1,5 @@
 import { readdirSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
-import { viewOfClients } from "../../faults/conduct/index.js";
 import { Injector } from "../../faults/injector/index.js";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
@@ -8,6 +7,7 @@ import { readText } from "../../lib/host/text/index.js";
 import type { MemoryStore } from "../../store/backend/index.js";
 import { LOOPS, temporaryPki } from "../cluster/index.js";
 import { asRoot } from "./as-root.js";
+import { viewOfClients } from "./clients.js";
 import { setFault } from "./faults.js";
 import { apiFront, storeFront } from "./front.js";
 import { Masters } from "./masters.js";
@@ -112,10 +112,7 @@ const faultMethods = ({ during }: World, masters: Masters, injector: Injector, p
       injector.heal();
       return during(masters.heal());
     },
-    clients: () => {
-      injector.observe();
-      return viewOfClients([{ master: masters.serving?.name ?? "", reports: [injector.report()] }]);
-    },
+    clients: () => viewOfClients(injector, masters.serving?.name ?? ""),
   }) satisfies Partial<TestCluster>;
 
 async function imageOf(masters: Masters): Promise<Image> {

@@ -1,8 +1,9 @@
-import type { ClientsView } from "../../faults/conduct/index.js";
+import type { FaultKind } from "../../faults/table/index.js";
 import type { RestClient } from "../../kube/client/index.js";
 import type { Stage } from "../../node/kubelet/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import type { Loop } from "../cluster/index.js";
+import type { ClientsView } from "./clients.js";
 import type { FaultHandle, FaultOptions } from "./faults.js";
 import type { Credentials } from "./ports.js";
 import type { Duration } from "./world.js";
@@ -44,7 +45,7 @@ export interface TestCluster {
   /** Cuts a master off from the others, until `heal` or for a time. Resolves to its name. */
   partition(master: string, lasts?: Duration): Promise<string>;
   /** Aims a fault at one client. */
-  fault(options: FaultOptions): Promise<FaultHandle>;
+  fault(options: FaultOptions<FaultKind>): Promise<FaultHandle>;
   /** Ends all partitions and all faults of clients. */
   heal(): Promise<void>;
   /** Watches, lag and conduct of each client, from the first call or the first fault on. */

@@ -21,8 +21,19 @@ export class Armed {
   get hits(): number {
     return Math.min(this.tally.hits, timesOf(this.fault));
   }
+  /** Programs of 0.4.0 can write both counts, through `MasterFaults`. The faults that they set have a local tally. */
+  set hits(count: number) {
+    this.tally.hits = count;
+  }
+  /** Matching writes that were stored before the first hit. */
+  get skipped(): number {
+    return this.tally.stored;
+  }
+  set skipped(count: number) {
+    this.tally.stored = count;
+  }
   get isSkipping(): boolean {
-    return this.tally.stored < (this.fault.skip ?? 0);
+    return this.skipped < (this.fault.skip ?? 0);
   }
   /** False: another master has just taken the last hit. */
   claimHit(): boolean {

@@ -1,9 +1,10 @@
 /** The counts of one fault. Masters share them, because a client may spread its requests over all. */
 export interface Tally {
   readonly isShared: boolean;
-  readonly hits: number;
+  /** Only a local tally's counts can be assigned. */
+  hits: number;
   /** Matching writes that were stored. */
-  readonly stored: number;
+  stored: number;
   /** Counts a hit, unless there are `max` already. */
   claimHit(max: number): boolean;
   /** The watches that are open when the fault is set are one hit, on however many masters. */

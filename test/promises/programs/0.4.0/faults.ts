@@ -1,0 +1,43 @@
+// Code that handles every kind of fault, and code that reaches into a master's injector.
+import { MasterFaults } from "trimast";
+import type { ClientView, FaultKind, FaultOptions, TestCluster } from "trimast/testing";
+
+const IS_OF_WATCHES: Record<FaultKind, boolean> = {
+  kill: false,
+  "kill-leader": false,
+  "write-timeout": false,
+  "write-cut": false,
+  "write-error": false,
+  "write-throttle": false,
+  "write-conflict": false,
+  "echo-late": false,
+  "watch-late": true,
+  "watch-silent": true,
+  "watch-end": true,
+  "watch-reset": true,
+  "watch-expire": true,
+  "watch-gone": true,
+  "watch-fragments": true,
+  "stale-list": false,
+  "renewals-withheld": false,
+  "lease-end": false,
+  "no-leader": false,
+};
+
+export const hitsWatches = (options: FaultOptions): boolean => IS_OF_WATCHES[options.kind];
+export const hasWatchFault = (client: ClientView): boolean => client.faults.some(({ kind }) => IS_OF_WATCHES[kind]);
+export const anyWatchFault = (cluster: TestCluster): boolean => cluster.clients().clients.some(hasWatchFault);
+export const logged = (cluster: TestCluster, log: FaultOptions[]): TestCluster => ({
+  ...cluster,
+  fault: (options: FaultOptions) => {
+    log.push(options);
+    return cluster.fault(options);
+  },
+  clients: () => ({ ...cluster.clients(), unknown: [] }),
+});
+
+const { store } = new MasterFaults().clients;
+const armed = store.set({ kind: "write-error", side: "store", user: "operator" });
+armed.hits = armed.skipped;
+export const isOfWatches: boolean = IS_OF_WATCHES[armed.fault.kind];
+export const isFaults = (value: unknown): value is MasterFaults => value instanceof MasterFaults;
