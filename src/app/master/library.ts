@@ -48,7 +48,7 @@ export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "
   readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
 }
 /** A start that fails leaves nothing open, so the caller may try again. */
-export const startMaster = internal.startMaster as (options: MasterOptions) => Promise<internal.RunningMaster>;
+export const startMaster = internal.startMaster as unknown as (options: MasterOptions) => Promise<internal.RunningMaster>;
 
 /** @deprecated Part of `trimast join`: run that command. */
 export const becomeMember = internal.becomeMember;
