@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { admitOwner, SocketOwners } from "../../src/lib/host/node/socket-owner.js";
+import { readSocketTable } from "../../src/lib/host/node/socket-table.js";
 import { TestCluster } from "../kit/masters.js";
 import { missingLinux, missingProgram, missingRoot } from "../kit/missing.js";
 import { lacks } from "../kit/needs.js";
@@ -95,10 +96,9 @@ test.skipIf(lacks(missingLinux()))("connections that come together share reading
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
   let readings = 0;
-  const { readFile } = await import("node:fs/promises");
   const owners = new SocketOwners((table) => {
     readings++;
-    return readFile(table, "latin1");
+    return readSocketTable(table);
   });
   const accepted: Promise<{ readonly user: number } | undefined>[] = [];
   const done = new Promise<void>((resolve) => {

@@ -22,3 +22,7 @@ export const OWNER_PAUSE_MS_MAX = 250;
 export const PROOF_WAIT_MS = 250;
 /** How long a dial over loopback waits for the listener to look up its user. A new dial would only queue for the same lookup again. */
 export const ADMISSION_MS_MAX = 60_000;
+/** Of one read of a connection table: about 3,500 rows. */
+export const TABLE_READ_BYTES = 512 * 1_024;
+/** The kernel formats at most a page for each piece of a `readv`, and stops at the first piece that it does not fill. */
+export const TABLE_PIECE_BYTES = 2_048;

@@ -1,9 +1,7 @@
-import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
-import { endianness } from "node:os";
-import { type Ip, parseIp, plainBytes } from "../../base/ip/index.js";
 import { socketsOfContainers } from "./containers.js";
 import { OWNER_BURST_MS, OWNER_PAUSE_MS_MAX, OWNER_SHARE } from "./limits.js";
+import { type Ends, endsOf, findClients, type ReadTable, readSocketTable } from "./socket-table.js";
 
 /** Resolves to undefined if the connection is allowed, otherwise to the reason for refusing it. */
 export type AdmitSocket = (socket: Socket) => Promise<string | undefined>;
@@ -40,74 +38,64 @@ const isGuarded = ({ localAddress = "", remoteAddress = "", destroyed }: Socket)
   destroyed || isLoopback(localAddress) || isLoopback(remoteAddress);
 export const isLoopback = (address: string): boolean => address === "::1" || /^(?:::ffff:)?127\./.test(address);
 
-const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
-
 interface SocketOwner {
   readonly user: number;
   /** A process in a container has it. */
   readonly isContained: boolean;
 }
-/** Finds the user at the other end of a loopback connection in the system's connection tables. */
-export class SocketOwners {
-  readonly #tables: readonly SharedReader<string>[];
-  readonly #contained: SharedReader<ReadonlySet<string> | undefined>;
-  constructor(read = (table: string): Promise<string> => readFile(table, "latin1"), readContained = socketsOfContainers) {
-    this.#tables = TABLES.map((table) => new SharedReader(() => read(table), ""));
-    this.#contained = new SharedReader<ReadonlySet<string> | undefined>(readContained, undefined);
-  }
-
-  async ownerOf(socket: Socket): Promise<SocketOwner | undefined> {
-    const ends = endsOf(socket);
-    // Read the processes before the connection table: a socket that the table still lists was open during that read. In the other order, a
-    // client that closes in between would have no owner.
-    const contained = await this.#contained.readAfter();
-    if (contained === undefined) return undefined;
-    for (const table of this.#tables) {
-      const text = await table.readAfter();
-      const row = ends.map((end) => rowOf(text, end)).find((found) => found !== undefined);
-      if (row !== undefined) return { user: row.user, isContained: contained.has(row.inode) };
-    }
-    return undefined;
-  }
+interface Lookup {
+  readonly socket: Ends;
+  resolve(owner: SocketOwner | undefined): void;
 }
 
 /**
- * Reading a table takes 5 to 30 ms of a thread of its own, however few connections there are. Connections that wait share a read, and where they
- * come without end, reads pause in between.
+ * Finds the user at the other end of a loopback connection in the system's connection tables. A scan takes some milliseconds however few
+ * connections there are, so one serves all that wait. If they come without end, scans pause in between.
  */
-class SharedReader<T> {
-  readonly #read: () => Promise<T>;
-  readonly #otherwise: T;
-  #reading: Promise<T> | undefined;
-  #next: Promise<T> | undefined;
+export class SocketOwners {
+  readonly #readTable: ReadTable;
+  readonly #readContained: typeof socketsOfContainers;
+  /** They wait for the next scan: the one that is running may have passed their rows. */
+  readonly #waiting: Lookup[] = [];
+  #isScanning = false;
   /** Time that may be spent at once; it grows back slowly. */
   #budgetMs = OWNER_BURST_MS;
   #countedMs = performance.now();
-  /** `otherwise`: what counts when it cannot be read. */
-  constructor(read: () => Promise<T>, otherwise: T) {
-    this.#read = read;
-    this.#otherwise = otherwise;
+
+  constructor(readTable: ReadTable = readSocketTable, readContained = socketsOfContainers) {
+    this.#readTable = readTable;
+    this.#readContained = readContained;
   }
 
-  /** Resolves to what was read after this call: a read that is already running may have passed the connection's row. */
-  readAfter(): Promise<T> {
-    if (this.#reading === undefined) return this.#begin();
-    this.#next ??= this.#reading.then(() => this.#begin());
-    return this.#next;
+  ownerOf(socket: Socket): Promise<SocketOwner | undefined> {
+    return new Promise((resolve) => {
+      this.#waiting.push({ socket: endsOf(socket), resolve });
+      if (!this.#isScanning) void this.#scanWhileAnyWait();
+    });
   }
-  #begin(): Promise<T> {
-    this.#next = undefined;
-    const startedMs = performance.now();
-    const table = this.#read().catch(() => this.#otherwise);
-    this.#reading = table.then(async (result) => {
+
+  async #scanWhileAnyWait(): Promise<void> {
+    this.#isScanning = true;
+    while (this.#waiting.length > 0) {
+      const lookups = this.#waiting.splice(0);
+      const startedMs = performance.now();
+      await this.#scan(lookups).catch(() => {});
+      // The owner of the rest is unknown, also if the scan failed.
+      for (const { resolve } of lookups) resolve(undefined);
       const pauseMs = this.#spend(startedMs);
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
-      if (this.#next === undefined) this.#reading = undefined;
-      return result;
-    });
-    return table;
+    }
+    this.#isScanning = false;
   }
-  /** Counts a read. Returns how long the next one has to wait. */
+  async #scan(lookups: readonly Lookup[]): Promise<void> {
+    // Read the processes before the connection table: a socket that the table still lists was open during that read. In the other order, a
+    // client that closes in between would have no owner.
+    const contained = await this.#readContained();
+    const sockets = lookups.map(({ socket }) => socket);
+    for await (const { index, user, inode } of findClients(sockets, this.#readTable))
+      lookups[index]?.resolve({ user, isContained: contained.has(inode) });
+  }
+  /** Counts a scan. Returns how long the next one has to wait. */
   #spend(startedMs: number): number {
     const nowMs = performance.now();
     const grownMs = (nowMs - this.#countedMs) * OWNER_SHARE;
@@ -116,48 +104,4 @@ class SharedReader<T> {
     this.#countedMs = nowMs;
     return Math.max(0, -this.#budgetMs / OWNER_SHARE);
   }
-}
-
-/**
- * The other end's row starts with its address, then ours: in hexadecimal, each group of four bytes in the processor's byte order. An IPv4
- * connection of a dual-stack socket is in the second table.
- */
-function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): readonly string[] {
-  const [remote, local] = [ipOf(remoteAddress), ipOf(localAddress)];
-  if (remote === undefined || local === undefined) return [];
-  const row = (prefix: readonly number[]): string => {
-    const end = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...plainBytes(ip)])}:${hexPort(port)}`;
-    return `${end(remote, remotePort)} ${end(local, localPort)} `;
-  };
-  return plainBytes(remote).length === WORD_BYTES ? [row([]), row(MAPPED_PREFIX)] : [row([])];
-}
-/** The tables have no zones, as in fe80::1%eth0. */
-const ipOf = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
-const WORD_BYTES = 4;
-const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
-const isLittle = endianness() === "LE";
-const word = (bytes: readonly number[]): string =>
-  (isLittle ? [...bytes].reverse() : bytes)
-    .map((b) => b.toString(16).padStart(2, "0"))
-    .join("")
-    .toUpperCase();
-const hexAddress = (bytes: readonly number[]): string =>
-  Array.from({ length: bytes.length / WORD_BYTES }, (_, i) => word(bytes.slice(i * WORD_BYTES, (i + 1) * WORD_BYTES))).join("");
-const hexPort = (port: number): string => port.toString(16).padStart(4, "0").toUpperCase();
-
-/** Columns after the two addresses: state, queues, timer, retransmits, user, timeout, inode. */
-const USER_COLUMN = 4;
-const INODE_COLUMN = 6;
-/** Inode of a socket that its program has closed. Its row then names user 0, although data of another user may still wait to be read. */
-const CLOSED = "0";
-function rowOf(table: string, end: string): { readonly user: number; readonly inode: string } | undefined {
-  // With the space before it, an IPv4 address cannot match the last word of an IPv6 address.
-  const at = table.indexOf(` ${end}`);
-  if (at < 0) return undefined;
-  const columns = table
-    .slice(at + 1 + end.length, table.indexOf("\n", at))
-    .split(" ")
-    .filter((c) => c !== "");
-  const inode = columns[INODE_COLUMN] ?? CLOSED;
-  return inode === CLOSED ? undefined : { user: Number(columns[USER_COLUMN]), inode };
 }

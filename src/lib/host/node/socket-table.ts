@@ -1,0 +1,103 @@
+// Linux's tables of TCP sockets. One socket can be looked up directly only over netlink, which Node.js cannot open.
+import { open } from "node:fs/promises";
+import type { Socket } from "node:net";
+import { endianness } from "node:os";
+import { type Ip, parseIp, plainBytes } from "../../base/ip/index.js";
+import { TABLE_PIECE_BYTES, TABLE_READ_BYTES } from "./limits.js";
+
+const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"] as const;
+
+/** Yields a table in pieces of whole rows. */
+export type ReadTable = (path: string) => AsyncIterable<string>;
+
+/** One `readv` fetches thousands of rows on a thread of the pool. With `readFile`, every page of 4 KiB would wait for a turn of the event loop. */
+export async function* readSocketTable(path: string): AsyncIterable<string> {
+  const buffer = Buffer.allocUnsafeSlow(TABLE_READ_BYTES);
+  const pieceAt = (_: unknown, i: number): Buffer => buffer.subarray(i * TABLE_PIECE_BYTES, (i + 1) * TABLE_PIECE_BYTES);
+  const pieces = Array.from({ length: TABLE_READ_BYTES / TABLE_PIECE_BYTES }, pieceAt);
+  const file = await open(path);
+  try {
+    for (let rest = ""; ; ) {
+      const { bytesRead } = await file.readv(pieces);
+      if (bytesRead === 0) return;
+      const text = rest + buffer.toString("latin1", 0, bytesRead);
+      const end = text.lastIndexOf("\n") + 1;
+      rest = text.slice(end);
+      yield text.slice(0, end);
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+/** The ways in which the row of a connection's client may begin: with its address, then ours. Empty if the connection is gone. */
+export type Ends = readonly { readonly client: string; readonly server: string }[];
+
+export interface ClientRow {
+  /** Of the connection, among those that were sought. */
+  readonly index: number;
+  readonly user: number;
+  readonly inode: string;
+}
+
+/** Yields the rows of these connections' clients, and stops reading when it has all. */
+export async function* findClients(connections: readonly Ends[], read: ReadTable): AsyncIterable<ClientRow> {
+  const sought = new Map(connections.flatMap((ends, index) => ends.map(({ client, server }) => [`${client} ${server}`, index] as const)));
+  const servers = new Set(connections.flat().map(({ server }) => server));
+  for (const table of TABLES) {
+    if (sought.size === 0) return;
+    for await (const rows of read(table)) {
+      for (const columns of [...servers].flatMap((server) => rowsTo(rows, server))) {
+        const [index, inode] = [sought.get(`${columns[CLIENT]} ${columns[SERVER]}`), columns[INODE] ?? CLOSED];
+        if (index === undefined || inode === CLOSED) continue;
+        for (const { client, server } of connections[index] ?? []) sought.delete(`${client} ${server}`);
+        yield { index, user: Number(columns[USER]), inode };
+      }
+      if (sought.size === 0) return;
+    }
+  }
+}
+
+/** Columns: number, the socket's own address, its peer's, state, queues, timer, retransmits, user, timeout, inode. */
+const [CLIENT, SERVER, USER, INODE] = [1, 2, 7, 9];
+/** Inode of a socket that its program has closed. Its row then names user 0, although data of another user may still wait to be read. */
+const CLOSED = "0";
+
+/** The columns of each row that names this address. Other rows are not parsed. */
+function rowsTo(rows: string, server: string): readonly (readonly string[])[] {
+  const found: string[][] = [];
+  for (let at = rows.indexOf(server); at >= 0; ) {
+    const end = rows.indexOf("\n", at);
+    const row = rows.slice(rows.lastIndexOf("\n", at) + 1, end);
+    found.push(row.trim().split(/ +/, INODE + 1));
+    at = end < 0 ? end : rows.indexOf(server, end);
+  }
+  return found;
+}
+
+/**
+ * Addresses are in hexadecimal, each group of four bytes in the processor's byte order. An IPv4 connection of a dual-stack socket is in the
+ * second table.
+ */
+export function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "", localPort = 0 }: Socket): Ends {
+  const [remote, local] = [ipOf(remoteAddress), ipOf(localAddress)];
+  if (remote === undefined || local === undefined) return [];
+  const ends = (prefix: readonly number[]): Ends[number] => {
+    const end = (ip: Ip, port: number): string => `${hexAddress([...prefix, ...plainBytes(ip)])}:${hexPort(port)}`;
+    return { client: end(remote, remotePort), server: end(local, localPort) };
+  };
+  return plainBytes(remote).length === WORD_BYTES ? [ends([]), ends(MAPPED_PREFIX)] : [ends([])];
+}
+/** The tables have no zones, as in fe80::1%eth0. */
+const ipOf = (address: string): Ip | undefined => parseIp(address.split("%", 1)[0] ?? "");
+const WORD_BYTES = 4;
+const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff] as const;
+const isLittle = endianness() === "LE";
+const word = (bytes: readonly number[]): string =>
+  (isLittle ? [...bytes].reverse() : bytes)
+    .map((b) => b.toString(16).padStart(2, "0"))
+    .join("")
+    .toUpperCase();
+const hexAddress = (bytes: readonly number[]): string =>
+  Array.from({ length: bytes.length / WORD_BYTES }, (_, i) => word(bytes.slice(i * WORD_BYTES, (i + 1) * WORD_BYTES))).join("");
+const hexPort = (port: number): string => port.toString(16).padStart(4, "0").toUpperCase();
