@@ -1,7 +1,7 @@
 import { unlessAborted } from "../../../lib/host/index.js";
 import { convertedAhead, storedObjects } from "../registry/index.js";
 import { type CachedObject, decodeAhead, type Term } from "../storage/index.js";
-import type { Exchange } from "./exchange.js";
+import { type Exchange, hasSelectedName } from "./exchange.js";
 
 /** A webhook converts the objects of this kind. */
 export const isConverted = ({ found }: Exchange): boolean => found.row.stored?.convert?.asked !== undefined;
@@ -11,7 +11,8 @@ export async function readAhead(x: Exchange, prefix: string, term: Term | undefi
   if (isConverted(x)) return convertAhead(x, prefix, false);
   const { cacher, clock } = x.api;
   await cacher.indexing(prefix, term);
-  return decodeAhead(cacher.now(prefix, prefix, term).objects, storedObjects(x.found.row).decode, clock);
+  const candidates = [...cacher.now(prefix, prefix, term).objects].filter((object) => hasSelectedName(x, object));
+  return decodeAhead(candidates, storedObjects(x.found.row).decode, clock);
 }
 /** `isFresh`: the webhook is asked also for what it answered before. */
 export async function convertAhead({ api: { cacher }, found: { row }, work }: Exchange, prefix: string, isFresh: boolean): Promise<void> {

@@ -85,3 +85,8 @@ export function writerOf(x: Exchange, options: { readonly fieldManager: string; 
     tally: x.work,
   };
 }
+
+/** False if the request selects another name. A key ends with its object's name, so nothing is decoded to find out. */
+export function hasSelectedName({ info: { name } }: Exchange, { key }: { readonly key: string }): boolean {
+  return name === "" || (key.endsWith(name) && key.at(-name.length - 1) === "/");
+}

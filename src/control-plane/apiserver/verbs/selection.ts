@@ -11,7 +11,7 @@ import {
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { type CachedObject, keyTerm, labelTerm, nodeTerm, type Sought, sought, type Term } from "../storage/index.js";
 import { isConverted } from "./ahead.js";
-import { type Exchange, targetOf } from "./exchange.js";
+import { type Exchange, hasSelectedName, targetOf } from "./exchange.js";
 
 /** Objects that are stored nowhere, by the selectors of the request. */
 export function selected(x: Exchange, objects: readonly KubeObject[]): readonly KubeObject[] {
@@ -33,16 +33,15 @@ export function filterOf(x: Exchange, options: { readonly labelSelector: string;
   const labels = labelsOf(options.labelSelector);
   const fields = fieldsOf(x, options.fieldSelector);
   const { decode } = storedObjects(x.found.row);
-  const named = x.info.name;
   const terms = parseFieldSelector(options.fieldSelector);
   const texts = isPacked(x) ? textsOf(labels, terms) : [];
   return {
-    all: labels.length === 0 && fields.length === 0 && named === "",
+    all: labels.length === 0 && fields.length === 0 && x.info.name === "",
     term: termOf(x, labels, terms),
     matches: (item) => {
+      if (!hasSelectedName(x, item)) return false;
       for (const text of texts) if (!item.mayHave(text)) return false;
       const object = item.object(decode);
-      if (named !== "" && object.metadata.name !== named) return false;
       return matchesLabels(labels, object.metadata.labels) && fields.every((holds) => holds(object));
     },
   };

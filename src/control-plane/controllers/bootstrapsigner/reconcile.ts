@@ -6,6 +6,7 @@ import { signedData, signingToken } from "./plan.js";
 
 const NAMESPACE = "kube-public";
 const NAME = "cluster-info";
+const CLUSTER_INFO = { namespace: NAMESPACE, fieldSelector: `metadata.name=${NAME}` };
 const TOKEN_TYPE = "bootstrap.kubernetes.io/token";
 
 /** Signs the ConfigMap cluster-info with each bootstrap token, so that machines that join can trust what anybody may read. */
@@ -13,16 +14,16 @@ export const bootstrapSignerRow: ControllerRow = {
   name: "bootstrap-signer",
   account: "bootstrap-signer",
   workers: 1,
-  reads: [RESOURCES.secrets, RESOURCES.configMaps],
+  reads: [RESOURCES.secrets, { of: RESOURCES.configMaps, scope: CLUSTER_INFO }],
   create,
 };
 
 function create({ informers, client, clock, options }: ControllerContext): RunningController {
   const secrets = informers.of<Secret>(RESOURCES.secrets);
-  const maps = informers.of<ConfigMap>(RESOURCES.configMaps);
+  const maps = informers.of<ConfigMap>(RESOURCES.configMaps, CLUSTER_INFO);
   return {
     watches: [
-      watching(maps, ({ metadata }) => (metadata.namespace === NAMESPACE && metadata.name === NAME ? [NAME] : undefined)),
+      watching(maps, () => [NAME]),
       watching(secrets, ({ metadata, type }) => (metadata.namespace === TOKEN_NAMESPACE && type === TOKEN_TYPE ? [NAME] : undefined)),
     ],
     reconcile: async () => {

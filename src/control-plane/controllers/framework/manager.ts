@@ -41,7 +41,10 @@ export function runControllers(table: readonly ControllerRow[], options: Control
   const { clock, random, log } = options;
   const own = options.client("");
   const informers = new InformerFactory({ client: own, clock, random: random.fork("informers"), log });
-  for (const row of table) for (const resource of row.reads) informers.of(resource);
+  for (const read of table.flatMap((row) => row.reads)) {
+    if ("scope" in read) informers.of(read.of, read.scope);
+    else informers.of(read);
+  }
   informers.rest();
   informers.start();
   let eventsWritten: Promise<unknown> = Promise.resolve();

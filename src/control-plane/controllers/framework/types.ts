@@ -1,4 +1,12 @@
-import type { ApiObject, EventRecorder, Informer, InformerFactory, Resource, RestClient } from "../../../kube/client/index.js";
+import type {
+  ApiObject,
+  EventRecorder,
+  Informer,
+  InformerFactory,
+  InformerScope,
+  Resource,
+  RestClient,
+} from "../../../kube/client/index.js";
 import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 
@@ -102,8 +110,8 @@ export interface ControllerRow {
   /** The source of its events where that is not the account. */
   readonly component?: string;
   readonly workers: number;
-  /** Collections whose caches must be warm before it starts. */
-  readonly reads: readonly Resource[];
+  /** Collections, or parts of them, whose caches must be warm before it starts. Every master keeps these. */
+  readonly reads: readonly (Resource | { readonly of: Resource; readonly scope: InformerScope })[];
   create(context: ControllerContext): RunningController;
 }
 

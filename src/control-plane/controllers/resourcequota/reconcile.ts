@@ -29,7 +29,7 @@ const RESYNC_MS = 300_000;
 /** A pod hangs once its time has passed, not when it comes. */
 const LATE_MS = 100;
 
-/** Kinds whose deletion updates quotas at once; others are counted at the next resync. */
+/** Kinds that other controllers cache anyway. Others are watched only once a quota counts them. */
 const WATCHED: readonly Resource[] = [
   RESOURCES.pods,
   RESOURCES.services,
@@ -42,9 +42,10 @@ const WATCHED: readonly Resource[] = [
   RESOURCES.daemonSets,
   RESOURCES.jobs,
   RESOURCES.cronJobs,
-  RESOURCES.configMaps,
   RESOURCES.secrets,
 ];
+
+const nameOf = (of: Pick<Resource, "group" | "resource">): string => `${of.group}/${of.resource}`;
 
 /** Recalculates quota usage. Admission charges new objects; this releases deleted ones, and corrects wrong charges. */
 class ResourceQuotas implements RunningController {
@@ -61,7 +62,7 @@ class ResourceQuotas implements RunningController {
     this.#x = context;
     this.#quotas = context.informers.of<ResourceQuota>(RESOURCES.resourceQuotas);
     this.#classes = context.informers.of<ApiObject>(RESOURCES.deviceClasses);
-    this.#caches = new Map(WATCHED.map((of) => [`${of.group}/${of.resource}`, context.informers.of<ApiObject>(of)]));
+    this.#caches = new Map(WATCHED.map((of) => [nameOf(of), context.informers.of<ApiObject>(of)]));
     this.watches = [
       watching(this.#quotas, (quota, { kind, old }) =>
         kind === "delete" || (old !== undefined && JSON.stringify(old.spec) === JSON.stringify(quota.spec)) ? undefined : [keyOf(quota)],
@@ -78,6 +79,8 @@ class ResourceQuotas implements RunningController {
     this.#enqueue = enqueue;
   }
   stop(): void {
+    // A count that is under way must not add a watch after this.
+    this.#enqueue = undefined;
     for (const remove of this.#others.values()) remove();
   }
   #around(object: ApiObject): readonly string[] {
@@ -98,13 +101,13 @@ class ResourceQuotas implements RunningController {
   }
   #resourcesOf(quota: ResourceQuota): readonly { readonly group: string; readonly resource: string }[] {
     const found = new Map<string, { readonly group: string; readonly resource: string }>();
-    for (const of of Object.keys(quota.spec?.hard ?? {}).flatMap(resourcesOf)) found.set(`${of.group}/${of.resource}`, of);
+    for (const of of Object.keys(quota.spec?.hard ?? {}).flatMap(resourcesOf)) found.set(nameOf(of), of);
     return [...found.values()];
   }
 
   /** Returns undefined if no server has this resource. */
   async #count(of: { readonly group: string; readonly resource: string }, namespace: string): Promise<Counted | undefined> {
-    const cache = this.#caches.get(`${of.group}/${of.resource}`);
+    const cache = this.#caches.get(nameOf(of)) ?? this.#onDemand(of);
     if (cache?.hasSynced) return { of, objects: cache.lister.inNamespace(namespace) };
     const { resources } = await discover(this.#x.client);
     const served = resources.find((r) => r.group === of.group && r.resource === of.resource && r.namespaced);
@@ -113,14 +116,22 @@ class ResourceQuotas implements RunningController {
     const list = await this.#x.client.metadata(served, namespace).listAll();
     return { of, objects: list.items };
   }
+  /** ConfigMaps are always served, so their cache can be trusted. Those of other kinds may outlive their CRD. */
+  #onDemand(of: { readonly group: string; readonly resource: string }): Informer<ApiObject> | undefined {
+    return nameOf(of) === nameOf(RESOURCES.configMaps) ? this.#watchToo(RESOURCES.configMaps) : undefined;
+  }
   /** What is deleted frees its place at once. */
-  #watchToo(of: Resource): void {
-    const name = `${of.group}/${of.resource}`;
-    if (this.#enqueue === undefined || this.#others.has(name)) return;
-    const watch = watching(this.#x.informers.of<ApiObject>(of), (object, { kind }) =>
-      kind === "delete" ? this.#around(object) : undefined,
-    );
-    this.#others.set(name, watch.start(this.#enqueue));
+  #watchToo(of: Resource): Informer<ApiObject> {
+    const informer = this.#x.informers.of<ApiObject>(of);
+    const enqueue = this.#enqueue;
+    if (enqueue === undefined || this.#others.has(nameOf(of))) return informer;
+    const watch = watching(informer, (object, { kind }) => (kind === "delete" ? this.#around(object) : undefined));
+    this.#others.set(nameOf(of), watch.start(enqueue));
+    // An object that is deleted between a count and the cache's first state causes no event.
+    void informer.synced().then(() => {
+      for (const quota of this.#quotas.lister.list()) if (this.#resourcesOf(quota).map(nameOf).includes(nameOf(of))) enqueue(keyOf(quota));
+    });
+    return informer;
   }
   async #write(quota: ResourceQuota, status: NonNullable<ResourceQuota["status"]>): Promise<void> {
     const of = this.#x.client.resource<ResourceQuota>(RESOURCES.resourceQuotas, quota.metadata.namespace);

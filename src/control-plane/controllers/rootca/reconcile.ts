@@ -3,23 +3,25 @@ import { isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../../ku
 import { type ControllerContext, type ControllerRow, type RunningController, watching, watchingRootCa } from "../framework/types.js";
 import { NAME, plan } from "./plan.js";
 
+const OWN_MAPS = { fieldSelector: `metadata.name=${NAME}` };
+
 /** Publishes the cluster's CA to every namespace, where pods find it. */
 export const rootCaRow: ControllerRow = {
   name: "root-ca-certificate-publisher",
   account: "root-ca-cert-publisher",
   workers: 1,
-  reads: [RESOURCES.namespaces, RESOURCES.configMaps],
+  reads: [RESOURCES.namespaces, { of: RESOURCES.configMaps, scope: OWN_MAPS }],
   create,
 };
 
 function create({ informers, client, options }: ControllerContext): RunningController {
   const namespaces = informers.of<Namespace>(RESOURCES.namespaces);
-  const maps = informers.of<ConfigMap>(RESOURCES.configMaps);
+  const maps = informers.of<ConfigMap>(RESOURCES.configMaps, OWN_MAPS);
   return {
     watches: [
       watchingRootCa(options, () => namespaces.lister.list().map(({ metadata }) => metadata.name)),
       watching(namespaces, (ns, { kind }) => (kind === "delete" ? undefined : [ns.metadata.name])),
-      watching(maps, (map, { kind }) => (kind === "add" || map.metadata.name !== NAME ? undefined : [map.metadata.namespace ?? ""])),
+      watching(maps, (map, { kind }) => (kind === "add" ? undefined : [map.metadata.namespace ?? ""])),
     ],
     reconcile: async (key) => {
       if (options.rootCa === undefined) return undefined;
