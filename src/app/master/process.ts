@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { writeFailureOf } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
-import { createNodeLog } from "../../lib/host/node/index.js";
+import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
-import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
+import { CannotRecover, type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import {
   CLUSTER_LIMITS,
@@ -13,11 +13,13 @@ import {
   type MasterArguments,
   type MasterFailure,
   type MasterMessage,
+  mastersDown,
   SERVE,
   type StartOthersRequest,
   StartRefused,
   whenDirectoryIsGone,
 } from "../cluster/index.js";
+import { watchBacklog, whenSpareIsDue } from "./api/spare.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
@@ -48,7 +50,7 @@ async function startProcess(args: MasterArguments, log: Log, controlled: () => v
     log.info("ending for a restart: the service starts what is installed", { member: args.name });
     stop({ transfer: true });
   };
-  const mayServe = args.apiFd === undefined ? {} : { mayServe: toldToServe() };
+  const mayServe = args.apiFd === undefined ? {} : { mayServe: whenApiMayBegin(args, () => running.watched?.member) };
   const control = async (): Promise<void> => {
     if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
@@ -94,6 +96,17 @@ const toldToServe = (): Promise<void> =>
     process.on("message", (message) => message === SERVE && resolve());
     setTimeout(resolve, SERVE_MS_MAX).unref();
   });
+
+async function whenApiMayBegin({ spareFd }: MasterArguments, opened: () => StoreMember | undefined): Promise<void> {
+  await toldToServe();
+  if (spareFd === undefined) return;
+  const backlog = watchBacklog(spareFd);
+  await whenSpareIsDue(createNodeClock(), () => {
+    const member = opened();
+    return member && { appliedIndex: member.state.appliedIndex, isNeeded: backlog.hasClient || mastersDown(member).length > 0 };
+  });
+  backlog.stop();
+}
 
 function logOptions(args: MasterArguments): Parameters<typeof createNodeLog>[0] {
   return {

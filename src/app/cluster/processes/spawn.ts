@@ -22,6 +22,8 @@ export interface SpawnOptions {
   readonly dashboard?: { readonly url: string; readonly fd?: number | undefined } | undefined;
   /** An open listening socket for its own API, which begins when it is told to. */
   readonly apiFd?: number | undefined;
+  /** With `apiFd`: its API also waits until it is needed or writes pause. */
+  readonly isSpare?: boolean;
   /** Default: that of this process. */
   readonly program?: MasterProgram | undefined;
 }
@@ -118,6 +120,7 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     ...(options.dashboard === undefined ? {} : { dashboard: options.dashboard.url }),
     ...(options.dashboard?.fd === undefined ? {} : { dashboardFd: DASHBOARD_FD }),
     ...(options.apiFd === undefined ? {} : { apiFd: API_FD }),
+    ...(spareFdOf(options) === undefined ? {} : { spareFd: SPARE_FD }),
     ...(options.forceNewCluster ? { forceNewCluster: true } : {}),
   };
   writeFileSync(file, JSON.stringify(args), { mode: FILE_MODE });
@@ -128,6 +131,8 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
 const FRONT_FD = 4;
 const DASHBOARD_FD = 5;
 const API_FD = 6;
+const SPARE_FD = 7;
+const spareFdOf = ({ apiFd, isSpare }: SpawnOptions): number | undefined => (isSpare ? apiFd : undefined);
 
 /** For a process that outlives this one. Logs may quote keys and values. */
 export function openLog(dataDir: string, name: string): number {
@@ -137,7 +142,7 @@ export function openLog(dataDir: string, name: string): number {
 }
 
 function stdioOf(name: string, options: SpawnOptions): ("ignore" | "pipe" | "ipc" | number)[] {
-  const inherited = [options.frontFd, options.dashboard?.fd, options.apiFd].map((fd) => fd ?? ("ignore" as const));
+  const inherited = [options.frontFd, options.dashboard?.fd, options.apiFd, spareFdOf(options)].map((fd) => fd ?? ("ignore" as const));
   if (options.attached) return ["ignore", "pipe", "pipe", "ipc", ...inherited];
   const log = openLog(options.dataDir, name);
   // The child has its own copy by the time the loop turns.

@@ -81,6 +81,7 @@ const isListening = ({ state }: Run): boolean => state === "listening" || state 
 interface Inherited {
   readonly front: number | undefined;
   readonly api: number | undefined;
+  readonly isSpare: boolean;
   readonly page: DashboardAt | undefined;
 }
 
@@ -121,7 +122,7 @@ export class Supervisor {
 
   /**
    * Before the first start: certificates and kubeconfig, and the socket that all masters of that start inherit. `inTurn`: the first of these has its
-   * API at once, the others when `serveAll` is called. They have the processors to themselves until then.
+   * API at once, and has the CPU to itself. The second begins when `serveAll` is called, to take over if the first fails. The rest are spares.
    */
   async prepareApi(inTurn: readonly string[] = []): Promise<void> {
     const { cluster, dataDir } = this.#options;
@@ -148,7 +149,9 @@ export class Supervisor {
     for (const [name, run] of this.#runs) if (names.includes(name) && processState(run.entry) === "gone") run.startsAtExit = true;
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
-      for (const name of missing) this.#spawn(name, { front: front?.fd ?? this.#options.lent?.frontFd, api: apis.get(name)?.fd, page });
+      const shared = { front: front?.fd ?? this.#options.lent?.frontFd, page };
+      const spares = [...apis.keys()].slice(1);
+      for (const name of missing) this.#spawn(name, { ...shared, api: apis.get(name)?.fd, isSpare: spares.includes(name) });
       this.#started = Math.max(this.#started, missing.length);
       this.#record([...this.#runs.values()].map(({ entry }) => entry));
     } catch (error) {
@@ -248,7 +251,7 @@ export class Supervisor {
 
   // ---------------------------------------------------------------- one master
 
-  #spawn(name: string, { front, api, page }: Inherited): void {
+  #spawn(name: string, { front, api, isSpare, page }: Inherited): void {
     const { dataDir, cluster, attached } = this.#options;
     const process = spawnMaster(
       name,
@@ -258,6 +261,7 @@ export class Supervisor {
         attached,
         ...(front === undefined ? {} : { frontFd: front }),
         apiFd: api,
+        isSpare,
         program: this.#options.lent?.program,
         joinsFront: front !== undefined && front === this.#options.lent?.frontFd,
         dashboard: page && { url: page.url, fd: page.socket?.fd },

@@ -122,13 +122,13 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   };
 }
 
-/** The API of a master whose cluster has another one first: it loads its program when `mayServe` resolves. Its socket is open, so clients wait. */
+/** The API of a master whose cluster has another one first: it loads its program when `mayServe` resolves, or for a fault. Its socket is open, so clients wait. */
 export function laterApiThread(options: ApiThreadOptions, mayServe: Promise<void>): ApiThread {
   let thread: ApiThread | undefined;
   let isStopped = false;
-  const started = deferred();
+  const [asked, started] = [deferred(), deferred()];
   const ready = async (store: StoreAnswers): Promise<void> => {
-    await mayServe;
+    await Promise.race([mayServe, asked.promise]);
     if (isStopped) return;
     thread = startApiThread(options);
     started.resolve();
@@ -136,7 +136,10 @@ export function laterApiThread(options: ApiThreadOptions, mayServe: Promise<void
   };
   return {
     injector: {
-      ask: (request) => started.promise.then(() => (thread as ApiThread).injector.ask(request)),
+      ask: (request) => {
+        asked.resolve();
+        return started.promise.then(() => (thread as ApiThread).injector.ask(request));
+      },
       faults: () => thread?.injector.faults() ?? [],
     },
     begin: async (store) => {
