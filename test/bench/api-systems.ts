@@ -4,9 +4,9 @@ import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { TestApi } from "../kit/api.js";
 import { freePorts } from "../kit/ports.js";
-import { until } from "../kit/until.js";
 import { startEtcd } from "./systems.js";
 
 /** An apiserver and a token of an administrator. */
@@ -15,9 +15,13 @@ export interface ApiSystem {
   readonly token: string;
   /** Of the member below it; undefined where there is none. */
   readonly metrics?: string;
+  /** By `performance.now()`: when its first process was started, and when it was ready. */
+  readonly startedMs: number;
+  readonly readyMs: number;
   stop(): Promise<void>;
 }
 const READY_MS_MAX = 60_000;
+const READY_POLL_MS = 50;
 
 const AGENT = new Agent({ keepAlive: true });
 export interface Called {
@@ -58,22 +62,26 @@ async function account(ask: (method: string, path: string, body: object) => Prom
   return (JSON.parse(answer.text) as { readonly status: { readonly token: string } }).status.token;
 }
 
-export async function startOurs(): Promise<ApiSystem> {
-  const api = await TestApi.start(3);
+/** `whole`: what a plain `trimast up` starts, at the address that all masters share. `api`: no controllers or nodes, at one master's address. */
+export async function startOurs(what: "whole" | "api"): Promise<ApiSystem> {
+  const startedMs = performance.now();
+  const api = await TestApi.start(3, what === "whole" ? { loops: true, nodes: 3 } : {});
+  const readyMs = performance.now();
   const token = await account((method, path, body) => api.request(method, path, body));
-  const [server = ""] = api.servers;
-  return { server, token, metrics: `${api.stores[0]}/metrics`, stop: () => api.stop() };
+  const server = what === "whole" ? api.access.server : (api.servers[0] ?? "");
+  return { server, token, metrics: `${api.stores[0]}/metrics`, startedMs, readyMs, stop: () => api.stop() };
 }
 
 /** A kube-apiserver on three etcds: what it acknowledges is on two disks of three, as with us. */
 export async function startPeer(binary: string, etcdBinary: string): Promise<ApiSystem> {
-  const etcd = await startEtcd(etcdBinary);
   const directory = mkdtempSync(join(tmpdir(), "trimast-bench-api-"));
   const administrator = "administrator";
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const key = join(directory, "sa.key");
   writeFileSync(key, privateKey.export({ type: "pkcs1", format: "pem" }));
   writeFileSync(join(directory, "tokens.csv"), `${administrator},admin,admin,"system:masters"\n`);
+  const startedMs = performance.now();
+  const etcd = await startEtcd(etcdBinary);
   const [port] = (await freePorts(1)) as [number];
   const flags = {
     "etcd-servers": etcd.members.map((m) => m.endpoint).join(","),
@@ -102,12 +110,19 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Api
     await etcd.stop();
     rmSync(directory, { recursive: true, force: true });
   };
-  const isReady = async (): Promise<boolean> => (await call(side, "GET", "/readyz").catch(() => ({ code: 0 }))).code === 200;
-  await until("kube-apiserver is ready", isReady, READY_MS_MAX).catch(async (error) => {
+  await untilReady(side).catch(async (error) => {
     await stop();
     throw error;
   });
+  const readyMs = performance.now();
   // What every namespace has is made by a controller that does not run here.
   const token = await account((method, path, body) => call(side, method, path, body));
-  return { server: side.server, token, stop };
+  return { server: side.server, token, startedMs, readyMs, stop };
+}
+
+/** Not `until`, whose growing pauses would count against the peer. */
+async function untilReady(side: Pick<ApiSystem, "server" | "token">): Promise<void> {
+  for (const deadline = performance.now() + READY_MS_MAX; performance.now() < deadline; await setTimeout(READY_POLL_MS))
+    if ((await call(side, "GET", "/readyz").catch(() => undefined))?.code === 200) return;
+  throw new Error(`kube-apiserver is not ready after ${READY_MS_MAX} ms`);
 }

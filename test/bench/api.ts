@@ -22,11 +22,11 @@ const map = (name: Record<string, string>): object => ({
 /** Three masters, one of which is asked, and a kube-apiserver beside three etcds. */
 export async function apiBench(options: BenchOptions): Promise<Row[]> {
   const { apiPeerBinary, peerBinary } = options;
-  const starts = { ours: startOurs, peer: apiPeerBinary && peerBinary ? () => startPeer(apiPeerBinary, peerBinary) : undefined };
-  const first = await firstSeconds(starts, options);
-  const { peer: startOther } = starts;
-  const rows = await within(startOurs, (ours) =>
-    startOther ? within(startOther, (peer) => measured({ ours, peer }, options)) : measured({ ours, peer: undefined }, options),
+  const startOther = apiPeerBinary && peerBinary ? () => startPeer(apiPeerBinary, peerBinary) : undefined;
+  const first = await newClusters({ ours: () => startOurs("whole"), peer: startOther }, options);
+  const rows = await within(
+    () => startOurs("api"),
+    (ours) => (startOther ? within(startOther, (peer) => measured({ ours, peer }, options)) : measured({ ours, peer: undefined }, options)),
   );
   return [...first, ...rows];
 }
@@ -35,22 +35,41 @@ type Start = () => Promise<ApiSystem>;
 async function within<T>(start: Start, run: (side: ApiSystem) => Promise<T>): Promise<T> {
   const side = await start();
   try {
-    made(await call(side, "POST", MAPS, map({ name: "one" })));
     return await run(side);
   } finally {
     await side.stop();
   }
 }
 
-/** All that a test or a CI job sees: a new cluster for each run, a second of creations, then one of reads. */
-async function firstSeconds(starts: { readonly ours: Start; readonly peer: Start | undefined }, options: BenchOptions): Promise<Row[]> {
-  const runs = await alternate(starts, options.pairs, (start) =>
-    within(start, async (side) => ({ create: await load(side, "create", 1), get: await load(side, "get", 1) })),
-  );
-  options.progress("first seconds");
-  return LOADS.flatMap((what) =>
-    loadRows(`${what} 10 x 10, first second`, { ours: runs.ours.map((run) => run[what]), peer: runs.peer.map((run) => run[what]) }),
-  );
+/** Creations in a new cluster: in rounds, on one connection each. */
+const ROUND = { shape: { connections: 1, streams: 50 }, requests: 1_000, seconds: 30 } as const;
+const ROUNDS = 4;
+
+/** All that a test or a CI job sees: a new cluster for each run. */
+export async function newClusters(
+  starts: { readonly ours: Start; readonly peer: Start | undefined },
+  options: Pick<BenchOptions, "pairs" | "progress">,
+): Promise<Row[]> {
+  const runs = await alternate(starts, options.pairs, (start) => within(start, firstRounds));
+  options.progress("new clusters");
+  return [
+    rowOf("from the command to ready", "ms", runs, (run) => run.readyMs),
+    rowOf("from the command to 1,000 objects", "ms", runs, (run) => run.filledMs),
+    rowOf("the first 1,000 creations", "ms", runs, (run) => run.firstMs),
+    rowOf("the fourth 1,000", "ms", runs, (run) => run.lastMs),
+  ];
+}
+async function firstRounds(side: ApiSystem) {
+  const firstMs = await roundMs(side);
+  const filledMs = performance.now() - side.startedMs;
+  let lastMs = firstMs;
+  for (let round = 1; round < ROUNDS; round++) lastMs = await roundMs(side);
+  return { readyMs: side.readyMs - side.startedMs, filledMs, firstMs, lastMs };
+}
+async function roundMs(side: ApiSystem): Promise<number> {
+  const { succeeded, perSecond } = await loadHttp({ ...requestOf(side, "create"), ...ROUND });
+  if (succeeded !== ROUND.requests) throw new Error(`${succeeded} of ${ROUND.requests} creations succeeded`);
+  return (succeeded / perSecond) * 1_000;
 }
 
 interface Sides {
@@ -59,6 +78,7 @@ interface Sides {
 }
 async function measured(sides: Sides, options: BenchOptions): Promise<Row[]> {
   const both = [sides.ours, ...(sides.peer ? [sides.peer] : [])];
+  for (const side of both) made(await call(side, "POST", MAPS, map({ name: "one" })));
   const watched = await watchersOf(sides, options);
   const rows = [...watched, ...(await loaded(sides, options, "get")), ...(await loaded(sides, options, "create"))];
   const count = options.keys < LISTED ? LISTED_SHORT : LISTED;
@@ -75,14 +95,17 @@ async function measured(sides: Sides, options: BenchOptions): Promise<Row[]> {
   return [...rows, lag, { name: `list of ${count}`, unit: "ms", better: "lower", ours: runs.ours, peer: runs.peer }];
 }
 
-const LOADS = ["get", "create"] as const;
-type Load = (typeof LOADS)[number];
-type Loaded = Percentiles & { readonly perSecond: number };
-async function load(side: ApiSystem, what: Load, seconds: number): Promise<Loaded> {
+type Load = "get" | "create";
+function requestOf(side: ApiSystem, what: Load) {
   const headers = [`authorization: Bearer ${side.token}`, "content-type: application/json"];
   const url = `${side.server}${MAPS}`;
-  const request = what === "get" ? { url: `${url}/one` } : { url, body: Buffer.from(JSON.stringify(map({ generateName: "bench-" }))) };
-  const result = await loadHttp({ ...request, headers, shape: SHAPE, seconds, wantsTimes: true });
+  return what === "get"
+    ? { headers, url: `${url}/one` }
+    : { headers, url, body: Buffer.from(JSON.stringify(map({ generateName: "bench-" }))) };
+}
+type Loaded = Percentiles & { readonly perSecond: number };
+async function load(side: ApiSystem, what: Load, seconds: number): Promise<Loaded> {
+  const result = await loadHttp({ ...requestOf(side, what), shape: SHAPE, seconds, wantsTimes: true });
   if (result.failed > 0 || !(result.succeeded > 0)) throw new Error(`${what}: ${result.succeeded} succeeded, ${result.failed} failed`);
   return { perSecond: result.perSecond, ...percentiles(result.timesMs ?? []) };
 }
@@ -132,7 +155,7 @@ async function watchersOf(sides: Sides, options: BenchOptions): Promise<Row[]> {
   for (const side of [sides.ours, ...(sides.peer ? [sides.peer] : [])])
     for (let n = 0; n < CHANGES_A_SECOND; n++) made(await call(side, "POST", MAPS, watchedMap(n)));
   for (const fan of options.keys < LISTED ? FANS_SHORT : FANS) {
-    // Unmeasured: the first seconds have rows of their own.
+    // Unmeasured: new clusters have rows of their own.
     await alternate(sides, 1, (side) => fannedOut(side, fan, options.seconds));
     const runs = await alternate(sides, options.pairs, (side) => fannedOut(side, fan, options.seconds));
     const name = `${fan.watchers} watchers on ${fan.connections} connections${fan.objects === 1 ? ", one object" : ""}`;

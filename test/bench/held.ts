@@ -41,7 +41,7 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
     await pause(options.settleSeconds * 1_000);
     const memory = megabytesOf(api);
     const waits = await asked(client, options.seconds * 1_000);
-    const back = await killedLeader(api);
+    const { back, survivor } = await killedLeader(api);
     const what = `${size.nodes} hollow nodes and ${size.deployments * size.replicas} pods`;
     const lower = { better: "lower", peer: [] } as const;
     return [
@@ -61,6 +61,12 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
           ours: [one],
         })),
       ),
+      ...survivor.map(([what, ms]) => ({
+        ...lower,
+        name: `- the leader is killed, until a survivor has served ${what}`,
+        unit: "ms",
+        ours: [ms],
+      })),
       { ...lower, name: "- the leader is killed and started again, until its API is ready", unit: "ms", ours: [back] },
     ];
   } finally {
@@ -84,13 +90,28 @@ async function filled(client: RestClient, { deployments, replicas }: Size): Prom
   await until("all pods are ready", areReady, Math.max(READY_MS_MIN, deployments * replicas * READY_MS_A_POD));
 }
 
-async function killedLeader(api: TestApi): Promise<number> {
+/** The first requests for pods that any surviving master gets, timed from the end of `trimast kill`. */
+async function firstServed(api: TestApi): Promise<readonly (readonly [what: string, ms: number])[]> {
+  const from = performance.now();
+  const page = await api.request("GET", "/api/v1/pods?limit=500");
+  if (page.code !== 200) throw new Error(`the first list failed: ${page.text}`);
+  const listMs = performance.now() - from;
+  const watch = await api.begin("/api/v1/pods?watch=true&labelSelector=app%3Dweb-0");
+  if (!watch.text.includes("ADDED")) throw new Error(`the first watch failed: ${watch.text}`);
+  return [
+    ["a list", listMs],
+    ["a watch too", performance.now() - from],
+  ];
+}
+
+async function killedLeader(api: TestApi) {
   await api.killLeader();
+  const survivor = api.servers.length > 1 ? await firstServed(api) : [];
   const from = performance.now();
   await api.trimast("start", "--all");
   const isReady = async (server: string): Promise<boolean> => (await api.requestAt(server, "GET", "/readyz", undefined, {})).code === 200;
   for (const server of api.servers) await until(`${server} is ready`, () => isReady(server), BACK_MS_MAX);
-  return performance.now() - from;
+  return { back: performance.now() - from, survivor };
 }
 
 /** Proportional set sizes: pages of the program that several have in common are counted once. */
