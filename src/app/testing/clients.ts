@@ -4,7 +4,7 @@ import type { FaultView, Released } from "../../faults/table/index.js";
 
 /** One user of the cluster. */
 export interface ClientView extends Omit<conduct.ClientView, "faults"> {
-  /** Faults of kinds that `FaultKind` lacks are listed too, if the test has set any: compare their `kind` as a string. */
+  /** Faults of kinds that `FaultKind` lacks are listed too, if the test has set any: compare `String(kind)`. */
   readonly faults: readonly Released<FaultView>[];
 }
 

@@ -1,6 +1,6 @@
 // Code that handles every kind of fault, and code that reaches into a master's injector.
 import { MasterFaults } from "trimast";
-import type { ClientView, FaultKind, FaultOptions, TestCluster } from "trimast/testing";
+import { type ClientView, type FaultKind, type FaultOptions, startCluster, type TestCluster, withCluster } from "trimast/testing";
 
 const IS_OF_WATCHES: Record<FaultKind, boolean> = {
   kill: false,
@@ -29,12 +29,18 @@ export const hasWatchFault = (client: ClientView): boolean => client.faults.some
 export const anyWatchFault = (cluster: TestCluster): boolean => cluster.clients().clients.some(hasWatchFault);
 export const logged = (cluster: TestCluster, log: FaultOptions[]): TestCluster => ({
   ...cluster,
-  fault: (options: FaultOptions) => {
+  fault: (options) => {
     log.push(options);
     return cluster.fault(options);
   },
   clients: () => ({ ...cluster.clients(), unknown: [] }),
 });
+
+export const firstHitsWatches = (...call: Parameters<TestCluster["fault"]>): boolean => IS_OF_WATCHES[call[0].kind];
+
+let started = await startCluster();
+started = logged(started, []);
+export const hasAny: boolean = await withCluster({}, async (cluster) => anyWatchFault(logged(cluster, [])) || anyWatchFault(started));
 
 const { store } = new MasterFaults().clients;
 const armed = store.set({ kind: "write-error", side: "store", user: "operator" });
