@@ -81,7 +81,7 @@ export interface MasterArguments {
   readonly joinsFront?: boolean;
   /** The open socket of its own API, inherited: another master has its API first, and this one's begins when it is told to. */
   readonly apiFd?: number;
-  /** A second descriptor of that socket: two others have their API first, and this one's also waits until it is needed or writes pause. */
+  /** A second descriptor of that socket: a majority has its API first, and this one's also waits until it is needed or writes pause. */
   readonly spareFd?: number;
   /** Where the dashboard is; absent: none, or an older parent process. */
   readonly dashboard?: string;

@@ -3,8 +3,19 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
+import { sparesAmong } from "../../../src/app/cluster/processes/supervisor.js";
 import { QUIET_MS, SPARE_MS_MAX, type SpareFacts, whenSpareIsDue } from "../../../src/app/master/api/spare.js";
 import { type Clock, descriptorOf } from "../../../src/lib/host/index.js";
+
+test.each([
+  [1, []],
+  [2, []],
+  [3, ["m3"]],
+  [4, ["m4"]],
+  [5, ["m4", "m5"]],
+])("of %i masters, %j are spares: no quorum consists of spares alone", (count, spares) => {
+  expect(sparesAmong(["m2", "m3", "m4", "m5"].slice(0, count - 1))).toEqual(spares);
+});
 
 const writesUntil = (lastMs: number) => (nowMs: number) => ({ appliedIndex: Math.min(nowMs, lastMs), isNeeded: false });
 

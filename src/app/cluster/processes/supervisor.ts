@@ -77,6 +77,15 @@ interface Run {
 
 const isListening = ({ state }: Run): boolean => state === "listening" || state === "serving";
 
+/**
+ * Of the masters behind the first. Whichever minority fails, one master with an API must be left: a spare does not notice that clients wait at
+ * the front for masters that hang.
+ */
+export function sparesAmong(others: readonly string[]): readonly string[] {
+  const majority = Math.floor((others.length + 1) / 2) + 1;
+  return others.slice(majority - 1);
+}
+
 /** Open sockets that a master is started with, by number. */
 interface Inherited {
   readonly front: number | undefined;
@@ -122,7 +131,7 @@ export class Supervisor {
 
   /**
    * Before the first start: certificates and kubeconfig, and the socket that all masters of that start inherit. `inTurn`: the first of these has its
-   * API at once, and has the CPU to itself. The second begins when `serveAll` is called, to take over if the first fails. The rest are spares.
+   * API at once, and has the CPU to itself. Standbys begin when `serveAll` is called, and spares later.
    */
   async prepareApi(inTurn: readonly string[] = []): Promise<void> {
     const { cluster, dataDir } = this.#options;
@@ -150,7 +159,7 @@ export class Supervisor {
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
       const shared = { front: front?.fd ?? this.#options.lent?.frontFd, page };
-      const spares = [...apis.keys()].slice(1);
+      const spares = sparesAmong([...apis.keys()]);
       for (const name of missing) this.#spawn(name, { ...shared, api: apis.get(name)?.fd, isSpare: spares.includes(name) });
       this.#started = Math.max(this.#started, missing.length);
       this.#record([...this.#runs.values()].map(({ entry }) => entry));

@@ -1,5 +1,5 @@
-// Loading an API takes most of a CPU second, which a new cluster's first clients would lose to every master. One standby is enough for a
-// failover, so the others wait.
+// Loading an API takes most of a CPU second, which a new cluster's first clients would lose to every master. Masters that no
+// failover depends on wait: one of three, two of five.
 import { Socket } from "node:net";
 import type { Clock } from "../../../lib/host/index.js";
 
