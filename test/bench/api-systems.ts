@@ -4,10 +4,9 @@ import { mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { TestApi } from "../kit/api.js";
 import { freePorts } from "../kit/ports.js";
-import { startEtcd } from "./systems.js";
+import { pollUntil, startEtcd } from "./systems.js";
 
 /** An apiserver and a token of an administrator. */
 export interface ApiSystem {
@@ -21,7 +20,7 @@ export interface ApiSystem {
   stop(): Promise<void>;
 }
 const READY_MS_MAX = 60_000;
-const READY_POLL_MS = 50;
+const ALL_ROLES = "store,apiserver,scheduler,controllers,registry";
 
 const AGENT = new Agent({ keepAlive: true });
 export interface Called {
@@ -65,7 +64,7 @@ async function account(ask: (method: string, path: string, body: object) => Prom
 /** `whole`: what a plain `trimast up` starts, at the address that all masters share. `api`: no controllers or nodes, at one master's address. */
 export async function startOurs(what: "whole" | "api"): Promise<ApiSystem> {
   const startedMs = performance.now();
-  const api = await TestApi.start(3, what === "whole" ? { loops: true, nodes: 3 } : {});
+  const api = await TestApi.start(3, what === "whole" ? { nodes: 3, up: ["--roles", ALL_ROLES] } : {});
   const readyMs = performance.now();
   const token = await account((method, path, body) => api.request(method, path, body));
   const server = what === "whole" ? api.access.server : (api.servers[0] ?? "");
@@ -110,7 +109,8 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Api
     await etcd.stop();
     rmSync(directory, { recursive: true, force: true });
   };
-  await untilReady(side).catch(async (error) => {
+  const isReady = async (): Promise<boolean> => (await call(side, "GET", "/readyz")).code === 200;
+  await pollUntil("kube-apiserver is ready", isReady, READY_MS_MAX).catch(async (error) => {
     await stop();
     throw error;
   });
@@ -118,11 +118,4 @@ export async function startPeer(binary: string, etcdBinary: string): Promise<Api
   // What every namespace has is made by a controller that does not run here.
   const token = await account((method, path, body) => call(side, method, path, body));
   return { server: side.server, token, startedMs, readyMs, stop };
-}
-
-/** Not `until`, whose growing pauses would count against the peer. */
-async function untilReady(side: Pick<ApiSystem, "server" | "token">): Promise<void> {
-  for (const deadline = performance.now() + READY_MS_MAX; performance.now() < deadline; await setTimeout(READY_POLL_MS))
-    if ((await call(side, "GET", "/readyz").catch(() => undefined))?.code === 200) return;
-  throw new Error(`kube-apiserver is not ready after ${READY_MS_MAX} ms`);
 }

@@ -6,6 +6,7 @@ import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 import { clientOf, isShort, mastersOf } from "./loops.js";
 import type { BenchOptions } from "./options.js";
+import { pollUntil } from "./systems.js";
 import { percentiles, type Row } from "./table.js";
 
 interface Size {
@@ -67,7 +68,7 @@ export async function heldBench(options: BenchOptions): Promise<Row[]> {
         unit: "ms",
         ours: [ms],
       })),
-      { ...lower, name: "- the leader is killed and started again, until its API is ready", unit: "ms", ours: [back] },
+      { ...lower, name: "- the killed master is started again, until its API is ready", unit: "ms", ours: [back] },
     ];
   } finally {
     await api.stop();
@@ -90,14 +91,22 @@ async function filled(client: RestClient, { deployments, replicas }: Size): Prom
   await until("all pods are ready", areReady, Math.max(READY_MS_MIN, deployments * replicas * READY_MS_A_POD));
 }
 
-/** The first requests for pods that any surviving master gets, timed from the end of `trimast kill`. */
+/** Returns when the signal is sent: `trimast kill` would wait for the election. */
+async function killLeaderNow(api: TestApi): Promise<void> {
+  const leads = async (store: string): Promise<boolean> =>
+    /^etcd_server_is_leader 1$/m.test(await (await fetch(`${store}/metrics`)).text());
+  const { spec, masters } = JSON.parse(readFileSync(join(api.directory, "cluster.json"), "utf8"));
+  const { name } = await until("a master leads", async () => spec.masters[(await Promise.all(api.stores.map(leads))).indexOf(true)]);
+  process.kill(masters.find((master: { readonly name: string }) => master.name === name).pid, "SIGKILL");
+}
+
+/** A list of pods and then a watch, at the address that all masters share. Both are timed from the call. */
 async function firstServed(api: TestApi): Promise<readonly (readonly [what: string, ms: number])[]> {
   const from = performance.now();
-  const page = await api.request("GET", "/api/v1/pods?limit=500");
-  if (page.code !== 200) throw new Error(`the first list failed: ${page.text}`);
+  await pollUntil("a list is served", async () => (await api.request("GET", "/api/v1/pods?limit=500")).code === 200, BACK_MS_MAX);
   const listMs = performance.now() - from;
-  const watch = await api.begin("/api/v1/pods?watch=true&labelSelector=app%3Dweb-0");
-  if (!watch.text.includes("ADDED")) throw new Error(`the first watch failed: ${watch.text}`);
+  const watches = async () => (await api.begin("/api/v1/pods?watch=true&labelSelector=app%3Dweb-0")).text.includes("ADDED");
+  await pollUntil("a watch is served", watches, BACK_MS_MAX);
   return [
     ["a list", listMs],
     ["a watch too", performance.now() - from],
@@ -105,8 +114,9 @@ async function firstServed(api: TestApi): Promise<readonly (readonly [what: stri
 }
 
 async function killedLeader(api: TestApi) {
-  await api.killLeader();
-  const survivor = api.servers.length > 1 ? await firstServed(api) : [];
+  const hasSurvivors = api.servers.length > 1;
+  await (hasSurvivors ? killLeaderNow(api) : api.killLeader());
+  const survivor = hasSurvivors ? await firstServed(api) : [];
   const from = performance.now();
   await api.trimast("start", "--all");
   const isReady = async (server: string): Promise<boolean> => (await api.requestAt(server, "GET", "/readyz", undefined, {})).code === 200;
