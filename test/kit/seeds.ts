@@ -10,6 +10,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "safety", seed: 202, found: "a member without its log waited for a leader that needed its vote" },
   { campaign: "safety", seed: 2141, found: "a snapshot that was never begun counted as sent" },
   { campaign: "safety", seed: 2142, found: "a replay raised an alarm again that was disarmed" },
+  { campaign: "safety", seed: 154688885, found: "the checker wanted a verdict about a successor from an old member without a state" },
 ];
 
 /** Seeds are 32-bit numbers, and a sweep counts up from the run's. */

@@ -62,7 +62,9 @@ async function forceLeftInUnit(scene: Scene): Promise<void> {
   await bringUp(scene, nodes);
   for (const node of nodes) await scene.demandService(node, "after a start with the flag");
   demand(survivor.member?.state.members.list().length === nodes.length, `${survivor.name} was forced a second time`);
-  demand(old.member?.incarnation.successor?.member === survivor.id, `${old.name} does not know that it was replaced`);
+  // Without a state it serves nothing, and has no list of members who could vouch for the old cluster: it waits, and passes no verdict.
+  if (old.member?.state.appliedIndex === 0) demand(!isLinked(), `${old.name} of the old cluster is linked to the forced one`);
+  else demand(old.member?.incarnation.successor?.member === survivor.id, `${old.name} does not know that it was replaced`);
 }
 
 export const ENDINGS = { damagedMajority, forcedNewCluster, forceLeftInUnit };
