@@ -14,8 +14,8 @@ import { until } from "../kit/until.js";
 /** History is kept by both while they are measured: neither may run into its quota. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 /** Six processes begin at once, beside other tests that do the same. */
-const POLL_MS = 50;
 const READY_MS_MAX = 180_000;
+const POLL_MS = 50;
 const STATUS_MS_MAX = 2_000;
 
 /** Three members of one kind on this machine. */
