@@ -9,6 +9,7 @@ import {
 } from "../../kube/client/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { isOver, type PodInfo, podInfo } from "./cycle/index.js";
+import type { Extender } from "./extender.js";
 import { NOTE_MAX } from "./limits.js";
 import { asKube } from "./objects.js";
 import type { VolumeBinder, VolumeWait, VolumeWrites } from "./volume-binder.js";
@@ -33,9 +34,11 @@ export class SchedulerApi {
     return this.#o.client.resource<ApiObject>(RESOURCES.pods, namespace);
   }
 
-  async bind(pod: PodInfo, node: string): Promise<void> {
+  /** `extender`: it binds this pod in the scheduler's place. */
+  async bind(pod: PodInfo, node: string, extender?: Pick<Extender, "bind">): Promise<void> {
     // A patch that the binding overtakes would leave a running pod "Unschedulable".
     if (this.#patching.has(pod.uid)) await this.#patching.get(pod.uid);
+    if (extender !== undefined) return extender.bind(pod, node);
     await this.#pods(pod.namespace).unread.subresource("POST", pod.name, "binding", {
       apiVersion: "v1",
       kind: "Binding",

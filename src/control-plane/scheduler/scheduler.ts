@@ -211,8 +211,7 @@ export class Scheduler {
     this.#o.devices.finder.assume(before);
     const volumes = this.#o.volumes.assume(before);
     const binder = this.#extenders.find((e) => e.settings.bindVerb !== "" && e.isInterested(info));
-    const bind = (): Promise<void> =>
-      named("Bind", "DefaultBinder", this.#written(binder ? binder.bind(info, node) : this.#o.api.bind(info, node)));
+    const bind = (): Promise<void> => named("Bind", "DefaultBinder", this.#written(this.#o.api.bind(info, node, binder)));
     const binding = before.length === 0 ? bind() : this.#prepared(info, node, { before, volumes, acting }, bind);
     binding.then(
       () => {
