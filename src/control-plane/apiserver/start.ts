@@ -1,6 +1,6 @@
 import type { Injector } from "../../faults/injector/index.js";
 import type { Family } from "../../lib/base/index.js";
-import type { Clock, Identifiers, Log } from "../../lib/host/index.js";
+import { type Clock, type Identifiers, type Log, resolvesWithin } from "../../lib/host/index.js";
 import { type Dial, HttpClient } from "../../lib/http/index.js";
 import { isUnavailable } from "../../store/etcd/api/index.js";
 import { actionFor } from "./actions/index.js";
@@ -78,6 +78,8 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly webhooks?: Webhooks | undefined;
   readonly tls: ListenerOptions["tls"];
   readonly listen: readonly ListenAt[];
+  /** For so long after the start, health probes wait for readiness instead of failing. */
+  readonly probesWaitMs?: number | undefined;
   /** Token issuers besides the cluster, and the paths that need no credentials. Absent: no issuers, all paths. */
   readonly authentication?: AuthenticationConfig | undefined;
   /** A server that knows more tokens. */
@@ -172,8 +174,6 @@ interface Follower {
 interface Life {
   /** The cache is, for the first time. */
   isFilled: boolean;
-  /** Requests are answered; those for a kind that is still loading wait for it. */
-  isServing: boolean;
   isReady: boolean;
   isStopping: boolean;
 }
@@ -403,13 +403,13 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
 
 /** Listens at once and answers for each kind as soon as the cache has it; probes are answered before. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
-  const life: Life = { isFilled: false, isServing: false, isReady: false, isStopping: false };
+  const life: Life = { isFilled: false, isReady: false, isStopping: false };
   const more: More = { paths: [], families: [] };
   const { addresses, aggregator, exposed, ...parts } = assemble(options, life, more);
   const { api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
-  const whenReady = (request: ApiRequest) =>
-    life.isServing || isHealthPath(request.url.split("?")[0] as string) ? handle(request) : answering.then(() => handle(request));
+  const turnOf = ({ url }: ApiRequest) => (isHealthPath(url.split("?")[0] as string) ? probing : answering);
+  const whenReady = (request: ApiRequest) => (life.isReady ? handle(request) : turnOf(request).then(() => handle(request)));
   const gate = new AsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
@@ -432,7 +432,6 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     await bootstrap(api, factsOf(options)).catch((error: Error) =>
       options.log.error("cannot create the built-in objects", { why: error.message }),
     );
-    life.isServing = true;
     if (!life.isStopping) for (const follower of followers) follower.start();
   });
   const ready = answering.then(async () => {
@@ -441,6 +440,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     // Its address brings clients that would wait for pods.
     if (!life.isStopping) addresses.start();
   });
+  const probing = options.probesWaitMs === undefined ? Promise.resolve() : resolvesWithin(ready, options.probesWaitMs, options.clock);
   listening.catch(() => ready.catch(() => {}));
   const listeners = [...(await listening)];
   return {

@@ -13,3 +13,15 @@ export interface Clock {
   /** Runs `run` once, at the end of the loop turn: after the I/O events that are already waiting. */
   soon(run: () => void): void;
 }
+
+/** False if the promise rejects, or is still pending after that time. */
+export function resolvesWithin(promise: Promise<unknown>, ms: number, clock: Clock): Promise<boolean> {
+  return new Promise((resolve) => {
+    const late = clock.after(ms, () => resolve(false));
+    const settle = (hasResolved: boolean) => (): void => {
+      late.cancel();
+      resolve(hasResolved);
+    };
+    promise.then(settle(true), settle(false));
+  });
+}

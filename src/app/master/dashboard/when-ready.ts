@@ -1,5 +1,5 @@
 import type { ApiRequest, ApiResponse, RunningApiServer } from "../../../control-plane/apiserver/index.js";
-import type { Clock } from "../../../lib/host/index.js";
+import { type Clock, resolvesWithin } from "../../../lib/host/index.js";
 import { READY_WAIT_MS_MAX } from "./limits.js";
 import { refused } from "./paths.js";
 
@@ -8,16 +8,7 @@ import { refused } from "./paths.js";
  * and must see the masters while there is no quorum.
  */
 export function whenReady(api: Pick<RunningApiServer, "server" | "ready">, clock: Clock): (request: ApiRequest) => Promise<ApiResponse> {
-  const isReady = (): Promise<boolean> =>
-    new Promise((resolve) => {
-      const late = clock.after(READY_WAIT_MS_MAX, () => resolve(false));
-      void api.ready
-        .then(
-          () => resolve(true),
-          () => resolve(false),
-        )
-        .finally(() => late.cancel());
-    });
+  const isReady = (): Promise<boolean> => resolvesWithin(api.ready, READY_WAIT_MS_MAX, clock);
   return async (request) =>
     request.identity !== undefined || (await isReady()) ? api.server.handle(request) : refused(503, "this master's API is not ready yet");
 }
