@@ -62,7 +62,7 @@ async function forceLeftInUnit(scene: Scene): Promise<void> {
   await bringUp(scene, nodes);
   for (const node of nodes) await scene.demandService(node, "after a start with the flag");
   demand(survivor.member?.state.members.list().length === nodes.length, `${survivor.name} was forced a second time`);
-  // Without a state it serves nothing, and has no list of members who could vouch for the old cluster: it waits, and passes no verdict.
+  // Without a state it may be a new member that its peer has not heard of yet: it serves nothing, waits, and passes no verdict.
   if (old.member?.state.appliedIndex === 0)
     demand(!isLinked() && old.member.outOfService !== undefined, `${old.name} serves without a state`);
   else demand(old.member?.incarnation.successor?.member === survivor.id, `${old.name} does not know that it was replaced`);
