@@ -98,6 +98,8 @@ export class Stage {
   readonly #started: Started & { readonly clock: SteadyClock };
   readonly #networks = new Networks();
   readonly #judge = new ConductJudge();
+  /** Watches whose last attempt met a fault that no longer disturbs. */
+  readonly #futileWatches = new Set<string>();
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
   readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
@@ -319,13 +321,18 @@ export class Stage {
     const misconduct = this.#judge.judge(event);
     if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
       this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
-    // Reads and writes that change nothing are no activity: a program may poll.
-    if ((event.kind === "watch opened" || event.kind === "sent") && !this.#isAboutLocks(event)) this.touch();
-    if (event.kind !== "fault") return;
+    // Reads and writes that change nothing are no activity: a program may poll. Nor are endless retries of a watch, whose pace would decide the alarm.
+    const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(watchKeyOf(event)));
+    if (isActivity && !this.#isAboutLocks(event)) this.touch();
+    if (event.kind === "fault") this.#seeHit(event);
+  }
+  #seeHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
-    if ((fault?.hits ?? 0) > DISTURBING_HITS_MAX) return;
-    this.disturb(
-      `${fault === undefined ? event.fault : faultText(fault)} hits "${[event.verb, event.resource, event.name].filter(Boolean).join(" ")}"`,
-    );
+    const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
+    if ((fault?.hits ?? 0) <= DISTURBING_HITS_MAX)
+      this.disturb(`${fault === undefined ? event.fault : faultText(fault)} hits "${request}"`);
+    else if (event.verb === "watch") this.#futileWatches.add(watchKeyOf(event));
   }
 }
+
+const watchKeyOf = ({ user, side, resource }: Subject): string => [user, side, resource].join(" ");

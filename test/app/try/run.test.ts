@@ -303,6 +303,22 @@ test("a watch that stays away after the last step is an alarm", async () => {
   });
 });
 
+test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms against its expiry gets the same alarm", async (ms) => {
+  const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
+  const step = ({ stage: { injector }, every, endStep }: Scene): void => {
+    const subject = { ...subjectOf(PROGRAM), verb: "watch", resource: "pods", selection: "", after: 1 };
+    const controls = { end: () => {}, reset: () => {}, expire: () => {}, unreadBytes: () => 0 };
+    const watch = (): void => injector.begin(injector.openWatch(subject, controls), {});
+    watch();
+    every(ms, watch);
+    endStep();
+  };
+  const actions: Plan["actions"] = [{ before: 0, do: "set", fault: { kind: "watch-expire", side: "api", revision: 2 } }];
+  expect((await play(actions, { step }, { ...idle, checkpoints })).outcome).toMatchObject({
+    finding: { kind: "deaf", text: expect.stringContaining("pods stays away") },
+  });
+});
+
 const stall = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
 test("time in which the cluster is too busy to serve the program hardly counts", async () => {
