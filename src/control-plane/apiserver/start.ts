@@ -1,6 +1,6 @@
 import type { Injector } from "../../faults/injector/index.js";
 import type { Family } from "../../lib/base/index.js";
-import { type Clock, type Identifiers, type Log, resolvesWithin } from "../../lib/host/index.js";
+import type { Clock, Identifiers, Log } from "../../lib/host/index.js";
 import { type Dial, HttpClient } from "../../lib/http/index.js";
 import { isUnavailable } from "../../store/etcd/api/index.js";
 import { actionFor } from "./actions/index.js";
@@ -36,7 +36,6 @@ import { customRules, DEFINITIONS, Definitions, definitionRow, terminatingKinds,
 import { Encryption, encryptedStore, KeysAway, type Rule, WAITS } from "./encryption/index.js";
 import { FaultInterceptor, resourceNamed, storedResources } from "./faults/index.js";
 import { Fairness, FlowSchemaStatuses } from "./flowcontrol/index.js";
-import { isHealthPath } from "./health.js";
 import { type ApiServerIdentity, IdentityLease, leaseNameOf } from "./identity/index.js";
 import { type AllowedPages, type ListenAt, type Listener, type ListenerOptions, listen } from "./listener/index.js";
 import { RecentAnswers, type RecentRequests, RequestMetrics } from "./metrics/index.js";
@@ -48,6 +47,7 @@ import { withPasswords } from "./registry-clients.js";
 import { builtinRows, type ResourceRow, ResourceTable } from "./resources/index.js";
 import { ApiServer, type PathHandler } from "./server.js";
 import { AddressKeeper, Claims, clusterRanges, endpointsRemover, type PortRange, serviceHooks } from "./services/index.js";
+import { StartGate } from "./start-gate.js";
 import { adopt, type SteppingAside, steppingAside } from "./stepping-aside.js";
 import { Cacher, Compactor, isDeadline, ObjectStore, RevisionCompacted, type StoreCalls } from "./storage/index.js";
 import { type NodeTls, Outgoings, streamAction } from "./streams/index.js";
@@ -408,8 +408,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const { addresses, aggregator, exposed, ...parts } = assemble(options, life, more);
   const { api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
-  const turnOf = ({ url }: ApiRequest) => (isHealthPath(url.split("?")[0] as string) ? probing : answering);
-  const whenReady = (request: ApiRequest) => (life.isReady ? handle(request) : turnOf(request).then(() => handle(request)));
+  const whenReady = (request: ApiRequest) => (life.isReady ? handle(request) : starting.pass(request, handle));
   const gate = new AsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
@@ -440,7 +439,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     // Its address brings clients that would wait for pods.
     if (!life.isStopping) addresses.start();
   });
-  const probing = options.probesWaitMs === undefined ? Promise.resolve() : resolvesWithin(ready, options.probesWaitMs, options.clock);
+  const starting: StartGate = new StartGate(options, { answering, ready });
   listening.catch(() => ready.catch(() => {}));
   const listeners = [...(await listening)];
   return {
