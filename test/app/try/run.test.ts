@@ -313,7 +313,7 @@ test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms again
     every(ms, watch);
     endStep();
   };
-  const actions: Plan["actions"] = [{ before: 0, do: "set", fault: { kind: "watch-expire", side: "api", revision: 2 } }];
+  const actions: Plan["actions"] = [{ before: 0, do: "set", fault: { kind: "watch-expire", side: "api" } }];
   expect((await play(actions, { step }, { ...idle, checkpoints })).outcome).toMatchObject({
     finding: { kind: "deaf", text: expect.stringContaining("pods stays away") },
   });
