@@ -23,7 +23,7 @@ export interface ClusterOptions {
 
 /**
  * A whole cluster in this process: the real apiserver on the real store, in memory. Nothing is left behind.
- * `Later`: kinds of fault that it takes besides those of release 0.4.0. What `startCluster` returns takes all.
+ * `Later`: kinds of fault that it takes besides those of release 0.4.0.
  */
 export interface TestCluster<Later extends FaultKind = never> {
   /** As an administrator, without a socket. */

@@ -38,7 +38,13 @@ export const logged = (cluster: TestCluster, log: FaultOptions[]): TestCluster =
 
 export const firstHitsWatches = (...call: Parameters<TestCluster["fault"]>): boolean => IS_OF_WATCHES[call[0].kind];
 
+type Started = Awaited<ReturnType<typeof startCluster>>;
+export const kindOfStarted = (options: Parameters<Started["fault"]>[0]): FaultKind => options.kind;
+export const kindOfLent = (options: Parameters<Parameters<Parameters<typeof withCluster>[1]>[0]["fault"]>[0]): FaultKind => options.kind;
+
 let started = await startCluster();
+const { fault } = started;
+started.fault = (options) => (hitsWatches(options) ? Promise.reject(new Error("not here")) : fault(options));
 started = logged(started, []);
 export const hasAny: boolean = await withCluster({}, async (cluster) => anyWatchFault(logged(cluster, [])) || anyWatchFault(started));
 
