@@ -48,6 +48,16 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
     expect(stderr).toMatch(/1 acknowledged write lost\n +the write of key "precious" at revision \d+ is not in the history of m1/);
   });
 
+  test("starts a master again that died during its start", async () => {
+    const holdsPort = `const { port } = new URL(require("./cluster.json").spec.masters[1].clientUrls[0]);
+      net.createServer().listen(port, "127.0.0.1", () => process.kill(Number(process.argv[1]), "SIGCONT"));
+      setInterval(() => fs.readFileSync("logs/m2.log", "utf8").includes("cannot start") && process.exit(), 100)`;
+    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
+      trimast kill m2; "${process.execPath}" -e '${holdsPort}' $PPID`;
+    const { code, stderr } = await runScript(["--roles", "store"], script);
+    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/did not recover|unknown/)]);
+  });
+
   test("a signal ends the wait for a master that does not recover", async () => {
     const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT
       trimast kill m2; rm -r m2

@@ -51,7 +51,8 @@ export async function startMasters(
   const supervisor = livingSupervisor(file);
   if (supervisor) {
     await controlPost(supervisor.socket, "/start", { names });
-    return answering(dataDir, file, names);
+    // A supervisor that restarts masters may still bring one back.
+    return answering(dataDir, file, names, supervisor.restart ? undefined : failIfEnded(file, names));
   }
   if (await startedByAnother({ file, spec }, names)) return answering(dataDir, file, names);
   return startHere(dataDir, { file, spec }, names);
@@ -108,10 +109,21 @@ export async function startHere(dataDir: string, { file, spec, lent }: StartFrom
   }
 }
 
-async function answering(dataDir: string, file: ClusterFile, names: readonly string[]): Promise<void> {
+/** Returns a check that throws once a process that was started for one of these masters, since `before`, is gone. */
+function failIfEnded(before: ClusterFile, names: readonly string[]): (now: ClusterFile) => void {
+  const isNew = ({ name, pid }: MasterProcess): boolean => names.includes(name) && !before.masters.some((old) => old.pid === pid);
+  return (now) => {
+    const ended = now.masters.find((master) => isNew(master) && processState(master) === "gone");
+    if (ended !== undefined) throw new MasterStuck("start", `${ended.name} ended during its start`);
+  };
+}
+
+async function answering(dataDir: string, file: ClusterFile, names: readonly string[], check?: (now: ClusterFile) => void): Promise<void> {
   let isFetching = false;
   const done = await pollUntil(START_TIMEOUT_MS, async () => {
-    const view = await observeMembers(dataDir, readClusterFile(dataDir) ?? file);
+    const now = readClusterFile(dataDir) ?? file;
+    check?.(now);
+    const view = await observeMembers(dataDir, now);
     const mine = view.members.filter((m) => names.includes(m.name));
     const areRunning = mine.every((m) => m.state === "running");
     isFetching = areRunning && mine.some((m) => m.status?.repairing === "state");
