@@ -42,6 +42,18 @@ describe.skipIf(lacks(missingProgram("kubectl"), missingProgram("etcdctl")))("tr
     expect(existsSync(at.path("invariant/try/1.recording.gz"))).toBe(true);
   });
 
+  test.concurrent("finds a program that takes a short page for the whole list", async ({ expect }) => {
+    at.write(
+      "pages/program.mjs",
+      `import { CONFIG_MAPS, call, putSecret, reconcileEach } from "${new URL("../planted/kit.mjs", import.meta.url)}";
+      await reconcileEach(async () => putSecret("count", String((await call("GET", CONFIG_MAPS + "?limit=500")).items.length)));`,
+    );
+    const steps = ["kubectl create configmap other", ...PLANTED.issuer.steps];
+    const { code, stdout } = await tryWith("pages", steps, ["--only", "page-error", "--", process.execPath, "program.mjs"]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/secrets\/default\/count +data\.text/)]);
+    expect(at.read("pages/try/1.log")).toMatch(/fault +"list configmaps" gets a short page/);
+  });
+
   test.concurrent("runs a job again that fails, and lets it survive a killed leader", async ({ expect }) => {
     const { code, stdout } = await tryWith(
       "job",

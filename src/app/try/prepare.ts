@@ -30,6 +30,8 @@ export class Prepared {
   invariants: Invariants | undefined;
   /** Also those that the steps or the program define. */
   resources: readonly string[] = [];
+  /** Of each run without faults. */
+  readonly containerEnvs: NodeJS.ProcessEnv[] = [];
   readonly #runs: (readonly Phase[])[] = [];
   #reference: Reference | undefined;
   #restMs: number;
@@ -80,6 +82,7 @@ export class Prepared {
     try {
       const { phases, isPeriodic } = await playWithoutFaults(stage, this.#restMs);
       this.#runs.push(phases);
+      this.containerEnvs.push(stage.containerEnv);
       this.#isPeriodic ||= isPeriodic;
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));

@@ -98,6 +98,7 @@ async function judge(prepared: Prepared, { number, plan }: Numbered, options: Se
     reference = packReference(
       { reference: prepared.reference, resources: prepared.resources, alarm: fingerprintOf(finding, step) },
       prepared.ground,
+      prepared.containerEnvs,
     );
     return first === number ? result : { ...result, sameAs: first };
   } catch (error) {

@@ -80,6 +80,8 @@ export class Stage {
   /** Their requests that RBAC has denied. */
   readonly denied = new Set<string>();
   readonly failures = new OpenFailures();
+  /** What `--for` has added to the program's environment. */
+  containerEnv: NodeJS.ProcessEnv = {};
   /** When the present step first read, wrote or watched. Until then it is only starting, or busy outside the cluster. */
   stepAskedMs: number | undefined;
   /** The run's own time, in which rest and patience are measured. On a busy machine it is slower than the real one. */
@@ -110,6 +112,7 @@ export class Stage {
   readonly #copies: GroupProcess[] = [];
   #checked = 0;
   #polls = 0;
+  #shortPages = 0;
   /** Undefined: a check is due. */
   #isBusy: boolean | undefined;
   #finding: Finding | undefined;
@@ -220,7 +223,8 @@ export class Stage {
     const { command } = this.base;
     const env = await this.#envOf(user);
     const container = this.#standIn?.containerOf(user, this.#ownDirectory());
-    const copy = await this.#spawn(user, container?.redirectCommand(command) ?? command, { ...env, ...container?.env });
+    this.containerEnv = container?.env ?? {};
+    const copy = await this.#spawn(user, container?.redirectCommand(command) ?? command, { ...env, ...this.containerEnv });
     this.#copies.push(copy);
     return copy;
   }
@@ -325,6 +329,9 @@ export class Stage {
     const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(watchKeyOf(event)));
     if (isActivity && !this.#isAboutLocks(event)) this.touch();
     if (event.kind === "fault") this.#seeHit(event);
+    // A program that takes this page for the whole list never meets the fault itself.
+    if (event.kind === "read" && event.isShortened && this.#shortPages++ < DISTURBING_HITS_MAX)
+      this.disturb(`"list ${event.resource}" gets a short page`);
   }
   #seeHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);

@@ -33,6 +33,8 @@ export type Happening =
       readonly revision?: number;
       readonly acceptsStale?: true;
       readonly isPaged?: true;
+      /** Such a fault has shortened this page. It counts as a hit only if the client asks for the next. */
+      readonly isShortened?: true;
     }
   /** Of discovery, `resource` is the path. */
   | { readonly kind: "discovered" | "new token" }

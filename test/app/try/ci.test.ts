@@ -117,7 +117,7 @@ describe("the reference in a plan's file", async () => {
   }
   const { ground, snapshot } = worldOf(1);
   const learned = learnReference([[{ snapshot, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
-  const packed = (learned.kind === "agreed" && packReference({ reference: learned.reference, resources: [], alarm: "" }, ground)) || "";
+  const packed = (learned.kind === "agreed" && packReference({ reference: learned.reference, resources: [], alarm: "" }, ground, [])) || "";
 
   test.each([
     ["hunter22", []],
@@ -132,12 +132,13 @@ describe("the reference in a plan's file", async () => {
     const text = brotliDecompressSync(Buffer.from(packed.split(":")[1] ?? "", "base64")).toString();
     expect([text.includes("password"), text.includes(btoa("hunter22"))]).toEqual([true, false]);
   });
-  test.each(["hunter22", 'from "outside"'])("is left out if another object has the password %s", (password) => {
+  test.each(["hunter22", 'from "outside"', "of the Deployment"])("is left out if another object has the password %s", (password) => {
     vi.stubEnv("DB_PASSWORD", 'from "outside"');
     onTestFinished(() => void vi.unstubAllEnvs());
     const leaky = snapshotOf(...snapshot.values(), item("configmaps", { data: { url: `pg://u:${password}@db` } }));
     const seen = learnReference([[{ snapshot: leaky, events: [], changes: [], watches: [], longestPauseMs: 0, hasExited: false }]]);
-    expect(seen.kind === "agreed" && packReference({ reference: seen.reference, resources: [], alarm: "" }, ground)).toBeUndefined();
+    const envs = [{ API_TOKEN: "of the Deployment" }];
+    expect(seen.kind === "agreed" && packReference({ reference: seen.reference, resources: [], alarm: "" }, ground, envs)).toBeUndefined();
   });
   test("is not used if it is damaged, or the steps have changed", () => {
     expect(unpackReference(packed.slice(0, -4), ground)).toBeUndefined();

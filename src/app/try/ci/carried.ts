@@ -81,19 +81,19 @@ const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
 const CREDENTIAL_CHARS_MIN = 8;
 
 /** A password of the environment or a Secret may be copied to any object. Once compressed, no reviewer or scanner would see it there. */
-function hasCredential(json: string, { runs }: Reference): boolean {
+function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.ProcessEnv[]): boolean {
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
   const ofSecrets = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
     .flatMap((text) => Object.entries((JSON.parse(text) as Body).data ?? {}))
     .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
-  return [...Object.entries(process.env), ...ofSecrets]
+  return [...envs.flatMap((env) => Object.entries(env)), ...ofSecrets]
     .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
     .flatMap((value) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")])
     .some((spelling) => json.includes(spelling));
 }
 
-/** Undefined if it is unfit for a file that people commit: too large, or with a credential. */
-export function packReference({ reference, ...rest }: Carried, ground: Ground): string | undefined {
+/** Undefined if it is unfit for a file that people commit: too large, or with a credential. `envs`: what the program got besides this process's environment. */
+export function packReference({ reference, ...rest }: Carried, ground: Ground, envs: readonly NodeJS.ProcessEnv[]): string | undefined {
   const { start, scenario } = ground;
   const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
     ...phase,
@@ -103,7 +103,7 @@ export function packReference({ reference, ...rest }: Carried, ground: Ground): 
   });
   const packed: Packed = { ...rest, relations: reference.relations, runs: reference.runs.map((run) => run.map(packPhase)) };
   const json = JSON.stringify(packed);
-  if (Buffer.byteLength(json) > CARRIED_TEXT_BYTES_MAX || hasCredential(json, reference)) return undefined;
+  if (Buffer.byteLength(json) > CARRIED_TEXT_BYTES_MAX || hasCredential(json, reference, [process.env, ...envs])) return undefined;
   const text = placeholdersOf(ground).reduce((sofar, [value, name]) => sofar.replaceAll(value, name), json);
   // The default quality would stall the clusters of the other jobs for seconds.
   const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");

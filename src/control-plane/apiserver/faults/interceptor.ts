@@ -76,9 +76,10 @@ export class FaultInterceptor implements Interceptor {
   async #list(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = x.info.query.get("resourceVersion") === "0";
     const isPaged = acceptsPages(x.info);
+    const isShortened = isPaged && this.#injector.awaits("page", subject);
     const observed: Exchange = {
       ...x,
-      info: isPaged && this.#injector.awaits("page", subject) ? withShortPage(x.info) : x.info,
+      info: isShortened ? withShortPage(x.info) : x.info,
       listed: (items, revision) => {
         const shown = items.slice(0, SHOWN_MAX).map((item) => ({ name: nameIn(x, item.key), revision: item.revision }));
         this.#injector.record(subject, {
@@ -87,6 +88,7 @@ export class FaultInterceptor implements Interceptor {
           revision,
           ...(acceptsStale && { acceptsStale }),
           ...(isPaged && { isPaged }),
+          ...(isShortened && { isShortened }),
         });
       },
     };
