@@ -114,7 +114,7 @@ function failIfEnded(before: ClusterFile, names: readonly string[]): (now: Clust
   const isNew = ({ name, pid }: MasterProcess): boolean => names.includes(name) && !before.masters.some((old) => old.pid === pid);
   return (now) => {
     const ended = now.masters.find((master) => isNew(master) && processState(master) === "gone");
-    if (ended !== undefined) throw new MasterStuck("start", `${ended.name} ended during its start`);
+    if (ended !== undefined) throw new MasterFailed(ended.name, { code: "other", message: "it ended during its start" });
   };
 }
 
