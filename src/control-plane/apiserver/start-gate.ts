@@ -6,11 +6,11 @@ import { refusedResponse } from "./refused.js";
 
 /** How often a waiting request looks whether its master has become sick. */
 const SICKNESS_POLL_MS = 100;
-const NOT_LOADED = "the store has no quorum or no leader at the moment for this master, and its API has not loaded yet";
+const NOT_LOADED = "this API has not loaded yet: the store has no quorum or no leader at the moment, or the server is stopping";
 
 export interface StartGateOptions {
   readonly clock: Clock;
-  /** Absent: the store is elsewhere, and requests wait for it. */
+  /** Absent: requests wait however long the start takes. */
   readonly isSick?: (() => boolean) | undefined;
   /** For so long after the start, health probes wait for readiness instead of failing. */
   readonly probesWaitMs?: number | undefined;

@@ -10,6 +10,7 @@ import { type Base, PROGRAM, SECOND_COPY, Stage, subjectOf } from "../../../src/
 import type { Scenario } from "../../../src/app/try/types.js";
 import { learnReference, type Plan, plansFor, type Reference } from "../../../src/faults/search/index.js";
 import { type Happening, LEASES, type Outcome, type Subject } from "../../../src/faults/table/index.js";
+import { RESOURCES } from "../../../src/kube/api/index.js";
 
 const QUIET_MS = 1_000;
 const PATIENCE_MS = 4_000;
@@ -317,6 +318,21 @@ test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms again
   expect((await play(actions, { step }, { ...idle, checkpoints })).outcome).toMatchObject({
     finding: { kind: "deaf", text: expect.stringContaining("pods stays away") },
   });
+});
+
+test.each([
+  [2, 500, true],
+  [2, 1, false],
+  [1, 500, false],
+])("of %i objects and with the limit %i, a page fault's short page disturbs: %s", async (count, limit, disturbs) => {
+  const disturbedMs = await onStage({}, async (stage) => {
+    const maps = stage.cluster.as(PROGRAM, ["system:masters"]).resource(RESOURCES.configMaps, "default");
+    for (let i = 0; i < count; i++) await maps.create({ metadata: { name: `map-${i}` } });
+    stage.injector.set({ kind: "page-error", side: "api", user: PROGRAM });
+    await maps.list({ limit });
+    return stage.disturbedMs;
+  });
+  expect(disturbedMs !== undefined).toBe(disturbs);
 });
 
 const stall = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);

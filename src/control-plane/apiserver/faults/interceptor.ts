@@ -6,7 +6,7 @@ import { type ApiResponse, isLongRunning, requestWith } from "../chain/index.js"
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
-import { acceptsPages, meetDiscoveryFaults, meetReadFaults, withShortPage } from "./reads.js";
+import { acceptsPages, meetDiscoveryFaults, meetReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
 import { replacedBy } from "./replaced.js";
 import { annotate, showsRival, touch, touchOwner } from "./rival.js";
 import { nameIn, ruleTextOf, subjectOf, watchSubjectOf } from "./subjects.js";
@@ -76,11 +76,11 @@ export class FaultInterceptor implements Interceptor {
   async #list(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
     const acceptsStale = x.info.query.get("resourceVersion") === "0";
     const isPaged = acceptsPages(x.info);
-    const isShortened = isPaged && this.#injector.awaits("page", subject);
+    const shortens = isPaged && Number(x.info.query.get("limit")) > SHORT_PAGE_ITEMS && this.#injector.awaits("page", subject);
     const observed: Exchange = {
       ...x,
-      info: isShortened ? withShortPage(x.info) : x.info,
-      listed: (items, revision) => {
+      info: shortens ? withShortPage(x.info) : x.info,
+      listed: (items, revision, hasMore) => {
         const shown = items.slice(0, SHOWN_MAX).map((item) => ({ name: nameIn(x, item.key), revision: item.revision }));
         this.#injector.record(subject, {
           kind: "read",
@@ -88,7 +88,7 @@ export class FaultInterceptor implements Interceptor {
           revision,
           ...(acceptsStale && { acceptsStale }),
           ...(isPaged && { isPaged }),
-          ...(isShortened && { isShortened }),
+          ...(shortens && hasMore && { isShortened: true }),
         });
       },
     };

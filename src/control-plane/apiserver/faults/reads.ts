@@ -14,10 +14,11 @@ export function meetReadFaults(injector: Injector, subject: Subject, { query }: 
 /** A list with resourceVersion=0 comes whole from the cache. */
 export const acceptsPages = ({ query }: RequestInfo): boolean => Number(query.get("limit")) > 0 && query.get("resourceVersion") !== "0";
 
+export const SHORT_PAGE_ITEMS = 1;
 /** A server may send fewer items than the limit. Without that, a small cluster would have no later page to fail. */
 export function withShortPage(info: RequestInfo): RequestInfo {
   const query = new URLSearchParams(info.query);
-  query.set("limit", "1");
+  query.set("limit", String(SHORT_PAGE_ITEMS));
   return { ...info, query };
 }
 

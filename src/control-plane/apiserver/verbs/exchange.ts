@@ -49,7 +49,7 @@ export interface Exchange {
   /** For the audit log; undefined where nothing is recorded of the request. */
   readonly annotate?: ((key: string, value: string) => void) | undefined;
   /** Set by an interceptor: they hear of what a list shows, of each write that is stored, and of the options of a deletion. */
-  readonly listed?: (items: readonly CachedObject[], revision: number) => void;
+  readonly listed?: (items: readonly CachedObject[], revision: number, hasMore: boolean) => void;
   readonly wrote?: (write: StoredWrite) => void;
   readonly deletes?: (options: { readonly isDryRun: boolean }) => void;
 }
