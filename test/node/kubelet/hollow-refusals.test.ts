@@ -50,6 +50,13 @@ test.each([
   expect(await placed(name, container, more)).toMatchObject({ phase: "Failed", reason });
 });
 
+test("a pod ends although a late write of the nodes' former process has given it another address", async () => {
+  await placed("moved", {});
+  await pods().patch("moved", "merge", { status: { podIP: "10.244.99.9", podIPs: [{ ip: "10.244.99.9" }] } }, { subresource: "status" });
+  await pods().delete("moved");
+  await until("it is gone", async () => (await pods().list({ fieldSelector: "metadata.name=moved" })).items.length === 0);
+});
+
 test("a node that was marked as unknown is ready again with its next renewal", async () => {
   const nodes = cluster.client.resource<Node>(RESOURCES.nodes);
   const conditions = [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown" }];

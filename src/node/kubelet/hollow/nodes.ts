@@ -242,7 +242,9 @@ export class HollowNodes {
     if (refusal !== undefined) return this.#carryOut(pod, key, { kind: "status", status: { ...refusal, startTime: timeText(nowMs) } });
     const { sinceMs, ip } = this.#look(pod, nowMs);
     const hostIp = this.#specs.get(pod.spec.nodeName ?? "")?.address ?? "";
-    const action = planPod(pod, this.#stages, { nowMs, sinceMs, now: timeText(nowMs), podIp: ip, hostIp });
+    // A write of the nodes' former process may land late, with another address. A patch would add ours to it, and be refused for ever.
+    const podIp = pod.status?.podIP ?? ip;
+    const action = planPod(pod, this.#stages, { nowMs, sinceMs, now: timeText(nowMs), podIp, hostIp });
     await this.#carryOut(pod, key, action);
   }
   /** A kubelet looks at each new pod itself. Here only those that no scheduler placed: it has looked at all others. */

@@ -249,8 +249,10 @@ export class PodWorker {
     const answer = await this.#record.write(this.#pod, status);
     this.#context.metrics.reported(this.#reported, status);
     this.#reported = status;
-    if (answer === "gone") this.leave();
-    else if (answer !== undefined) this.#pod = answer;
+    if (answer === "gone") return this.leave();
+    // The watch may have overtaken this response, and will not report that change again.
+    const isOvertaken = Number(answer?.metadata.resourceVersion) < Number(this.#pod.metadata.resourceVersion);
+    if (answer !== undefined && !isOvertaken) this.#pod = answer;
   }
   /** Or earlier, where something else is due before. */
   #wakeAfter(ms: number): void {

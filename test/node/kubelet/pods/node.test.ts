@@ -3,9 +3,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, tru
 import { get } from "node:https";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type ConfigMap, type Event, type Node, RESOURCES } from "../../../../src/kube/api/index.js";
 import { LOG_BYTES_MAX } from "../../../../src/node/kubelet/logs/index.js";
+import { StatusWriter } from "../../../../src/node/kubelet/pods/status-writer.js";
+import { PodWorker } from "../../../../src/node/kubelet/pods/worker.js";
 import { REFRESH_MS } from "../../../../src/node/kubelet/volumes/limits.js";
 import { MemoryCri } from "../../../kit/memory-cri.js";
 import { MovableClock } from "../../../kit/movable-clock.js";
@@ -34,6 +36,23 @@ describe("a node on a runtime that remembers what it is told", () => {
     await node.pods().delete("plain", {});
     await node.untilForgotten("plain");
     await until("nothing of it is left", () => cri.runs("plain").length === 0);
+  });
+
+  test("ends a pod whose deletion it hears of before the response to its own write of the status", async () => {
+    const { write } = StatusWriter.prototype;
+    const writes = vi.spyOn(StatusWriter.prototype, "write");
+    const updates = vi.spyOn(PodWorker.prototype, "update");
+    onTestFinished(() => void vi.restoreAllMocks());
+    writes.mockImplementation(async function (this: StatusWriter, pod, status) {
+      const answer = await write.call(this, pod, status);
+      if (pod.metadata.name !== "overtaken" || status.phase !== "Running") return answer;
+      writes.mockRestore();
+      await node.pods().delete("overtaken", {});
+      await until("the node has heard of it", () => updates.mock.calls.some(([{ metadata }]) => metadata.deletionTimestamp !== undefined));
+      return answer;
+    });
+    await node.create("overtaken", {});
+    await node.untilForgotten("overtaken");
   });
 
   test("starts an ended container at once, and after a pause when it ends again", async () => {
