@@ -42,6 +42,7 @@ import {
   endMasters,
   hasQuorum,
   linkTroubles,
+  MasterEnded,
   MasterStuck,
   pause,
   pollUntil,
@@ -161,6 +162,7 @@ function explained(dataDir: string, error: unknown): unknown {
     return new CliError(error.failure.code === "locked" ? "TE0301" : "TE0104", error.message, {
       fix: `see ${dataDir}/logs/${error.master}.log`,
     });
+  if (error instanceof MasterEnded) return new CliError("TE0404", error.message, { fix: `see ${dataDir}/logs/${error.master}.log` });
   if (!(error instanceof MasterStuck)) return error;
   return error.during === "end"
     ? new CliError("TE0204", error.message)

@@ -7,7 +7,7 @@ export {
   setClientFault,
 } from "./client-faults.js";
 export { type AskMember, askEverywhere } from "./everywhere.js";
-export { endMasters, MasterStuck, restartMasters, startHere, startMasters } from "./life.js";
+export { endMasters, MasterEnded, MasterStuck, restartMasters, startHere, startMasters } from "./life.js";
 export { EXIT_TIMEOUT_MS, STATUS_TIMEOUT_MS } from "./limits.js";
 export { linkTroubles } from "./links.js";
 export { brokenNow, type Fault, faultsIn, observeMembers, statusOf } from "./observe.js";

@@ -37,6 +37,15 @@ export class MasterStuck extends Error {
   }
 }
 
+/** The supervisor has started a master, which will never answer. */
+export class MasterEnded extends MasterStuck {
+  readonly master: string;
+  constructor(master: string) {
+    super("start", `${master} ended after the start`);
+    this.master = master;
+  }
+}
+
 /**
  * Starts masters that are down: by `up` while it is attached, as daemons otherwise. Resolves when they answer, and know a leader if enough
  * are up. Rejects with StartRefused, MasterFailed or MasterStuck.
@@ -114,7 +123,7 @@ function failIfEnded(before: ClusterFile, names: readonly string[]): (now: Clust
   const isNew = ({ name, pid }: MasterProcess): boolean => names.includes(name) && !before.masters.some((old) => old.pid === pid);
   return (now) => {
     const ended = now.masters.find((master) => isNew(master) && processState(master) === "gone");
-    if (ended !== undefined) throw new MasterFailed(ended.name, { code: "other", message: "it ended during its start" });
+    if (ended !== undefined) throw new MasterEnded(ended.name);
   };
 }
 
