@@ -1,5 +1,16 @@
 import { execFileSync, spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -46,12 +57,23 @@ const reads = [
   { name: "nothing", path: "none", fails: "ENOENT" },
   { name: "a part that is a file", path: "a/file/x", fails: "ENOTDIR" },
 ] as const;
+/** A count would not do: descriptors of earlier test files in this process may close meanwhile. */
+function openFiles(): readonly string[] {
+  return readdirSync("/proc/self/fd").flatMap((fd) => {
+    try {
+      return [`${fd} ${readlinkSync(`/proc/self/fd/${fd}`)}`];
+    } catch {
+      // That of the listing itself.
+      return [];
+    }
+  });
+}
 test.each(reads)("$name in a volume is read or refused at once", async ({ path, ...expected }) => {
-  const opened = readdirSync("/proc/self/fd").length;
+  const opened = openFiles();
   const read = readInside(root, path, 100).then(String);
   if ("fails" in expected) await expect(read).rejects.toThrow(expected.fails);
   else expect(await read).toBe(expected.is);
-  expect(readdirSync("/proc/self/fd").length).toBe(opened);
+  expect(openFiles().filter((file) => !opened.includes(file))).toEqual([]);
 });
 
 test("missing folders are made inside alone, all with the mode that is asked for", async () => {
