@@ -1,9 +1,11 @@
 // A command that starts processes exits with 3 if one of them has ended, and with 0 if they only wait for others.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { Workshop } from "../kit/command-line.js";
+import { until } from "../kit/until.js";
 
 const D = ["--data-dir", "d"] as const;
 const UP = ["up", "--detach", "--no-context", "--ports", "auto", ...D] as const;
@@ -63,4 +65,18 @@ test("a master that ends: up, start --all and restart exit with 3; one that wait
 
   await at.done("start", "m3", ...D);
   expectEnded(await runAndKill(["restart", "--rolling", ...D], /(m\d) restarted/));
+});
+
+test("beside a foreground up, start exits with 3 and names the log of a master that cannot listen", async () => {
+  const up = at.run([...UP.filter((flag) => flag !== "--detach"), "--roles", "store"]);
+  await until("it has a quorum", async () => (await at.run(["wait", "--for", "quorum", ...D])).code === 0);
+  await at.done("kill", "m2", ...D);
+  const { port } = new URL(JSON.parse(at.read("d/cluster.json")).spec.masters[1].clientUrls[0]);
+  const holder = createServer((socket) => socket.destroy()).listen(Number(port), "127.0.0.1");
+  await once(holder, "listening");
+  const started = await at.run(["start", "m2", ...D]);
+  holder.close();
+  await at.done("down", ...D);
+  await up;
+  expect(started).toMatchObject({ code: 3, stderr: expect.stringMatching(/TE0404 m2 ended after the start.*logs\/m2\.log/s) });
 });

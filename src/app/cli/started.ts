@@ -29,7 +29,11 @@ export class Started {
     const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
     const ended = members.filter((name) => this.#failed.has(name) || !living.has(name));
     if (ended.length === 0) return;
-    const logs = ended.map((name) => quoted(logPath(this.#dataDir, name)));
-    throw new CliError("TE0404", `${ended.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
+    throw endedAfterStart(this.#dataDir, ended);
   }
+}
+
+export function endedAfterStart(dataDir: string, names: readonly string[]): CliError {
+  const logs = names.map((name) => quoted(logPath(dataDir, name)));
+  return new CliError("TE0404", `${names.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
 }

@@ -58,7 +58,7 @@ import { quorumLines } from "../printers.js";
 import { masterNames, ownDataDirOf } from "../resolve.js";
 import { discardVolumes } from "../restore/staged-volumes.js";
 import { keepSchedulerConfig } from "../scheduler-config.js";
-import { Started } from "../started.js";
+import { endedAfterStart, Started } from "../started.js";
 import { warnOfStored } from "../stored-warnings.js";
 import { ok, warn } from "../style.js";
 import { clusterIn, observe } from "../view.js";
@@ -162,7 +162,7 @@ function explained(dataDir: string, error: unknown): unknown {
     return new CliError(error.failure.code === "locked" ? "TE0301" : "TE0104", error.message, {
       fix: `see ${dataDir}/logs/${error.master}.log`,
     });
-  if (error instanceof MasterEnded) return new CliError("TE0404", error.message, { fix: `see ${dataDir}/logs/${error.master}.log` });
+  if (error instanceof MasterEnded) return endedAfterStart(dataDir, [error.master]);
   if (!(error instanceof MasterStuck)) return error;
   return error.during === "end"
     ? new CliError("TE0204", error.message)
