@@ -200,6 +200,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "faults/store": { may: ["lib/base", "lib/host", "store/etcd/api", "faults/table", "faults/injector"] },
   "faults/chaos": { may: ["faults/table", "lib/base", "store/etcd/api"] },
   "faults/conduct": { may: ["faults/table"], pure: true },
+  "faults/resumption": { may: ["faults/table", "kube/meta", "lib/base"], pure: true },
   "faults/search": { may: ["faults/table", "kube/cel", "kube/meta", "lib/base"], pure: true },
   // The API's end of them.
   "control-plane/apiserver/faults": {
@@ -739,6 +740,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/node",
       "app/chaos/journal",
       "faults/chaos",
+      "faults/resumption",
       "store/etcd/member",
     ],
     node: true,
@@ -1001,6 +1003,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "app/cluster/members",
       "faults/chaos",
       "faults/conduct",
+      "faults/resumption",
       "faults/table",
       "lib/base",
       "lib/pki",
@@ -1068,7 +1071,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "app/rotation/driver",
       "app/chaos",
       "app/chaos/journal",
-      "faults/chaos",
     ],
     node: true,
   },

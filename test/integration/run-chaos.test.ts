@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { PROGRAM } from "../kit/api.js";
 import { clientProgram } from "../kit/clients.js";
@@ -13,6 +14,7 @@ const KUBECTL = clientProgram("kubectl", "1.35");
 const PRELUDE = `set -e; trimast() { "${process.execPath}" "${PROGRAM}" "$@"; }; kubectl() { command "${KUBECTL}" "$@"; }; cd "$TRIMAST_DATA_DIR"`;
 /** Its first fault kills the leader. */
 const SEED = "2";
+const SKIPPER = join(import.meta.dirname, "skipping-watcher.mjs");
 
 async function runScript(flags: readonly string[], script: string) {
   const ended = await at.run(["run", "--no-recording", ...flags, "--chaos", SEED, "--", "sh", "-c", `${PRELUDE}\n${script}`], {
@@ -33,7 +35,23 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
       echo done; exit 7`;
     const { code, stdout, stderr } = await runScript(["--nodes", "1"], script);
     expect([code, stdout], stderr).toEqual([7, "done\n"]);
-    expect(stderr).toMatch(/\+[\d.]+ m?s +kill leader +m\d.*longest gap \d.*conduct: no broken.* 0 of [1-4] acknowledged writes? lost/s);
+    expect(stderr).toMatch(
+      /\+[\d.]+ m?s +kill leader +m\d +\S+ m?s +\S+ m?s +\d.*conduct: no broken.* 0 of [1-4] acknowledged writes? lost/s,
+    );
+  });
+
+  test("counts nothing that masters and nodes do, also when a master steps aside", async () => {
+    const script = `until grep -qs "steps aside" logs/m*.log; do sleep 0.2; done
+      until grep -qs "serves again" logs/m*.log; do sleep 0.2; done`;
+    const { code, stderr } = await runScript(["--nodes", "1"], script);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/no request of the command was seen.*none of the command was seen/s)]);
+  });
+
+  test("reports a watch that skips events, and fails the run for it with --strict", async () => {
+    const script = `kill -STOP $PPID; trap 'kill -CONT $PPID' EXIT; "${process.execPath}" "${SKIPPER}" $PPID`;
+    const { code, stderr } = await runScript(["--roles", "store", "--strict"], script);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/watch of k\/\*: skipped [1-9].* the first is "k\/\d+" at revision/)]);
+    expect(stderr).not.toContain("no broken rule");
   });
 
   test("reports a write that all disks have lost, with exit code 1", async () => {
@@ -68,6 +86,7 @@ describe.skipIf(lacks(missingLinux(), missingUnless(KUBECTL, "kubectl")))("run -
 
   test.each([
     [["--chaos", "sh", "e2e.sh"], /sh is not a seed.*put -- before the command/s],
+    [["--strict", "--", "echo", "ran"], /--strict judges the command under --chaos/],
     [["--masters", "1", "--roles", "store", "--chaos", "--", "echo", "ran"], /needs at least 3/],
   ])("refuses %j", async (args, words) => {
     expect(await at.run(["run", ...args])).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(words) });

@@ -40,11 +40,13 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
   const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
-  const [reader, tally, stopping] = [new JournalReader(journals), new ClientTally(), new AbortController()];
+  const [reader, stopping] = [new JournalReader(journals), new AbortController()];
+  let readMs = startMs;
   const readJournals = (beforeMs: number): void => {
-    for (const event of reader.read(beforeMs)) {
-      tally.add(event);
-      if (event.kind === "write") audit.add(event.changed.map((change) => ({ ...change, side: event.side, resource: event.resource })));
+    readMs = beforeMs;
+    for (const entry of reader.read(beforeMs)) {
+      tally.add(entry);
+      if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
     }
   };
   const nemesis = new Nemesis({
@@ -56,8 +58,13 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
     nowMs: Date.now,
     wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
     // The command may have killed a master itself, and one more would be a majority.
-    beforeFault: () => masters.heal().then(() => audit.check()),
+    beforeFault: async () => {
+      await masters.heal();
+      await audit.check();
+      if (!stopping.signal.aborted) await tally.judgeWatches(readMs);
+    },
   });
+  const tally: ClientTally = new ClientTally(nemesis.done, (query) => masters.matchingEvents(query));
   const troubles: string[] = [];
   readJournals(startMs);
   const reading = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
@@ -72,6 +79,7 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
     await attacking;
     if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
     await audit.check();
+    await tally.judgeLastWatches(endMs);
     return [];
   };
   const unchecked = await Promise.race([checkLast(), givenUp.then(() => ["the last check was interrupted"])]);
@@ -84,7 +92,7 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
     faults: nemesis.done,
     troubles,
     journalProblem: reader.problem,
-    client: tally.finish(endMs),
+    client: tally.summary,
     audit: { ...audit.result, unknown: [...audit.result.unknown, ...unchecked] },
   };
 }

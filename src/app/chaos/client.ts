@@ -1,11 +1,12 @@
-import type { Gap } from "../../faults/chaos/index.js";
+import { type FaultRecord, faultsDuring, type Gap } from "../../faults/chaos/index.js";
 import { ConductJudge, latestCases, type Misconduct } from "../../faults/conduct/index.js";
-import { type ClientEvent, isOwnComponent } from "../../faults/table/index.js";
+import type { ClientEvent, Response } from "../../faults/table/index.js";
 import { issue } from "../../lib/pki/index.js";
 import { adminAccess, type ClusterSpec, kubeconfigText, readPki } from "../cluster/index.js";
+import type { JournalEntry } from "./journal/index.js";
+import { type CountEvents, type WatchSummary, WatchTally } from "./watches.js";
 
-/** The cluster's own nodes use this name. Their heartbeats would fill the command's gaps. */
-const ADMINISTRATOR = "kubernetes-admin";
+/** The command has a user of its own, so that a fault which it aims at itself does not hit the cluster's nodes. */
 const COMMAND_USER = "trimast-run";
 const MISCONDUCT_MAX = 10_000;
 
@@ -20,42 +21,73 @@ export function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | 
 
 export interface ClientSummary {
   readonly requests: number;
+  /** Requests that got 429, 5xx or their equivalent in gRPC, and how many of those were writes. */
+  readonly serverErrors: number;
+  readonly failedWrites: number;
   /** Changes of objects and keys that were acknowledged. */
   readonly writes: number;
-  readonly failedWrites: number;
-  /** Between two responses or watch events, or after the last one. Undefined: there was none. */
-  readonly longestGap: Gap | undefined;
+  /** For each fault, the longest time between two responses that were no server errors. It is missing if none came before or none after. */
+  readonly requestGaps: ReadonlyMap<FaultRecord, Gap>;
+  readonly watches: WatchSummary;
   readonly conduct: ReturnType<typeof latestCases>;
 }
 
-const REQUESTS: readonly ClientEvent["kind"][] = ["read", "write", "watch opened", "lease granted"];
+export const lengthMsOf = ({ startMs, endMs }: Gap): number => endMs - startMs;
 
-/** Sums up the events of the command: those of all users but the cluster's own. */
+/** Sums up what the command did: all requests but those of masters and nodes. */
 export class ClientTally {
+  readonly #faults: readonly FaultRecord[];
   readonly #judge = new ConductJudge();
+  readonly #watches: WatchTally;
   readonly #misconduct: Misconduct[] = [];
-  readonly #counts = { requests: 0, writes: 0, failedWrites: 0 };
-  #lastMs: number | undefined;
-  #longestGap: Gap | undefined;
+  readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0 };
+  readonly #requestGaps = new Map<FaultRecord, Gap>();
+  #respondedMs: number | undefined;
 
-  add(event: ClientEvent): void {
-    if (event.user === ADMINISTRATOR || isOwnComponent(event.user)) return;
+  /** `faults` grows while the command runs. */
+  constructor(faults: readonly FaultRecord[], countEvents: CountEvents) {
+    this.#faults = faults;
+    this.#watches = new WatchTally(faults, countEvents);
+  }
+
+  get summary(): ClientSummary {
+    return { ...this.#counts, requestGaps: this.#requestGaps, watches: this.#watches.summary, conduct: latestCases(this.#misconduct) };
+  }
+  add(entry: JournalEntry): void {
+    const { ledger } = this.#watches;
+    if (entry.kind === "response") return this.#addResponse(entry);
+    if (entry.kind === "journal ended") {
+      // Otherwise the rules of conduct would take their resumptions for those of other watches.
+      for (const watch of ledger.endSource(entry)) this.#judgeConduct({ ...watch, kind: "watch ended", how: "reset" });
+      return;
+    }
+    if (entry.kind === "write") ledger.noteCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
+    if (entry.isOwn) return;
+    if (entry.kind === "write") this.#counts.writes += entry.changed.length;
+    this.#judgeConduct(entry);
+    ledger.add(entry, entry.source);
+  }
+  /** Judges the resumptions that are complete by that time, before a compaction can remove their history. */
+  judgeWatches(nowMs: number): Promise<void> {
+    return this.#watches.judge((ledger) => ledger.settle(nowMs));
+  }
+  judgeLastWatches(endMs: number): Promise<void> {
+    return this.#watches.finish(endMs);
+  }
+
+  #judgeConduct(event: ClientEvent): void {
     const misconduct = this.#judge.judge(event);
     if (misconduct !== undefined && this.#misconduct.length < MISCONDUCT_MAX) this.#misconduct.push(misconduct);
-    const isRequest = REQUESTS.includes(event.kind);
-    if (isRequest) this.#counts.requests++;
-    if (event.kind === "write") this.#counts.writes += event.changed.length;
-    if (event.kind === "write" && event.outcome === "failed") this.#counts.failedWrites++;
-    else if (isRequest || event.kind === "sent") this.#endGap(event.atMs);
   }
-  finish(endMs: number): ClientSummary {
-    this.#endGap(endMs);
-    return { ...this.#counts, longestGap: this.#longestGap, conduct: latestCases(this.#misconduct) };
-  }
-
-  #endGap(endMs: number): void {
-    const [startMs, longest] = [this.#lastMs, this.#longestGap];
-    this.#lastMs = endMs;
-    if (startMs !== undefined && endMs - startMs >= (longest ? longest.endMs - longest.startMs : 0)) this.#longestGap = { startMs, endMs };
+  #addResponse({ isError, isWrite, atMs }: Response & { readonly atMs: number }): void {
+    this.#counts.requests++;
+    if (isError) this.#counts.serverErrors++;
+    if (isError && isWrite) this.#counts.failedWrites++;
+    if (isError) return;
+    const gap = this.#respondedMs === undefined ? undefined : { startMs: this.#respondedMs, endMs: atMs };
+    this.#respondedMs = atMs;
+    if (gap === undefined) return;
+    for (const fault of faultsDuring(this.#faults, gap))
+      if (lengthMsOf(gap) >= lengthMsOf(this.#requestGaps.get(fault) ?? gap)) this.#requestGaps.set(fault, gap);
   }
 }

@@ -1,2 +1,3 @@
 export { type ChaosReport, runChaos } from "./chaos.js";
-export { commandKubeconfig } from "./client.js";
+export { commandKubeconfig, lengthMsOf } from "./client.js";
+export type { WatchFinding, WatchSummary } from "./watches.js";

@@ -1,4 +1,5 @@
 import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
+import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
 import {
   adminAccess,
   type ClusterFile,
@@ -54,6 +55,10 @@ export class ClusterMasters implements Masters {
   }
   history(name: string, range: RevisionRange): Promise<ChangesPage> {
     return this.#post(name, "/changes", range);
+  }
+  /** Any master will do, because each first catches up with the leader. */
+  async matchingEvents(query: EventsQuery): Promise<MatchingEvents> {
+    return this.#post(livingMasters(this.#readFile())[0]?.name ?? "every master", "/matching-events", query);
   }
 
   async heal(): Promise<void> {

@@ -23,7 +23,7 @@ import {
   VERSION,
 } from "../cluster/index.js";
 import { peekRotation } from "../rotation/index.js";
-import { changedKeys, type MasterFaults } from "./faults/index.js";
+import { changedKeys, type MasterFaults, matchingEvents } from "./faults/index.js";
 import type { LinkWatch } from "./link-watch.js";
 import type { Metrics } from "./metrics.js";
 
@@ -69,6 +69,7 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
     },
     "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
     "POST /changes": (body) => changedKeys(options.member, body as RevisionRange),
+    "POST /matching-events": (body) => matchingEvents(options.member, body as Parameters<typeof matchingEvents>[1]),
     "POST /peer-address": (body) => {
       const { id, url } = body as PeerAddressRequest;
       if (!URL.canParse(url)) throw new Error(`${url} is no URL`);

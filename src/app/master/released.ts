@@ -5,7 +5,7 @@ import type { MasterFaults } from "./faults/index.js";
 
 type Fault = table.Released<table.ClientFault>;
 type FaultView = table.Released<table.FaultView>;
-type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" }>;
+type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" }>;
 type Moment = Extract<table.Moment, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
 
 interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
@@ -18,7 +18,7 @@ interface SetFault extends Pick<Armed, "id" | "hits" | "skipped" | "isSpent" | "
   view(nowMs: number): FaultView;
 }
 
-interface Gate extends Omit<WatchGate, "apply"> {
+interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
   apply(armed: SetFault): void;
 }
 
@@ -35,7 +35,7 @@ interface StoreInjector extends Pick<Injector, Unchanged> {
   expiredFor(subject: table.WatchSubject, present?: number): SetFault | undefined;
   onSet(listener: (armed: SetFault) => void): () => void;
   openWatch(subject: table.WatchSubject, controls: WatchControls): Gate;
-  begin(gate: Gate, start: Parameters<Injector["begin"]>[1]): void;
+  begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
 }
 
 type Request =

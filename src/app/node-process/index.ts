@@ -1,4 +1,4 @@
-import { httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
+import { componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
@@ -55,7 +55,7 @@ export async function runNodes(args: NodesArguments, ready: () => void = () => {
   const access = { ...given, servers: masters.servers, connections: NODE_CONNECTIONS };
   followKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
   let carried: HollowNodes | undefined;
-  const client = new RestClient({ transport: httpsTransport(access), clock, userAgent: "kubelet" });
+  const client = new RestClient({ transport: componentTransport(access), clock, userAgent: "kubelet" });
   const endpoint = await serveEndpoint(at, access.ca, new ApiAccess({ client, clock }), () => carried);
   const nodes = new HollowNodes({
     client,

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
-import { ClientMetrics, httpsTransport, InformerFactory, RestClient, readKubeconfig } from "../../kube/client/index.js";
+import { ClientMetrics, componentTransport, InformerFactory, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import { ADDONS, type Addon, KUBERNETES_VERSION } from "../../kube/meta/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
@@ -163,7 +163,7 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   ).catch(refuse);
   const { ca } = credentials;
   if (ca === undefined) throw new Error(`${args.kubeconfig} names no authority, which the node's clients need`);
-  const transport = httpsTransport(credentials);
+  const transport = componentTransport(credentials);
   const requests = new ClientMetrics(new URL(credentials.server).host);
   const client = new RestClient({ transport, clock, userAgent: "kubelet", metrics: requests });
   const certificates = new CertificateMetrics(clock);

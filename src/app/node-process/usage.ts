@@ -1,5 +1,5 @@
 import type { Pod } from "../../kube/api/index.js";
-import { type ApiServers, httpsTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
+import { type ApiServers, componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import { selfSigned } from "../../lib/pki/index.js";
 import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../node/kubelet/index.js";
@@ -26,7 +26,7 @@ export async function serveUsage(kubeconfig: string, endpoint: UsageEndpoint, se
     usages: ["server"],
   });
   return serveMetrics({
-    client: new RestClient({ transport: httpsTransport(access), clock, userAgent: "hollow-metrics" }),
+    client: new RestClient({ transport: componentTransport(access), clock, userAgent: "hollow-metrics" }),
     clock,
     random: createNodeRandom(),
     log,

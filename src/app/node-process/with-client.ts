@@ -1,9 +1,9 @@
-import { type HttpsOptions, httpsTransport, RestClient } from "../../kube/client/index.js";
+import { componentTransport, type HttpsOptions, RestClient } from "../../kube/client/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 
 /** Does `work` with a client of the API, whose connections end with it. */
 export async function withClient<T>(access: HttpsOptions, userAgent: string, work: (client: RestClient) => Promise<T>): Promise<T> {
-  const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent });
+  const client = new RestClient({ transport: componentTransport(access), clock: createNodeClock(), userAgent });
   try {
     return await work(client);
   } finally {

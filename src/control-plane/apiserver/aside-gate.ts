@@ -81,7 +81,7 @@ export class AsideGate {
           if (response.kind !== "stream") resolve(response);
           // A stream releases what it holds only after it has started.
           else if (waiting.isRefused) response.start(NO_SINK).closed();
-          else resolve(infoOf(request).verb === "watch" ? this.#endable(response) : response);
+          else resolve(infoOf(request).verb === "watch" ? this.#endable(request, response) : response);
         },
         (error: unknown) => {
           this.#waiting.remove(slot);
@@ -91,14 +91,17 @@ export class AsideGate {
     });
   }
 
-  #endable(response: Stream): Stream {
+  #endable(request: ApiRequest, response: Stream): Stream {
     const start: Stream["start"] = (sink) => {
       const close = (): boolean => {
         const wasOpen = this.#watches.delete(end);
         if (wasOpen) handlers.closed();
         return wasOpen;
       };
-      const end = (): void => void (close() && sink.end());
+      const end = (): void => {
+        request.isEndedByServer = true;
+        if (close()) sink.end();
+      };
       this.#watches.add(end);
       const handlers = response.start(new EndingSink(sink, () => void (this.#watches.delete(end) && sink.end())));
       return { drained: () => handlers.drained(), closed: close };

@@ -24,6 +24,7 @@ import { type Configured, type FileAuthorizer, orderedAuthorizers } from "./auth
 import { type Advertised, ApiAddresses, type BootstrapFacts, bootstrap, builtInApiServices, ObjectKeeper } from "./bootstrap/index.js";
 import {
   type ApiRequest,
+  type ApiResponse,
   type Authorizer,
   attributesOf,
   decide,
@@ -401,6 +402,14 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   return { api, followers, addresses, aggregator, cacher, compactor, definitions, encryption, elsewhere, tracer, exposed };
 }
 
+function reportedTo(interceptor: Api["interceptor"], request: ApiRequest, pending: Promise<ApiResponse>): Promise<ApiResponse> {
+  if (!interceptor?.isActive) return pending;
+  return pending.then((response) => {
+    interceptor.responded(request, response);
+    return response;
+  });
+}
+
 /** Listens at once and answers for each kind as soon as the cache has it; probes are answered before. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
   const life: Life = { isFilled: false, isReady: false, isStopping: false };
@@ -414,7 +423,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     clock: options.clock,
     tls: options.tls,
     ...(options.pages === undefined ? {} : { pages: options.pages }),
-    handle: (request) => gate.pass(request, whenReady),
+    handle: (request) => reportedTo(api.interceptor, request, gate.pass(request, whenReady)),
   };
   const listening = listen(serving, options.listen);
   // Nothing runs before the ports are open, so a taken port leaves nothing to stop.

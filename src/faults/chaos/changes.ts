@@ -1,5 +1,5 @@
 import type { Bytes } from "../../lib/base/index.js";
-import type { WatchResponse, WatchSink, WatchStream } from "../../store/etcd/api/index.js";
+import type { WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../store/etcd/api/index.js";
 import type { Change } from "./history.js";
 
 /** Both ends are included. */
@@ -21,25 +21,34 @@ const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Every revision from this one on has at least one change. */
 const FIRST_CHANGE = 2;
 
-/** One member's history of all keys. It waits until the member has reached `to`. */
-export async function readChanges(
+/** Visits one member's events of all keys, and waits until the member has reached `to`. Returns the revision of a compaction that prevents it. */
+export async function visitHistory(
   open: (sink: WatchSink) => WatchStream,
-  { from, to, keyText, valueText, signal }: ReadOptions,
-): Promise<ChangesPage> {
-  const changes: Change[] = [];
-  if (to < Math.max(from, FIRST_CHANGE)) return { kind: "changes", changes };
+  { from, to, signal, prevKv = false }: RevisionRange & { readonly signal: AbortSignal; readonly prevKv?: boolean },
+  visit: (event: WatchEvent) => void,
+): Promise<number | undefined> {
+  if (to < Math.max(from, FIRST_CHANGE)) return undefined;
   let stream: WatchStream | undefined;
-  return new Promise<ChangesPage>((resolve, reject) => {
+  return new Promise<number | undefined>((resolve, reject) => {
     const deliver = ({ canceled, compactRevision, cancelReason, events }: WatchResponse): void => {
-      if (compactRevision > 0) return resolve({ kind: "compacted", revision: compactRevision });
+      if (compactRevision > 0) return resolve(compactRevision);
       if (canceled) return reject(new Error(cancelReason));
-      for (const { type, kv } of events)
-        if (kv.modRevision <= to)
-          changes.push({ revision: kv.modRevision, key: keyText(kv.key), value: type === "put" ? valueText(kv.value) : undefined });
-      if ((events.at(-1)?.kv.modRevision ?? 0) >= to) resolve({ kind: "changes", changes });
+      for (const event of events) if (event.kv.modRevision <= to) visit(event);
+      if ((events.at(-1)?.kv.modRevision ?? 0) >= to) resolve(undefined);
     };
     signal.addEventListener("abort", () => reject(new Error(`the history did not reach revision ${to} in time`)), { once: true });
     stream = open({ deliver, closed: (error) => reject(new Error(error?.message ?? "the store closed the watch")) });
-    stream.create({ ...ALL_KEYS, startRevision: from, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false });
+    stream.create({ ...ALL_KEYS, startRevision: from, progressNotify: false, filters: [], prevKv, watchId: 0n, fragment: false });
   }).finally(() => stream?.close());
+}
+
+export async function readChanges(
+  open: (sink: WatchSink) => WatchStream,
+  { keyText, valueText, ...range }: ReadOptions,
+): Promise<ChangesPage> {
+  const changes: Change[] = [];
+  const revision = await visitHistory(open, range, ({ type, kv }) => {
+    changes.push({ revision: kv.modRevision, key: keyText(kv.key), value: type === "put" ? valueText(kv.value) : undefined });
+  });
+  return revision === undefined ? { kind: "changes", changes } : { kind: "compacted", revision };
 }

@@ -1,6 +1,6 @@
 export { type Attack, killAttack, type Masters, MINORITY_ATTACKS, shuffled } from "./attacks.js";
 export { type AuditResult, WriteAudit } from "./audit.js";
-export { type ChangesPage, type RevisionRange, readChanges } from "./changes.js";
+export { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "./changes.js";
 export { checkHistory, checkMembersAgree, type Finding, Log } from "./checker.js";
 export {
   type Change,

@@ -19,6 +19,8 @@ export interface Delivery {
   readonly shown: readonly Shown[];
   /** They show the state at the start, in no order of revisions. */
   readonly isInitial: boolean;
+  /** The revision of a bookmark or a progress notification. */
+  readonly progress?: number | undefined;
   readonly bytes: number;
   send(): void;
 }
@@ -36,6 +38,7 @@ interface Held {
 
 /** Between one watch and its client: delays or holds events, always whole and in order, and ends the watch. */
 export class WatchGate {
+  readonly id: number;
   readonly subject: WatchSubject;
   readonly #controls: WatchControls;
   readonly #host: GateHost;
@@ -48,7 +51,8 @@ export class WatchGate {
   #sent: number | undefined;
   #isOver = false;
 
-  constructor(subject: WatchSubject, controls: WatchControls, host: GateHost) {
+  constructor(id: number, subject: WatchSubject, controls: WatchControls, host: GateHost) {
+    this.id = id;
     this.subject = subject;
     this.#controls = controls;
     this.#host = host;
@@ -76,6 +80,10 @@ export class WatchGate {
     else if (this.#held.length === 1) this.#release();
   }
 
+  noteProgress(revision: number): void {
+    this.#host.record(this.subject, { kind: "progress", watch: this.id, revision });
+  }
+
   apply(armed: Armed): void {
     const { kind, revision = 0 } = armed.fault;
     if (this.#isOver) return;
@@ -100,7 +108,7 @@ export class WatchGate {
     [this.#held, this.#holders] = [undefined, undefined];
     this.#host.closed(this);
     const { selection } = this.subject;
-    this.#host.record(this.subject, { kind: "watch ended", selection, how, ...filled({ sent: this.#sent, unsent }) });
+    this.#host.record(this.subject, { kind: "watch ended", watch: this.id, selection, how, ...filled({ sent: this.#sent, unsent }) });
   }
 
   view(): WatchView {
@@ -151,11 +159,17 @@ export class WatchGate {
     this.#held = undefined;
   }
 
-  #send({ shown, isInitial, send }: Delivery): void {
+  #send({ shown, isInitial, progress, send }: Delivery): void {
     if (!isInitial) this.#sent = shown.at(-1)?.revision ?? this.#sent;
     // In pieces: a name that is left out would look as if it had never been sent.
     for (let at = 0; at < shown.length; at += SHOWN_MAX)
-      this.#host.record(this.subject, { kind: "sent", shown: shown.slice(at, at + SHOWN_MAX) });
+      this.#host.record(this.subject, {
+        kind: "sent",
+        watch: this.id,
+        shown: shown.slice(at, at + SHOWN_MAX),
+        ...(isInitial && { isInitial }),
+      });
+    if (progress !== undefined) this.noteProgress(progress);
     send();
   }
 }

@@ -10,8 +10,10 @@ import {
   isAimedAt,
   type Moment,
   problemOf,
+  type Response,
   rowOf,
   type Subject,
+  type WatchStart,
   type WatchSubject,
 } from "../table/index.js";
 import { Armed } from "./armed.js";
@@ -33,6 +35,8 @@ export class Injector {
   clientNameOf = (user: { readonly name: string; readonly groups: readonly string[] }): string => user.name;
   /** Set by an owner that wants to hear of requests which authorization denies. */
   onDenied: ((user: string, request: string) => void) | undefined;
+  /** Set by an owner that counts the responses to clients. Those to masters and nodes are left out. */
+  onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
   readonly #armed = new Map<string, Armed>();
   readonly #gates = new Set<WatchGate>();
@@ -42,6 +46,7 @@ export class Injector {
   readonly #host: GateHost;
   readonly #changed: () => void;
   #serial = 0;
+  #watchSerial = 0;
   #isStopped = false;
 
   /** `changed`: called when `faults()` has another result. */
@@ -125,9 +130,9 @@ export class Injector {
   observes(user: string): boolean {
     return this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#armed.values()].some(({ fault }) => fault.user === user);
   }
-  record({ side, user, verb, resource, subresource, name }: Subject, happening: Happening): void {
+  record({ side, user, verb, resource, subresource, name, isOwn }: Subject, happening: Happening): void {
     if (!this.isActive) return;
-    const event = { side, user, verb, resource, subresource, name, ...happening, atMs: this.#clock.wallMs() };
+    const event = { side, user, verb, resource, subresource, name, ...(isOwn && { isOwn }), ...happening, atMs: this.#clock.wallMs() };
     if (this.#journal.observes(user)) this.#journal.add(event);
     for (const listener of this.#listeners) listener(event);
   }
@@ -167,16 +172,17 @@ export class Injector {
 
   /** Every watch has a gate from its start, because a fault may be set while it is open. Call `begin` when `controls` can be used. */
   openWatch(subject: WatchSubject, controls: WatchControls): WatchGate {
-    const gate = new WatchGate(subject, controls, this.#host);
+    const gate = new WatchGate(++this.#watchSerial, subject, controls, this.#host);
     this.#gates.add(gate);
     return gate;
   }
-  begin(gate: WatchGate, { acceptsFragments, present }: { readonly acceptsFragments?: boolean; readonly present?: number }): void {
+  begin(gate: WatchGate, start: WatchStart): void {
     if (!this.isActive) return;
     const { subject } = gate;
     const { selection, after } = subject;
-    this.record(subject, { kind: "watch opened", selection, ...filled({ after, acceptsFragments: acceptsFragments || undefined }) });
-    const expired = this.expiredFor(subject, present);
+    this.record(subject, { kind: "watch opened", watch: gate.id, selection, ...filled({ after }), ...start });
+    // A watch of the store may wait for a revision that its member has not reached.
+    const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
     for (const armed of [...this.#due("watch", subject), ...this.#due("call", subject)]) {
       if (gate.isOver || (armed.fault.revision !== undefined && armed !== expired) || !armed.claimHit()) continue;
       gate.apply(armed);

@@ -1,6 +1,7 @@
 import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
 import { FaultyCalls, type StoreParts, userOf } from "./calls.js";
-import { storeSubject } from "./subjects.js";
+import { ResponseCounter } from "./responses.js";
+import { firstWritten, storeSubject } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
 import { GatedStream, onNoLeader } from "./watch.js";
 
@@ -9,52 +10,56 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
   const { api, injector } = parts;
   const tokens = new ExpiredTokens(injector);
   const calls = new FaultyCalls(parts, tokens);
+  const responses = new ResponseCounter(injector);
   /** Undefined: the call goes straight to the store. */
   const observed = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
     const user = userOf(parts, context);
     return injector.observes(user) ? user : undefined;
   };
+  const write: FaultyCalls["write"] = (user, context, request, carryOut) =>
+    responses.follow(context, firstWritten(request) !== undefined, calls.write(user, context, request, carryOut));
   return {
     ...unchanged(api),
     range: (context, request) => {
       const user = observed(context);
-      return user === undefined ? api.range(context, request) : calls.range(user, context, request);
+      return user === undefined ? api.range(context, request) : responses.follow(context, false, calls.range(user, context, request));
     },
     put: (context, request) => {
       const user = observed(context);
-      return user === undefined ? api.put(context, request) : calls.write(user, context, request, () => api.put(context, request));
+      return user === undefined ? api.put(context, request) : write(user, context, request, () => api.put(context, request));
     },
     deleteRange: (context, request) => {
       const user = observed(context);
       return user === undefined
         ? api.deleteRange(context, request)
-        : calls.write(user, context, request, () => api.deleteRange(context, request));
+        : write(user, context, request, () => api.deleteRange(context, request));
     },
     txn: (context, request) => {
       const user = observed(context);
-      return user === undefined ? api.txn(context, request) : calls.write(user, context, request, () => api.txn(context, request));
+      return user === undefined ? api.txn(context, request) : write(user, context, request, () => api.txn(context, request));
     },
     leaseGrant: (context, request) => {
       const user = observed(context);
-      return user === undefined ? api.leaseGrant(context, request) : calls.grant(user, context, request);
+      return user === undefined ? api.leaseGrant(context, request) : responses.follow(context, true, calls.grant(user, context, request));
     },
     leaseKeepAlive: (context, id) => {
       const user = observed(context);
-      return user === undefined ? api.leaseKeepAlive(context, id) : calls.renew(user, context, id);
+      return user === undefined ? api.leaseKeepAlive(context, id) : responses.follow(context, false, calls.renew(user, context, id));
     },
-    leaseRevoke: async (context, id) => {
+    leaseRevoke: (context, id) => {
       const user = observed(context);
-      if (user !== undefined) await calls.admit(storeSubject(user, "revoke"), context);
-      return api.leaseRevoke(context, id);
+      if (user === undefined) return api.leaseRevoke(context, id);
+      const revocation = calls.admit(storeSubject(user, "revoke"), context).then(() => api.leaseRevoke(context, id));
+      return responses.follow(context, true, revocation);
     },
     watch: (context, sink) => {
       const user = observed(context);
       // The store then refuses each watcher of the stream in its own words.
       const isRefused = user !== undefined && tokens.refuses(user, context);
-      return new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink);
+      return responses.openStream(() => new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink));
     },
-    openKeepAlive: (context, end) => openKeepAlive(parts, context, end),
+    openKeepAlive: (context, end) => responses.openStream(() => openKeepAlive(parts, context, end)),
   };
 }
 

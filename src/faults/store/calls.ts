@@ -17,7 +17,7 @@ import {
 } from "../../store/etcd/api/index.js";
 import { type Armed, type Injector, SHOWN_MAX } from "../injector/index.js";
 import { ANONYMOUS_USER, type FaultKind, type Subject } from "../table/index.js";
-import { changesOf, firstWritten, rangesIn, rangeText, shownOf, storeSubject } from "./subjects.js";
+import { changesOf, coverageOf, firstWritten, rangesIn, rangeText, shownOf, storeSubject } from "./subjects.js";
 import type { ExpiredTokens } from "./tokens.js";
 
 export interface StoreParts {
@@ -51,6 +51,9 @@ const REFUSALS: Partial<Record<FaultKind, EtcdCode>> = {
   "write-throttle": "tooManyRequests",
 };
 
+export const isServerError = (error: unknown): boolean =>
+  isUnavailable(error) || (error instanceof EtcdError && error.code === "tooManyRequests");
+
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
 /** The calls of a user who is observed, or at whom a fault is aimed. */
@@ -72,7 +75,8 @@ export class FaultyCalls {
     if (armed !== undefined) throw new EtcdError(armed.fault.kind === "page-expire" ? "compacted" : "timeout");
     const result = await this.#parts.api.range(context, request);
     const shown = result.kvs.slice(0, SHOWN_MAX).map(shownOf);
-    injector.record(subject, { kind: "read", shown, revision: result.header.revision, ...(isPaged && { isPaged }) });
+    const { revision } = result.header;
+    injector.record(subject, { kind: "read", shown, revision, ...(isPaged && { isPaged }), ...coverageOf(request, result, revision) });
     return result;
   }
 
@@ -90,13 +94,14 @@ export class FaultyCalls {
     const result = await this.#before(subject, context, written && request)
       .then(carryOut)
       .catch((error: unknown) => {
-        const isPassing = isUnavailable(error) || (error instanceof EtcdError && error.code === "tooManyRequests");
-        injector.record(subject, { kind: "write", outcome: isPassing ? "failed" : "refused", changed: [], ...attempt() });
+        injector.record(subject, { kind: "write", outcome: isServerError(error) ? "failed" : "refused", changed: [], ...attempt() });
         throw error;
       });
     const { revision } = result.header;
-    for (const range of rangesIn(request))
-      injector.record(storeSubject(user, "txn", rangeText(range)), { kind: "read", shown: [], revision });
+    for (const [range, read] of rangesIn(request, result)) {
+      const coverage = read && coverageOf(range, read, revision);
+      injector.record(storeSubject(user, "txn", rangeText(range)), { kind: "read", shown: [], revision, ...coverage });
+    }
     if (written === undefined) return result;
     const changed = changesOf(request, result, revision);
     injector.record(subject, {

@@ -1,6 +1,6 @@
-import { type Bytes, utf8Text } from "../../lib/base/index.js";
-import type { KeyRange, KeyValue, OpResult, RequestOp } from "../../store/etcd/api/index.js";
-import { KEY_BYTES_MAX, type Shown, type Subject } from "../table/index.js";
+import { type Bytes, latin1, utf8Text } from "../../lib/base/index.js";
+import type { KeyRange, KeyValue, OpResult, RangeRequest, RangeResult, RequestOp } from "../../store/etcd/api/index.js";
+import { type Coverage, KEY_BYTES_MAX, type Scope, type Shown, type Subject, singleKeyScope } from "../table/index.js";
 
 export const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
@@ -13,6 +13,22 @@ export function rangeText({ key, rangeEnd }: KeyRange): string {
   while (shared < key.length && key[shared] === rangeEnd[shared]) shared++;
   const isPrefix = shared === key.length - 1 && rangeEnd.length === key.length && rangeEnd[shared] === (key[shared] ?? 0) + 1;
   return `${keyText(isPrefix ? key : key.subarray(0, shared))}*`;
+}
+
+/** Undefined: a journal does not keep keys of this length. */
+export function scopeOf({ key, rangeEnd }: KeyRange): Scope | undefined {
+  if (Math.max(key.length, rangeEnd.length) > KEY_BYTES_MAX) return undefined;
+  if (rangeEnd.length === 0) return singleKeyScope(latin1(key));
+  return rangeEnd.length === 1 && rangeEnd[0] === 0 ? { start: latin1(key) } : { start: latin1(key), end: latin1(rangeEnd) };
+}
+
+/** `present`: the revision in the response's header. A read that only counts shows no key. */
+export function coverageOf(request: RangeRequest, { more }: RangeResult, present: number): { readonly covers?: Coverage } {
+  const scope = request.countOnly ? undefined : scopeOf(request);
+  const bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
+  const isPartial = more || bounds.some((revision) => revision > 0);
+  const revision = request.revision > 0 ? request.revision : present;
+  return scope === undefined ? {} : { covers: { scope, revision, ...(isPartial && { isPartial }) } };
 }
 
 export const storeSubject = (user: string, verb: string, resource = ""): Subject => ({
@@ -42,6 +58,13 @@ export function changesOf(op: RequestOp, result: OpResult | undefined, revision:
   return (result.succeeded ? op.success : op.failure).flatMap((inner, i) => changesOf(inner, result.responses[i], revision));
 }
 
-/** The ranges that a transaction may read. */
-export const rangesIn = (op: RequestOp): readonly KeyRange[] =>
-  op.kind === "range" ? [op] : op.kind === "txn" ? [...op.success, ...op.failure].flatMap(rangesIn) : [];
+/** The ranges that a transaction may read. Those of the branch that it took have a result. */
+export function rangesIn(op: RequestOp, result?: OpResult): readonly (readonly [RangeRequest, RangeResult | undefined])[] {
+  if (op.kind === "range") return [[op, result?.kind === "range" ? result : undefined]];
+  if (op.kind !== "txn") return [];
+  const { succeeded, responses = [] } = result?.kind === "txn" ? result : {};
+  return [
+    ...op.success.flatMap((inner, i) => rangesIn(inner, succeeded ? responses[i] : undefined)),
+    ...op.failure.flatMap((inner, i) => rangesIn(inner, succeeded ? undefined : responses[i])),
+  ];
+}

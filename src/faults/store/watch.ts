@@ -9,13 +9,13 @@ import {
   type WatchStream,
 } from "../../store/etcd/api/index.js";
 import type { WatchGate } from "../injector/index.js";
-import type { Shown, WatchEnd, WatchSubject } from "../table/index.js";
+import type { Shown, WatchEnd, WatchStart, WatchSubject } from "../table/index.js";
 import { type StoreParts, userOf } from "./calls.js";
-import { rangeText, shownOf, storeSubject } from "./subjects.js";
+import { rangeText, scopeOf, shownOf, storeSubject } from "./subjects.js";
 
 interface Asked {
   readonly subject: WatchSubject;
-  readonly acceptsFragments: boolean;
+  readonly request: WatchCreateRequest;
 }
 interface Watcher {
   readonly gate: WatchGate;
@@ -26,6 +26,16 @@ interface Watcher {
 const EVENT_BYTES = 64;
 const shownBy = (event: WatchEvent): Shown => ({ ...shownOf(event.kv), ...(event.type === "delete" && { isGone: true }) });
 const bytesOf = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
+
+function startOf(request: WatchCreateRequest, present: number): WatchStart {
+  const keys = scopeOf(request);
+  const omits = request.filters.map((filter) => (filter === "noPut" ? "put" : "delete"));
+  return {
+    present,
+    ...(keys && { scope: omits.length > 0 ? { ...keys, omits } : keys }),
+    ...(request.fragment && { acceptsFragments: true }),
+  };
+}
 
 /** One stream of watchers, each behind a gate. As with etcd, one watcher may lag while the others of its stream are up to date. */
 export class GatedStream implements WatchStream {
@@ -62,7 +72,7 @@ export class GatedStream implements WatchStream {
       selection: request.filters.join(),
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
     };
-    this.#asked.push({ subject, acceptsFragments: request.fragment });
+    this.#asked.push({ subject, request });
     this.#source.create(request);
   }
   cancel(watchId: bigint): void {
@@ -95,22 +105,25 @@ export class GatedStream implements WatchStream {
     if (watcher !== undefined) return this.#pass(watcher, response);
     // Progress of the whole stream would promise that nothing older follows.
     const isBehind = this.#expired.has(response.watchId) || [...this.#watchers.values()].some(({ gate }) => gate.isHolding);
-    if (!isBehind) this.#sink.deliver(response);
+    if (isBehind) return;
+    if (response.events.length === 0) for (const { gate } of this.#watchers.values()) gate.noteProgress(response.header.revision);
+    this.#sink.deliver(response);
   }
 
   #created(response: WatchResponse): void {
     const asked = this.#asked.shift();
     this.#sink.deliver(response);
-    if (asked === undefined || response.canceled || this.#isOver) return;
     const { injector } = this.#parts;
+    injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
+    if (asked === undefined || response.canceled || this.#isOver) return;
     const gate = injector.openWatch(asked.subject, {
       end: () => this.#fail("stopped", "cleanly"),
       reset: () => this.#fail("stopped", "reset"),
       expire: (revision) => this.#expire(response, revision),
       unreadBytes: () => 0,
     });
-    this.#watchers.set(response.watchId, { gate, acceptsFragments: asked.acceptsFragments });
-    injector.begin(gate, asked);
+    this.#watchers.set(response.watchId, { gate, acceptsFragments: asked.request.fragment });
+    if (injector.isActive) injector.begin(gate, startOf(asked.request, response.header.revision));
   }
   #cancelled(response: WatchResponse): void {
     if (this.#expired.delete(response.watchId)) return;
@@ -127,7 +140,9 @@ export class GatedStream implements WatchStream {
       for (const [i, event] of events.entries())
         this.#sink.deliver({ ...response, events: [event], fragment: response.fragment || i < events.length - 1 });
     };
-    gate.pass({ shown: events.map(shownBy), isInitial: false, bytes: events.reduce((sum, e) => sum + bytesOf(e), EVENT_BYTES), send });
+    const bytes = events.reduce((sum, event) => sum + bytesOf(event), EVENT_BYTES);
+    const progress = events.length === 0 ? response.header.revision : undefined;
+    gate.pass({ shown: events.map(shownBy), isInitial: false, progress, bytes, send });
   }
 
   #expire(created: WatchResponse, revision: number): void {

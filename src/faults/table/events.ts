@@ -18,6 +18,44 @@ export type Outcome = "stored" | "unchanged" | "refused" | "failed";
 /** How the server ended a watch, or that the client did. */
 export type WatchEnd = "cleanly" | "reset" | "expired" | "by the client";
 
+/** The keys that a watch or a read is about. Objects of the API are keys too. Each character of a key is one byte. */
+export interface Scope {
+  readonly start: string;
+  /** The first key after the range. Absent: the range has no end. */
+  readonly end?: string;
+  /** Selectors of the API, as the client wrote them. */
+  readonly labels?: string;
+  readonly fields?: string;
+  /** The types of event that a watch of the store has filtered out. */
+  readonly omits?: readonly ("put" | "delete")[];
+}
+export const singleKeyScope = (key: string): Scope => ({ start: key, end: `${key}\0` });
+
+/** What a read showed. `isPartial`: a limit or a filter may have left keys out. */
+export interface Coverage {
+  readonly scope: Scope;
+  readonly revision: number;
+  readonly isPartial?: true;
+}
+
+/** How a watch begins. */
+export interface WatchStart {
+  /** Absent: a key is longer than a journal keeps. */
+  readonly scope?: Scope;
+  /** The master's revision at that moment. */
+  readonly present?: number;
+  /** The watch first sends the present state, with or without a bookmark that marks its end. */
+  readonly initial?: "marked" | "unmarked";
+  readonly acceptsFragments?: boolean;
+}
+
+/** A response that a client was still waiting for. `isError`: 429, 5xx, or their equivalents in gRPC. */
+export interface Response {
+  readonly kind: "response";
+  readonly isWrite: boolean;
+  readonly isError: boolean;
+}
+
 export interface WatchSubject extends Subject {
   /** Namespace and selectors, or the end of a range: watches with the same resource and selection get the same events. */
   readonly selection: string;
@@ -35,6 +73,7 @@ export type Happening =
       readonly isPaged?: true;
       /** Such a fault has shortened this page. It counts as a hit only if the client asks for the next. */
       readonly isShortened?: true;
+      readonly covers?: Coverage;
     }
   /** Of discovery, `resource` is the path. */
   | { readonly kind: "discovered" | "new token" }
@@ -55,10 +94,20 @@ export type Happening =
       readonly isDryRun?: true;
     }
   | { readonly kind: "lease granted"; readonly lease: string }
-  | ({ readonly kind: "watch opened"; readonly acceptsFragments?: true } & Pick<WatchSubject, "selection" | "after">)
-  | { readonly kind: "sent"; readonly shown: readonly Shown[] }
+  /** `watch` numbers the watches of one injector. */
+  | ({ readonly kind: "watch opened"; readonly watch?: number } & WatchStart & Pick<WatchSubject, "selection" | "after">)
+  | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly Shown[]; readonly isInitial?: true }
+  /** A bookmark or a progress notification: the watch has had all its events up to this revision. */
+  | { readonly kind: "progress"; readonly watch: number; readonly revision: number }
   /** `sent`: the last change that left. `unsent`: the first one that did not. */
-  | { readonly kind: "watch ended"; readonly selection: string; readonly how: WatchEnd; readonly sent?: number; readonly unsent?: number }
+  | {
+      readonly kind: "watch ended";
+      readonly watch?: number;
+      readonly selection: string;
+      readonly how: WatchEnd;
+      readonly sent?: number;
+      readonly unsent?: number;
+    }
   | { readonly kind: "fault"; readonly fault: string }
   /** Its process starts again, and knows nothing of what it was sent. */
   | { readonly kind: "restarted" };
@@ -110,7 +159,7 @@ export function isOwnComponent(user: string): boolean {
 export const requestOf = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
 
 /** The client has asked for objects or keys, or met a fault. Discovery and a login only prepare that. */
-export const isRequest = ({ kind }: Happening): boolean => !["sent", "watch ended", "discovered", "new token"].includes(kind);
+export const isRequest = ({ kind }: Happening): boolean => !["sent", "progress", "watch ended", "discovered", "new token"].includes(kind);
 
 export const LEASES = "leases.coordination.k8s.io";
 /** Writes that keep a client alive or tell about it, and are no part of its work. */

@@ -16,6 +16,8 @@ export interface Subject {
   readonly subresource: string;
   /** "namespace/name" or "name"; "" for collections, creations and the store. */
   readonly name: string;
+  /** A master or a node of the cluster made the call, whatever its user is. */
+  readonly isOwn?: true;
 }
 
 /** A fault, aimed at the calls of one user. Each optional field narrows it. */

@@ -2,6 +2,7 @@ export { type ApiObject, type Meta, type Resource, resource, type Sendable, type
 export { type Status, StatusError, type StatusReason } from "../meta/index.js";
 export type { ApplyOptions } from "./apply.js";
 export { Backoff } from "./backoff.js";
+export { componentTransport } from "./component.js";
 export { type ElectionOptions, type Lease, LeaseElection, releasedLease } from "./election.js";
 export {
   isAlreadyExists,

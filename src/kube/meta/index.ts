@@ -2,6 +2,7 @@ export { formatDuration, parseDuration } from "../../lib/base/index.js";
 export * from "./addons.js";
 export * from "./amounts.js";
 export * from "./cloud.js";
+export * from "./component.js";
 export * from "./cron.js";
 export * from "./devices.js";
 export * from "./endpoints.js";

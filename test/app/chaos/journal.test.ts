@@ -7,12 +7,16 @@ import { ClientTally } from "../../../src/app/chaos/client.js";
 import { JournalReader, keepJournalFile } from "../../../src/app/chaos/journal/index.js";
 import { PLAIN } from "../../../src/app/cli/style.js";
 import { chaosText } from "../../../src/app/cli/try/chaos-report.js";
+import type { FaultRecord } from "../../../src/faults/chaos/index.js";
 import { Injector } from "../../../src/faults/injector/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
 const READ = { kind: "read", shown: [] } as const;
 const REPORT = { seed: 1, startMs: 0, endMs: 5_000, faults: [], troubles: [], audit: { lost: 0, examples: [], unknown: [] } };
+
+const newTally = (faults: readonly FaultRecord[] = []) => new ClientTally(faults, () => Promise.reject(new Error("no master")));
+const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;
 
 let folder: string;
 beforeEach(() => {
@@ -25,9 +29,12 @@ test("journals are merged by time, half a line waits, and a dead master's file g
   appendFileSync(join(folder, living), '{"atMs":2}\n{"at');
   appendFileSync(join(folder, dead), '{"atMs":1}\n{"atMs":4}\n{"at');
   const reader = new JournalReader(folder);
-  expect(reader.read(3)).toEqual([{ atMs: 1 }, { atMs: 2 }]);
+  expect(reader.read(3)).toEqual([
+    { atMs: 1, source: dead },
+    { atMs: 2, source: living },
+  ]);
   appendFileSync(join(folder, living), 'Ms":3}\n');
-  expect(reader.read(9)).toEqual([{ atMs: 3 }, { atMs: 4 }]);
+  expect(reader.read(9)).toMatchObject([{ atMs: 3 }, { atMs: 4 }, { kind: "journal ended", source: dead, atMs: 4 }]);
   expect([reader.problem, readdirSync(folder)]).toEqual([undefined, [living]]);
 });
 
@@ -39,29 +46,52 @@ test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (
   if (state === "gone") for (const name of readdirSync(folder)) rmSync(join(folder, name));
   injector.record(SUBJECT, READ);
   reader.read(0);
-  const text = chaosText(PLAIN, { ...REPORT, journalProblem: reader.problem, client: new ClientTally().finish(0) });
+  const text = chaosText(PLAIN, { ...REPORT, journalProblem: reader.problem, client: newTally().summary });
   expect(text).toMatch(new RegExp(`conduct are unknown\n.*lost is unknown.*\n.*${state}`));
 });
 
-test("neither failed writes nor the nodes' requests end a gap, and misconduct is reported", () => {
-  const tally = new ClientTally();
-  tally.add({ ...SUBJECT, ...READ, atMs: 1_000 });
-  tally.add({ ...SUBJECT, ...READ, user: "kubernetes-admin", atMs: 2_000 });
-  for (let i = 0; i < 20; i++) tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i });
-  tally.add({ ...SUBJECT, ...READ, atMs: 4_000 });
-  const faults = [{ name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 }];
-  const text = chaosText(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.finish(5_000) });
-  expect(text).toMatch(/22 requests, 20 writes .* longest gap 3 s, at \+1 s \(cut\)\n.*conduct: app repeated "put a" 20 times/);
+const CUT = { name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
+async function reportOf(tally: ClientTally, faults: readonly FaultRecord[]): Promise<string> {
+  await tally.judgeLastWatches(REPORT.endMs);
+  return chaosText(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
+}
+
+test("a server error ends no gap, the command's last sleep is none, and misconduct is reported", async () => {
+  const faults = [CUT, { ...CUT, name: "kill", startMs: 4_500, healedMs: 4_900 }];
+  const tally = newTally(faults);
+  tally.add(response(1_000));
+  tally.add(response(2_000, { isError: true }));
+  for (let i = 0; i < 20; i++) {
+    tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i, source: "m1" });
+    tally.add(response(3_000 + i, { isError: true, isWrite: true }));
+  }
+  tally.add(response(4_000));
+  const text = await reportOf(tally, faults);
+  expect(text).toMatch(/cut +m1 +2.8 s +200 ms +3 s +- +-\n.* kill .* - +- +-\n/);
+  expect(text).toMatch(/23 requests, 21 answered with a server error \(20 writes\)\n.*conduct: app repeated "put a" 20 times/);
 });
 
-test("the writes of an account in kube-system reach the audit, and are not counted as the command's", () => {
-  const [injector, tally] = [new Injector(createNodeClock()), new ClientTally()];
-  const subject = { ...SUBJECT, user: "system:serviceaccount:kube-system:app" };
+test("a resumption whose history cannot be read is counted, and gets no tick", async () => {
+  const tally = newTally([CUT]);
+  const opened = { ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" } } as const;
+  tally.add(response(900));
+  tally.add({ ...opened, present: 3, atMs: 1_000, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
+  const text = await reportOf(tally, [CUT]);
+  expect(text).toMatch(/1 of 1 after 800 ms.*! watches: faults ended 1; 1 not judged\n.*could not be read: no master/s);
+  expect(text).not.toContain("no broken rule");
+});
+
+test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {
+  const [injector, tally] = [new Injector(createNodeClock()), newTally()];
+  const write = { kind: "write", outcome: "stored", changed: [{ name: "a", revision: 2 }] } as const;
   keepJournalFile(injector, "store", folder);
-  injector.record(subject, READ);
-  injector.record(subject, { kind: "write", outcome: "stored", changed: [{ name: "a", revision: 2 }] });
-  const events = new JournalReader(folder).read(Number.POSITIVE_INFINITY);
-  expect(events).toMatchObject([{ kind: "write" }]);
-  for (const event of events) tally.add(event);
-  expect(chaosText(PLAIN, { ...REPORT, journalProblem: undefined, client: tally.finish(0) })).toContain("none of the command was seen");
+  injector.record({ ...SUBJECT, isOwn: true }, READ);
+  injector.record({ ...SUBJECT, isOwn: true }, write);
+  injector.record({ ...SUBJECT, user: "system:serviceaccount:kube-system:app" }, write);
+  const entries = new JournalReader(folder).read(Number.POSITIVE_INFINITY);
+  expect(entries).toMatchObject([{ kind: "write" }, { kind: "write" }]);
+  for (const entry of entries) tally.add(entry);
+  expect(await reportOf(tally, [])).toContain("0 of 1 acknowledged write lost");
 });

@@ -1,7 +1,8 @@
 import { appendFileSync, closeSync, openSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import type { Injector } from "../../../faults/injector/index.js";
-import { isOwnComponent, type Side } from "../../../faults/table/index.js";
+import type { Side } from "../../../faults/table/index.js";
+import type { JournalLine } from "./lines.js";
 
 /** Names a folder. Only `trimast run --chaos` sets it, for its masters. */
 export const JOURNALS_VARIABLE = "TRIMAST_CHAOS_JOURNALS";
@@ -22,16 +23,20 @@ export function keepJournalFile(injector: Injector, side: Side, folder = process
       return false;
     }
   };
-  const listening = injector.listen((event) => {
-    // The command may use a name like those of the cluster's components, such as an account in kube-system: every stored write is checked.
-    const isNeeded = !isOwnComponent(event.user) || (event.kind === "write" && event.changed.length > 0);
-    if (!isNeeded || append(Buffer.from(`${JSON.stringify(event)}\n`))) return;
+  const write = (line: JournalLine): void => {
+    if (append(Buffer.from(`${JSON.stringify(line)}\n`))) return;
     listening.stop();
+    injector.onResponse = undefined;
     try {
       renameSync(path, `${path}${BROKEN_SUFFIX}`);
       closeSync(file);
     } catch {
       // The file was deleted, which the reader notices too. The client's request must not fail for it.
     }
+  };
+  const listening = injector.listen((event) => {
+    // The writes of masters and nodes are checked for loss too.
+    if (!event.isOwn || (event.kind === "write" && event.changed.length > 0)) write(event);
   });
+  injector.onResponse = (response) => write({ ...response, atMs: Date.now() });
 }

@@ -10,6 +10,7 @@ const output = (): Option => new Option("-o, --output <format>", "text or json")
 export function addClients(program: Command, out: Out, done: Done, describesCluster: (command: Command) => Command): void {
   describesCluster(program.command("run <command...>").usage("[options] -- COMMAND [ARGS...]"))
     .option("--chaos [seed]", "kill, pause, cut and slow a minority of the masters meanwhile; exit code 1 if a write is lost")
+    .option("--strict", "with --chaos: also exit with 1 if a watch skips events or stays away, or a rule of conduct is broken")
     .option("--recording <file>", "where the recording goes if the command fails (default: trimast-TIME.recording.gz)")
     .option("--no-recording", "make none")
     .passThroughOptions()

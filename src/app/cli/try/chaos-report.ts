@@ -1,28 +1,37 @@
-import { faultsDuring } from "../../../faults/chaos/index.js";
 import { durationText } from "../../../faults/table/index.js";
-import type { ChaosReport } from "../../chaos/index.js";
+import { type ChaosReport, lengthMsOf, type WatchFinding } from "../../chaos/index.js";
 import { bad, ok, type Style, table, warn } from "../style.js";
 
-const countText = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+const FINDINGS_SHOWN = 30;
+const NONE = "-";
+
+const countText = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const spanText = (fromMs: number, toMs: number): string => (Number.isFinite(toMs) ? durationText(Math.max(0, toMs - fromMs)) : "unknown");
+
+/** What `--strict` fails a run for. Without all journals there is no proof of it. */
+export function hasBrokenRule({ client: { conduct, watches }, journalProblem }: ChaosReport): boolean {
+  return journalProblem === undefined && conduct.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
+}
 
 export function chaosText(style: Style, report: ChaosReport): string {
   const troubles = report.troubles.map((text) => warn(style, text));
   return [...faultLines(style, report), ...troubles, ...clientLines(style, report), ...lossLines(style, report)].join("\n");
 }
 
-function faultLines(style: Style, { faults, seed, startMs, endMs }: ChaosReport): readonly string[] {
+function faultLines(style: Style, report: ChaosReport): readonly string[] {
+  const { faults, seed, startMs, endMs } = report;
   if (faults.length === 0) return [warn(style, `no fault was played: the command ended after ${spanText(startMs, endMs)}`)];
-  const rows = faults.map((fault) => [
+  const rows = faults.map((fault, i) => [
     new Date(fault.startMs).toISOString().slice(11, -1),
     `+${spanText(startMs, fault.startMs)}`,
     fault.name,
     fault.who.join(",") || "unknown",
     spanText(fault.startMs, fault.endMs),
     spanText(fault.endMs, fault.healedMs),
+    ...clientCells(report, i),
   ]);
   return [
-    table([["UTC", "AT", "FAULT", "MASTERS", "FOR", "RECOVERY"], ...rows], "    "),
+    table([["UTC", "AT", "FAULT", "MASTERS", "FOR", "RECOVERY", "REQUEST GAP", "WATCH GAP", "WATCHES RESUMED"], ...rows], "    "),
     ok(
       style,
       `${countText(faults.length, "fault")} in ${spanText(startMs, endMs)}; --chaos ${seed} repeats the faults, not their interleaving with requests`,
@@ -30,24 +39,79 @@ function faultLines(style: Style, { faults, seed, startMs, endMs }: ChaosReport)
   ];
 }
 
-function clientLines(style: Style, { client, faults, startMs, journalProblem }: ChaosReport): readonly string[] {
-  const { requests, failedWrites, longestGap: gap, conduct } = client;
-  if (journalProblem !== undefined) return [warn(style, "the command's longest gap and its conduct are unknown")];
+function clientCells({ client: { requestGaps, watches }, faults, journalProblem }: ChaosReport, index: number): readonly string[] {
+  if (journalProblem !== undefined) return ["unknown", "unknown", "unknown"];
+  const fault = faults[index];
+  const [requestGap, watchGapMs] = [fault && requestGaps.get(fault), watches.gapsMs.get(index)];
+  const { ended = 0, resumed = 0, resumedAfterMs = 0 } = watches.byFault.get(index) ?? {};
+  return [
+    requestGap === undefined ? NONE : durationText(lengthMsOf(requestGap)),
+    watchGapMs === undefined ? NONE : durationText(watchGapMs),
+    ended === 0 ? NONE : `${resumed} of ${ended}${resumed > 0 ? ` after ${durationText(resumedAfterMs)}` : ""}`,
+  ];
+}
+
+function clientLines(style: Style, report: ChaosReport): readonly string[] {
+  const { requests, serverErrors, failedWrites, conduct, watches } = report.client;
+  if (report.journalProblem !== undefined) return [warn(style, "the command's gaps, its watches and its conduct are unknown")];
   if (requests === 0)
     return [
       warn(style, 'no request of the command was seen: it must use KUBECONFIG or ETCD_ENDPOINTS (etcdctl --endpoints "$ETCD_ENDPOINTS")'),
     ];
-  const causes = gap === undefined ? [] : faultsDuring(faults, gap);
-  const during = causes.length > 1 ? countText(causes.length, "fault") : (causes[0]?.name ?? "no fault");
-  const gapText = gap === undefined ? "unknown" : `${spanText(gap.startMs, gap.endMs)}, at +${spanText(startMs, gap.startMs)} (${during})`;
+  const errors = `${serverErrors} answered with a server error${serverErrors > 0 ? ` (${countText(failedWrites, "write")})` : ""}`;
+  const isClean = !hasBrokenRule(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
   return [
-    ok(
-      style,
-      `${countText(requests, "request")}, ${countText(failedWrites, "write")} answered with a server error; longest gap ${gapText}`,
-    ),
-    ...conduct.map(({ user, text, count }) => warn(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
-    ...(conduct.length === 0 ? [ok(style, "conduct: no broken rule was seen")] : []),
+    (serverErrors < requests ? ok : warn)(style, `${countText(requests, "request")}, ${errors}`),
+    ...watchLines(style, report),
+    ...conduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
+    ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
   ];
+}
+
+function watchLines(style: Style, report: ChaosReport): readonly string[] {
+  const { opened, verdicts, findings, isComplete } = report.client.watches;
+  const ended = Object.values(verdicts).reduce((sum, count) => sum + count, 0);
+  const interrupted = isComplete ? [] : [warn(style, "watches: the last resumptions were not judged, because the check was interrupted")];
+  if (opened === 0) return [];
+  if (ended === 0) return isComplete ? [warn(style, "watches: no fault ended one, so no resumption was judged")] : interrupted;
+  const parts = [
+    [verdicts.fine + verdicts.repeated, "resumed without a skip"],
+    [verdicts.skipped, "skipped events"],
+    [verdicts.deaf, "never came back"],
+    [verdicts["would skip"], "could have skipped events"],
+    [verdicts["not judged"], "not judged"],
+  ] as const;
+  const counts = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);
+  const sign = verdicts.skipped + verdicts.deaf > 0 ? bad : verdicts.fine + verdicts.repeated === ended && isComplete ? ok : warn;
+  const shown = findings.toSorted((a, b) => Number(isBroken(b)) - Number(isBroken(a))).slice(0, FINDINGS_SHOWN);
+  return [
+    sign(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),
+    ...shown.map((finding) => `      ${findingText(finding, report)}`),
+    ...(findings.length > shown.length ? [`      and ${findings.length - shown.length} more`] : []),
+    ...interrupted,
+  ];
+}
+
+const isBroken = ({ first: { verdict } }: WatchFinding): boolean => verdict.kind === "skipped" || verdict.kind === "deaf";
+
+function findingText({ first: { watch, verdict, fault, endedMs }, times, events }: WatchFinding, { faults, startMs }: ChaosReport): string {
+  const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
+  const { name = "a master's death", startMs: faultMs = endedMs } = faults[fault ?? -1] ?? {};
+  const cause = `"${name}" at +${spanText(startMs, faultMs)}`;
+  const [resumptions, eventsText] = [countText(times, "resumption"), countText(events, "event")];
+  const first = "first" in verdict && verdict.first ? `${JSON.stringify(verdict.first.key)} at revision ${verdict.first.revision}` : "";
+  switch (verdict.kind) {
+    case "skipped":
+      return `${subject}: skipped ${eventsText} in ${resumptions}; the first is ${first}, after ${cause}`;
+    case "deaf":
+      return `${subject}: deaf since ${cause}${times > 1 ? ` (${times} watches)` : ""}; the first event that it missed is ${first}`;
+    case "repeated":
+      return `${subject}: was sent ${eventsText} again in ${resumptions}`;
+    case "not judged":
+      return `${subject}: ${times} not judged: ${verdict.why}`;
+    default:
+      return `${subject}: would have skipped ${watch.side === "api" ? "deletions" : "events"} in ${resumptions} without a revision, but none happened meanwhile`;
+  }
 }
 
 function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport): readonly string[] {
@@ -59,7 +123,7 @@ function lossLines(style: Style, { audit, client, journalProblem }: ChaosReport)
     });
     return [bad(style, `at least ${countText(audit.lost, "acknowledged write")} lost`), ...examples];
   }
-  if (unknown.length === 0 && client.requests === 0) return [warn(style, "no write was lost, but none of the command was seen")];
+  if (unknown.length === 0 && client.writes === 0) return [warn(style, "no write was lost, but none of the command was seen")];
   if (unknown.length === 0) return [ok(style, `0 of ${countText(client.writes, "acknowledged write")} lost`)];
   return [warn(style, "whether an acknowledged write was lost is unknown; no loss was seen"), ...unknown.map((why) => `      ${why}`)];
 }

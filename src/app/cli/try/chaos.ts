@@ -9,7 +9,7 @@ import { CLUSTER_LIMITS, type ClusterSpec } from "../../cluster/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
-import { chaosText } from "./chaos-report.js";
+import { chaosText, hasBrokenRule } from "./chaos-report.js";
 
 const SEED_MAX = 2 ** 32 - 1;
 /** A drawn seed is short enough to type. */
@@ -18,6 +18,11 @@ const MASTERS_MIN = 3;
 /** Until then, a signal is taken for a copy of the one that ended the command, as npx sends it. */
 const SILENT_WAIT_MS = 5_000;
 const journalsIn = (temporary: string): string => join(temporary, "journals");
+
+export interface ChaosFindings {
+  readonly hasLoss: boolean;
+  readonly hasBrokenRule: boolean;
+}
 
 /** What `--chaos` adds to `run`, in the order of the calls. */
 export class ChaosRun {
@@ -53,14 +58,14 @@ export class ChaosRun {
     return { KUBECONFIG: path };
   }
 
-  /** Prints the report after the command's end. Returns whether a write was lost. */
-  async during(ended: Promise<unknown>, dataDir: string, temporary: string): Promise<boolean> {
+  /** Prints the report after the command's end. */
+  async during(ended: Promise<unknown>, dataDir: string, temporary: string): Promise<ChaosFindings> {
     const finished = new AbortController();
     const givenUp = ended.then(() => this.#offerToGiveUp(finished.signal)).catch(() => {});
     const report = await runChaos({ dataDir, journals: journalsIn(temporary), seed: this.#seed, ended, givenUp });
     finished.abort();
     this.#out.complain(chaosText(this.#out.errorStyle, report));
-    return report.audit.lost > 0;
+    return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasBrokenRule(report) };
   }
 
   /** The limits for masters that do not recover add up to minutes. */

@@ -15,6 +15,7 @@ export interface RunFlags extends UpFlags {
   readonly recording?: string | false;
   /** A seed, or true for any. */
   readonly chaos?: string | true;
+  readonly strict?: boolean;
 }
 
 /** As a shell reports them. */
@@ -22,13 +23,15 @@ const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;
 const SIGNAL_BASE = 128;
 
-/** A cluster for one command. The exit code is the command's, or 1 if `--chaos` finds a lost write. */
+/** A cluster for one command. The exit code is the command's, or 1 if `--chaos` finds a lost write or, with `--strict`, a broken rule. */
 export async function run(
   [program = "", ...args]: readonly string[],
-  { recording, chaos: seed, ...flags }: RunFlags,
+  { recording, chaos: seed, strict = false, ...flags }: RunFlags,
   out: Out,
 ): Promise<ExitCode> {
   checkFlags(flags);
+  if (strict && seed === undefined)
+    throw new CliError("TE0001", "--strict judges the command under --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
   if (typeof recording === "string") refuseExisting(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
   const cleanup = await CleanupProcess.start(out);
@@ -40,11 +43,13 @@ export async function run(
     const child = await startProgram(program, args, { stdio: "inherit", env }).catch(notStarted);
     cleanup.guard(child, false);
     const ended = follow(child);
-    const hasLoss = (await chaos?.during(ended, dataDir, cleanup.directory)) === true;
+    const { hasLoss = false, hasBrokenRule = false } = (await chaos?.during(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
-    if ((code !== 0 || hasLoss) && !wasInterrupted && recording !== false)
-      await keepRecording({ dataDir, file: recording ?? recordingName(new Date()), code }, out);
-    return hasLoss ? EXIT.failed : (code as ExitCode);
+    const finding = hasLoss ? "a write was lost" : strict && hasBrokenRule && code === 0 ? "the command broke a rule" : undefined;
+    const failed = code === 0 ? finding : `the command ended with ${code}`;
+    if (failed !== undefined && !wasInterrupted && recording !== false)
+      await keepRecording({ dataDir, file: recording ?? recordingName(new Date()), failed }, out);
+    return finding === undefined ? (code as ExitCode) : EXIT.failed;
   } finally {
     await cleanup.end();
   }
@@ -86,10 +91,9 @@ async function follow(child: Child): Promise<{ readonly code: number; readonly w
 }
 
 async function keepRecording(
-  { dataDir, file, code }: { readonly dataDir: string; readonly file: string; readonly code: number },
+  { dataDir, file, failed }: { readonly dataDir: string; readonly file: string; readonly failed: string },
   out: Out,
 ): Promise<void> {
-  const failed = code === 0 ? "a write was lost" : `the command ended with ${code}`;
   try {
     await recordPast(dataDir, file);
     out.complain(bad(out.errorStyle, `${failed}. What the cluster did: trimast replay ${quoted(file)}`));

@@ -1,9 +1,9 @@
 import type { RunningApiServer } from "../../../control-plane/apiserver/index.js";
 import { type EndpointSlice, RESOURCES } from "../../../kube/api/index.js";
 import {
+  componentTransport,
   findReady,
   type HttpsOptions,
-  httpsTransport,
   loopbackTransport,
   loopbackUser,
   RestClient,
@@ -50,7 +50,7 @@ export class OtherMasters {
   async through(work: (client: RestClient) => Promise<void>): Promise<void> {
     if (this.#ready === undefined) return;
     const { tls, clock } = this.#options;
-    const client = new RestClient({ transport: httpsTransport({ ...tls, server: this.#ready }), clock, userAgent: AGENT });
+    const client = new RestClient({ transport: componentTransport({ ...tls, server: this.#ready }), clock, userAgent: AGENT });
     await work(client).finally(() => client.close());
   }
 

@@ -1,10 +1,13 @@
-import { type ChangesPage, type RevisionRange, readChanges } from "../../../faults/chaos/index.js";
+import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../../faults/chaos/index.js";
+import { EventCounter, type EventsQuery, type MatchingEvents } from "../../../faults/resumption/index.js";
 import { type Bytes, utf8Text } from "../../../lib/base/index.js";
 import type { StoreMember } from "../../../store/etcd/member/index.js";
 
 const READ_MS_MAX = 20_000;
 /** Longer than any name in a journal. */
 const KEY_BYTES_MAX = 4_096;
+/** Of a longer stretch of history, only the end is read. */
+const COUNTED_REVISIONS_MAX = 200_000;
 
 /** This member's history without values, after it has caught up with the leader. Journals do not see this read. */
 export async function changedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
@@ -20,4 +23,21 @@ export async function changedKeys(member: StoreMember, { from, to }: RevisionRan
     valueText: () => "",
     signal: AbortSignal.timeout(READ_MS_MAX),
   });
+}
+
+/** The events that a watch with this scope would have had. */
+export async function matchingEvents(member: StoreMember, { scope, after, through }: EventsQuery): Promise<MatchingEvents> {
+  await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
+  const to = Math.min(through, member.mvcc.revision());
+  const from = Math.max(after, member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
+  const counter = new EventCounter(scope);
+  const range = { from, to, prevKv: counter.needsValues, signal: AbortSignal.timeout(READ_MS_MAX) };
+  const compacted = await visitHistory(
+    (sink) => member.openWatch(sink, {}),
+    range,
+    (event) => counter.add(event),
+  );
+  return from > after + 1 || compacted !== undefined
+    ? { ...counter.result, unknown: "the history was compacted, or is too long" }
+    : counter.result;
 }

@@ -18,6 +18,8 @@ export interface ApiRequest extends IncomingRequest {
   readonly noteObject?: (object: KubeObject) => void;
   /** Set by a gate before the server, which may have to end the request. Absent: the server keeps its own. */
   work?: RequestWork;
+  /** Set by that gate before it ends a watch, whose source could not tell this from the client's leaving. */
+  isEndedByServer?: true;
 }
 
 /**

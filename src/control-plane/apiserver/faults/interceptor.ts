@@ -1,15 +1,15 @@
 import { type Armed, type Injector, SHOWN_MAX } from "../../../faults/injector/index.js";
-import { type FaultKind, LEASES, type Shown, type Subject } from "../../../faults/table/index.js";
+import { type FaultKind, isDiscoveryPath, LEASES, type Shown, type Subject } from "../../../faults/table/index.js";
 import { failure, internalError, type KubeObject, StatusError, timeout, tooManyRequests } from "../../../kube/meta/index.js";
 import { filled } from "../../../lib/base/index.js";
-import { type ApiResponse, isLongRunning, requestWith } from "../chain/index.js";
+import { type ApiRequest, type ApiResponse, isLongRunning, requestInfo, requestWith } from "../chain/index.js";
 import { prefixOf, storedObjects } from "../registry/index.js";
 import { RevisionCompacted, type StoredWrite } from "../storage/index.js";
 import type { Exchange, Interceptor } from "../verbs/index.js";
 import { acceptsPages, meetDiscoveryFaults, meetReadFaults, SHORT_PAGE_ITEMS, withShortPage } from "./reads.js";
 import { replacedBy } from "./replaced.js";
 import { annotate, showsRival, touch, touchOwner } from "./rival.js";
-import { nameIn, ruleTextOf, subjectOf, watchSubjectOf } from "./subjects.js";
+import { isFromCluster, nameIn, ruleTextOf, scopeOf, subjectOf, watchSubjectOf } from "./subjects.js";
 import { GatedSink, tooOld } from "./watch.js";
 
 type Serve = (x: Exchange) => Promise<ApiResponse>;
@@ -23,6 +23,8 @@ const REFUSALS: Partial<Record<FaultKind, () => StatusError>> = {
 };
 const HTTP_TOO_MANY = 429;
 const HTTP_SERVER_ERROR = 500;
+const isServerError = (code: number): boolean => code === HTTP_TOO_MANY || code >= HTTP_SERVER_ERROR;
+const codeOf = (error: unknown): number => (error instanceof StatusError ? error.status.code : undefined) ?? HTTP_SERVER_ERROR;
 
 /** Lets the requests and watches of a client meet the injector's faults, and tells the injector what the client did. */
 export class FaultInterceptor implements Interceptor {
@@ -38,6 +40,15 @@ export class FaultInterceptor implements Interceptor {
   denied: Interceptor["denied"] = (user, info) => this.#injector.onDenied?.(this.clientNameOf(user), ruleTextOf(info));
   watch: Interceptor["watch"] = (x, watch) => new GatedSink(this.#injector, x, watch);
   path: Interceptor["path"] = (path, user) => meetDiscoveryFaults(this.#injector, path, this.clientNameOf(user));
+
+  /** Probes and metrics are left out, because other programs than the client send them too. */
+  responded(request: ApiRequest, { code }: ApiResponse): void {
+    const { onResponse } = this.#injector;
+    if (onResponse === undefined || isFromCluster(request) || request.isGone) return;
+    const { isResource, path } = requestInfo(request.method, request.url);
+    if (isResource || isDiscoveryPath(path))
+      onResponse({ kind: "response", isWrite: request.method !== "GET", isError: isServerError(code) });
+  }
 
   async request(x: Exchange, serve: Serve): Promise<ApiResponse> {
     if (x.found.row.stored === undefined || !this.#injector.observes(this.clientNameOf(x.user))) return serve(x);
@@ -60,8 +71,12 @@ export class FaultInterceptor implements Interceptor {
   }
 
   async #get(x: Exchange, subject: Subject, serve: Serve): Promise<ApiResponse> {
+    let isShown = true;
     try {
       return await serve(x);
+    } catch (error) {
+      isShown = !isServerError(codeOf(error));
+      throw error;
     } finally {
       // Not older than what the client got.
       const { cacher } = x.api;
@@ -69,7 +84,8 @@ export class FaultInterceptor implements Interceptor {
       const shown: Shown = found
         ? { name: subject.name, revision: found.revision }
         : { name: subject.name, revision: cacher.revision, isGone: true };
-      this.#injector.record(subject, { kind: "read", shown: [shown] });
+      const covers = { scope: scopeOf(x), revision: cacher.revision };
+      this.#injector.record(subject, { kind: "read", shown: [shown], ...(isShown && { covers }) });
     }
   }
 
@@ -86,6 +102,7 @@ export class FaultInterceptor implements Interceptor {
           kind: "read",
           shown,
           revision,
+          covers: { scope: scopeOf(x), revision, ...(hasMore && { isPartial: true }) },
           ...(acceptsStale && { acceptsStale }),
           ...(isPaged && { isPaged }),
           ...(shortens && hasMore && { isShortened: true }),
@@ -131,8 +148,7 @@ export class FaultInterceptor implements Interceptor {
         },
       });
     } catch (error) {
-      const code = error instanceof StatusError ? (error.status.code ?? HTTP_SERVER_ERROR) : HTTP_SERVER_ERROR;
-      const outcome = code === HTTP_TOO_MANY || code >= HTTP_SERVER_ERROR ? "failed" : "refused";
+      const outcome = isServerError(codeOf(error)) ? "failed" : "refused";
       this.#injector.record(subject, { kind: "write", outcome, changed: [], ...attempt() });
       throw error;
     }

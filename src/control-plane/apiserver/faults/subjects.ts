@@ -1,6 +1,7 @@
-import type { Subject, WatchSubject } from "../../../faults/table/index.js";
-import { groupResourceText } from "../../../kube/meta/index.js";
-import { nearest } from "../../../lib/base/index.js";
+import { type Scope, type Subject, singleKeyScope, type WatchStart, type WatchSubject } from "../../../faults/table/index.js";
+import { COMPONENT_HEADER, groupResourceText } from "../../../kube/meta/index.js";
+import { latin1, nearest, utf8 } from "../../../lib/base/index.js";
+import type { ApiRequest } from "../chain/index.js";
 import { prefixOf } from "../registry/index.js";
 import type { ResourceRow, ResourceTable } from "../resources/index.js";
 import type { Exchange } from "../verbs/index.js";
@@ -8,7 +9,11 @@ import type { Exchange } from "../verbs/index.js";
 /** "namespace/name" or "name", from a key of the request's resource. */
 export const nameIn = ({ found }: Exchange, key: string): string => key.slice(prefixOf({ row: found.row, namespace: "" }).length);
 
-export function subjectOf({ api, info, found, user }: Exchange): Subject {
+/** A master calls its own API in its process. Over sockets, masters and nodes send a header, because they share users with other clients. */
+export const isFromCluster = (request: ApiRequest): boolean =>
+  request.identity !== undefined || request.header(COMPONENT_HEADER) !== undefined;
+
+export function subjectOf({ api, info, found, user, request }: Exchange): Subject {
   const { verb, subresource, namespace, name } = info;
   const isCollection = name === "" || verb === "list" || verb === "watch";
   const own = isCollection ? "" : namespace === "" ? name : `${namespace}/${name}`;
@@ -19,6 +24,7 @@ export function subjectOf({ api, info, found, user }: Exchange): Subject {
     resource: groupResourceText(found.row),
     subresource,
     name: own,
+    ...(isFromCluster(request) && { isOwn: true }),
   };
 }
 
@@ -34,6 +40,24 @@ export function watchSubjectOf(x: Exchange): WatchSubject {
   const selection = [namespace, query.get("labelSelector"), query.get("fieldSelector")].filter(Boolean).join(" ");
   const after = query.get("sendInitialEvents") === "true" ? 0 : Number(query.get("resourceVersion"));
   return { ...subjectOf(x), selection, ...(after > 0 && { after }) };
+}
+
+/** The keys of the objects that a get, a list or a watch is about. */
+export function scopeOf({ found: { row }, info: { namespace, name, query } }: Exchange): Scope {
+  const prefix = prefixOf({ row, namespace });
+  const isSingle = name !== "" && (namespace !== "" || !row.namespaced);
+  // A prefix ends with "/", and "0" is the next character.
+  const keys = isSingle ? singleKeyScope(latin1(utf8(`${prefix}${name}`))) : { start: prefix, end: `${prefix.slice(0, -1)}0` };
+  const [labels, fields] = [query.get("labelSelector"), query.get("fieldSelector")];
+  const isImplied = isSingle && fields === `metadata.name=${name}`;
+  return { ...keys, ...(labels && { labels }), ...(fields && !isImplied && { fields }) };
+}
+
+export function watchStartOf(x: Exchange): WatchStart {
+  const { query } = x.info;
+  const start = { present: x.api.cacher.revision, ...(x.found.row.stored !== undefined && { scope: scopeOf(x) }) };
+  if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
+  return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }
 
 const namesOf = (row: ResourceRow): readonly string[] =>

@@ -4,7 +4,7 @@ import { expired } from "../../../kube/meta/index.js";
 import type { Bytes } from "../../../lib/base/index.js";
 import type { ByteSink } from "../chain/index.js";
 import type { Exchange, InterceptedWatch, WatchOutlet } from "../verbs/index.js";
-import { nameIn, watchSubjectOf } from "./subjects.js";
+import { nameIn, watchStartOf, watchSubjectOf } from "./subjects.js";
 
 export const tooOld = ({ after = 0 }: WatchSubject, revision: number): string => `too old resource version: ${after} (${revision})`;
 
@@ -18,6 +18,7 @@ export class GatedSink implements WatchOutlet {
   /** The events in the next write. */
   #shown: Shown[] = [];
   #isInitial = false;
+  #progress: number | undefined;
 
   constructor(injector: Injector, x: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
     this.#injector = injector;
@@ -47,12 +48,15 @@ export class GatedSink implements WatchOutlet {
     return this.#sink.queuedBytes;
   }
   begin(): void {
-    this.#injector.begin(this.#gate, { present: this.#x.api.cacher.revision });
+    if (this.#injector.isActive) this.#injector.begin(this.#gate, watchStartOf(this.#x));
   }
   announce(key: string, revision: number, type: string, isInitial: boolean): void {
     if (!this.#injector.isActive) return;
     this.#shown.push({ name: nameIn(this.#x, key), revision, ...(type === "DELETED" && { isGone: true }) });
     this.#isInitial ||= isInitial;
+  }
+  announceBookmark(revision: number): void {
+    if (this.#injector.isActive) this.#progress = revision;
   }
   write(bytes: Bytes): boolean {
     return this.#injector.isActive ? this.#pass(bytes.length, () => this.#sink.write(bytes)) : this.#sink.write(bytes);
@@ -65,7 +69,7 @@ export class GatedSink implements WatchOutlet {
     this.#gate.pass({ shown: [], isInitial: false, bytes: 0, send });
   }
   closed(): void {
-    this.#gate.close("by the client");
+    this.#gate.close(this.#x.request.isEndedByServer ? "cleanly" : "by the client");
   }
 
   /** What the gate holds counts as taken: it has a limit of its own. */
@@ -74,8 +78,8 @@ export class GatedSink implements WatchOutlet {
     const send = (): void => {
       isTaken = write();
     };
-    const delivery = { shown: this.#shown, isInitial: this.#isInitial, bytes, send };
-    [this.#shown, this.#isInitial] = [[], false];
+    const delivery = { shown: this.#shown, isInitial: this.#isInitial, progress: this.#progress, bytes, send };
+    [this.#shown, this.#isInitial, this.#progress] = [[], false, undefined];
     this.#gate.pass(delivery);
     return isTaken;
   }

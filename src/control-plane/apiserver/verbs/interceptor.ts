@@ -1,6 +1,6 @@
 import type { StatusError } from "../../../kube/meta/index.js";
 import type { Bytes } from "../../../lib/base/index.js";
-import type { ApiResponse, ByteSink } from "../chain/index.js";
+import type { ApiRequest, ApiResponse, ByteSink } from "../chain/index.js";
 import type { Exchange } from "./exchange.js";
 
 /** Stands between authorized requests and their verbs, and between watches and their clients: the port of injected faults. */
@@ -13,6 +13,8 @@ export interface Interceptor {
   request(x: Exchange, serve: (x: Exchange) => Promise<ApiResponse>): Promise<ApiResponse>;
   /** Before a request for a path that is no resource. Throws to refuse it. */
   path(path: string, user: Exchange["user"]): void;
+  /** Called with the response to each request from a socket while the interceptor is active, also if a gate has refused it. */
+  responded(request: ApiRequest, response: ApiResponse): void;
   /** Called for every watch, because the interceptor may become active while it is open. */
   watch(x: Exchange, watch: InterceptedWatch): WatchOutlet;
 }
@@ -32,6 +34,8 @@ export interface WatchOutlet extends ByteSink {
   begin(): void;
   /** The next write has this event. `isInitial`: it shows the state at the start. */
   announce(key: string, revision: number, type: string, isInitial: boolean): void;
-  /** The client is gone. */
+  /** The next write has a bookmark of this revision. */
+  announceBookmark(revision: number): void;
+  /** The client is gone, or a gate has ended the watch. */
   closed(): void;
 }

@@ -281,6 +281,7 @@ class Watch {
     // While events are pending, the cache's revision would claim too much. On a master that lags, it would set the client back.
     const isWrong = this.#behind !== undefined || revision < Math.max(this.#sentRevision, this.#newestRevision);
     if (isWrong && metadata.annotations === undefined) return;
+    this.#outlet?.announceBookmark(revision);
     this.#write(this.#view.bookmark({ resourceVersion: String(revision), ...metadata }, this.#needsColumns));
   }
 

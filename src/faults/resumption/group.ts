@@ -1,0 +1,108 @@
+import type { Coverage } from "../table/index.js";
+import { DEAF_MS, READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, RIVAL_MS } from "./limits.js";
+import { type EndedWatch, isCutOff, type Opening, type Watch } from "./watch.js";
+
+export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
+  readonly atMs: number;
+}
+
+/** A watch that has ended, and the one that continues it. */
+export interface Pair {
+  readonly ended: EndedWatch;
+  readonly next: Watch;
+  /** `next` may belong to another client of the same user. */
+  isAmbiguous: boolean;
+}
+
+/** Lower is better: the watch that ended at the very revision, then one that a later start would not harm. */
+function rankOf(ended: EndedWatch, { opening: { after, atMs } }: Watch): number {
+  const { sent, position } = ended.progressAt(atMs);
+  const fit = after === undefined || after > position ? 2 : after === sent || after === position ? 0 : 1;
+  return 2 * fit + Number(ended.end.atMs > atMs);
+}
+const isIdentified = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
+
+/** The watches of one user with one scope. They cannot be told apart, so ends and openings are matched by count. */
+export class Group {
+  /** Its first opening, which has the user and the scope. */
+  readonly subject: Opening;
+  /** Ended watches that have no successor yet. */
+  waiting: EndedWatch[] = [];
+  /** The latest reads of its keys. */
+  readonly reads: Read[] = [];
+  /** Reads up to this time were dropped. */
+  forgottenMs = Number.NEGATIVE_INFINITY;
+  /** When a watch last began that continues none. */
+  lastNewMs = Number.NEGATIVE_INFINITY;
+  /** The latest read that came long after the last opening while a watch was open, as those of a poller do. */
+  polledMs = Number.NEGATIVE_INFINITY;
+  #unmatched: Watch[] = [];
+  #pairs: Pair[] = [];
+  #openCount = 0;
+  #openedMs = 0;
+  /** A read is only known to be a poll when no watch is opened right after it. */
+  #unexplainedMs: number | undefined;
+
+  constructor(subject: Opening) {
+    this.subject = subject;
+  }
+
+  get isIdle(): boolean {
+    return this.#openCount + this.waiting.length + this.#pairs.length + this.#unmatched.length === 0;
+  }
+
+  open(watch: Watch): void {
+    const { atMs } = watch.opening;
+    this.#notePoll(atMs);
+    this.#unexplainedMs = undefined;
+    this.#openCount++;
+    this.#openedMs = atMs;
+    this.#unmatched.push(watch);
+  }
+  close(watch: EndedWatch): void {
+    this.#openCount--;
+    this.waiting.push(watch);
+  }
+  read(read: Read): void {
+    this.#notePoll(read.atMs);
+    if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#unexplainedMs ??= read.atMs;
+    this.reads.push(read);
+    if (this.reads.length > RECENT_MAX) this.forgottenMs = this.reads.splice(0, RECENT_MAX / 2).at(-1)?.atMs ?? read.atMs;
+  }
+
+  /** Matches the new openings. Call it between two faults, when all ends are known. Returns the pairs that no later event can change. */
+  settle(nowMs: number): readonly Pair[] {
+    for (const watch of this.#unmatched.splice(0)) this.#match(watch);
+    this.#dropAbandoned(nowMs);
+    const settled = this.#pairs.filter(({ next }) => next.opening.atMs + RIVAL_MS < nowMs);
+    this.#pairs = this.#pairs.slice(settled.length);
+    return settled;
+  }
+
+  #notePoll(atMs: number): void {
+    if (this.#unexplainedMs === undefined || atMs - this.#unexplainedMs <= READ_AFTER_OPEN_MS) return;
+    this.polledMs = this.#unexplainedMs;
+    this.#unexplainedMs = undefined;
+  }
+  #dropAbandoned(nowMs: number): void {
+    this.waiting = this.waiting.filter((watch) => isCutOff(watch) || watch.end.atMs + REOPEN_MS >= nowMs);
+  }
+
+  #match(next: Watch): void {
+    const { atMs } = next.opening;
+    this.#dropAbandoned(atMs);
+    const candidates = this.waiting.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
+    const [ended] = candidates.toSorted((a, b) => rankOf(a, next) - rankOf(b, next) || b.end.atMs - a.end.atMs);
+    if (ended === undefined) {
+      this.lastNewMs = atMs;
+      for (const pair of this.#pairs)
+        pair.isAmbiguous ||= pair.next.opening.atMs + RIVAL_MS >= atMs && !isIdentified(pair.ended, pair.next);
+      return;
+    }
+    const isMixed = candidates.some((other) => isCutOff(other) !== isCutOff(ended));
+    if (isMixed) this.lastNewMs = atMs;
+    ended.successor = next;
+    this.waiting.splice(this.waiting.indexOf(ended), 1);
+    this.#pairs.push({ ended, next, isAmbiguous: (isMixed || atMs - ended.end.atMs > DEAF_MS) && !isIdentified(ended, next) });
+  }
+}

@@ -1,0 +1,224 @@
+import type { ClientEvent, Coverage, Scope } from "../table/index.js";
+import { CommitTimes } from "./commit-times.js";
+import { Group, type Pair } from "./group.js";
+import { AFTERMATH_MS, CLOSE_DELAY_MS, GROUPS_MAX } from "./limits.js";
+import type { EventsQuery, MatchingEvents } from "./matching.js";
+import { judgeAbsence, judgeResumption, notJudged, type Question, readsOf, type Verdict } from "./rules.js";
+import { covers, isSingleKey, overlaps } from "./scope.js";
+import { type End, type EndedWatch, type FaultSpan, isCutOff, type Opening, Watch } from "./watch.js";
+
+/** What became of one watch that a fault ended. */
+export interface Resumption {
+  readonly watch: Opening;
+  readonly endedMs: number;
+  /** The index of the fault. Undefined: its master died between two faults. */
+  readonly fault: number | undefined;
+  /** When its successor was opened. */
+  readonly resumedMs: number | undefined;
+  readonly verdict: Verdict;
+}
+
+/** The caller reads the history for the query, if there is one, and passes the result to `conclude`. */
+export interface Case {
+  readonly query: EventsQuery | undefined;
+  conclude(events?: MatchingEvents): Resumption;
+}
+
+const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
+const userKeyOf = ({ side, user }: ClientEvent): string => `${side} ${user}`;
+
+/** A read may cover many groups, but a read of one key only those of that key. */
+class UserGroups {
+  readonly all = new Map<string, Group>();
+  readonly #bySingleKey = new Map<string, Group[]>();
+
+  add(key: string, group: Group): void {
+    const { scope } = group.subject;
+    this.all.set(key, group);
+    if (scope !== undefined && isSingleKey(scope))
+      this.#bySingleKey.set(scope.start, [...(this.#bySingleKey.get(scope.start) ?? []), group]);
+  }
+  /** A watch that stays away may be continued by one with other keys or selectors. */
+  noteNewWatches(): void {
+    const groups = [...this.all.values()];
+    for (const watch of groups.flatMap(({ waiting }) => waiting)) {
+      const { scope } = watch.opening;
+      const mayContinue = ({ lastNewMs, subject }: Group): boolean =>
+        lastNewMs >= watch.end.fromMs && scope !== undefined && subject.scope !== undefined && overlaps(subject.scope, scope);
+      watch.mayBeContinued ||= groups.some(mayContinue);
+    }
+  }
+  dropIdle(): void {
+    const kept = [...this.all].filter(([, group]) => !group.isIdle);
+    this.all.clear();
+    this.#bySingleKey.clear();
+    for (const [key, group] of kept) this.add(key, group);
+  }
+  near(scope: Scope): Iterable<Group> {
+    return isSingleKey(scope) ? (this.#bySingleKey.get(scope.start) ?? []) : this.all.values();
+  }
+}
+
+/** Follows the command's watches through the masters' journals. Events must be added in the order of their times. */
+export class WatchLedger {
+  /** Watches that were opened. */
+  count = 0;
+  /** By the index of a fault, the longest time from an event's commit to its delivery. */
+  readonly gapsMs = new Map<number, number>();
+  readonly #faults: () => readonly FaultSpan[];
+  readonly #commits = new CommitTimes();
+  readonly #users = new Map<string, UserGroups>();
+  /** By journal and number. A watch has no group if there are too many. */
+  readonly #open = new Map<string, Map<number, readonly [Watch, Group | undefined]>>();
+  /** Their gaps count when it is known whether the client had left before their end. */
+  #ended: EndedWatch[] = [];
+  #unfollowed: EndedWatch[] = [];
+
+  constructor(faults: () => readonly FaultSpan[]) {
+    this.#faults = faults;
+  }
+
+  /** Call this for the writes of all users, also the cluster's own. */
+  noteCommit(revision: number, atMs: number): void {
+    this.#commits.note(revision, atMs);
+  }
+  add(event: ClientEvent, source: string): void {
+    if (event.kind === "read" && event.covers !== undefined) this.#addRead(event, event.covers);
+    if (!("watch" in event) || event.watch === undefined) return;
+    if (event.kind === "watch opened") return this.#addWatch(event, source, event.watch);
+    const [watch, group] = this.#open.get(source)?.get(event.watch) ?? [];
+    if (watch === undefined) return;
+    if (event.kind === "progress") watch.advance(event.revision, event.atMs, false);
+    if (event.kind === "sent" && !event.isInitial) this.#addDelivery(watch, event);
+    if (event.kind !== "watch ended") return;
+    this.#open.get(source)?.delete(event.watch);
+    this.#close(watch, group, event);
+  }
+  /** Ends the watches of a master that has died between two times, and returns them. */
+  endSource({
+    source,
+    atMs,
+    noticedMs,
+  }: {
+    readonly source: string;
+    readonly atMs: number;
+    readonly noticedMs: number;
+  }): readonly Opening[] {
+    const open = [...(this.#open.get(source)?.values() ?? [])];
+    this.#open.delete(source);
+    for (const [watch, group] of open) this.#close(watch, group, { how: "killed", atMs }, noticedMs);
+    return open.map(([{ opening }]) => opening);
+  }
+
+  /** The cases that later events cannot change. Call it between two faults, and conclude the cases in their order. */
+  settle(nowMs: number): readonly Case[] {
+    const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#caseOfPair(group, pair) ?? []));
+    const tooMany = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
+    const unfollowed = this.#unfollowed.splice(0).map((watch) => caseOf(watch, { after: 0, through: 0, decide: () => tooMany }));
+    for (const watch of this.#ended.splice(0)) this.#countGaps(watch);
+    for (const groups of this.#users.values()) {
+      groups.noteNewWatches();
+      groups.dropIdle();
+    }
+    return [...cases, ...unfollowed];
+  }
+  /** All remaining cases, when the command has ended. */
+  finish(endMs: number): readonly Case[] {
+    const cases = this.settle(Number.POSITIVE_INFINITY);
+    for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
+    const absent = this.#groups.flatMap((group) => group.waiting.map((watch) => this.#caseOfAbsence(group, watch, endMs)));
+    return [...cases, ...absent];
+  }
+
+  get #groups(): readonly Group[] {
+    return [...this.#users.values()].flatMap(({ all }) => [...all.values()]);
+  }
+  /** The indexes of the faults that overlap this time. */
+  #faultsDuring(fromMs: number, toMs: number): readonly number[] {
+    const faults = this.#faults();
+    const first = faults.findLastIndex(({ healedMs }) => healedMs + AFTERMATH_MS < fromMs) + 1;
+    return faults.slice(first).flatMap(({ startMs }, i) => (startMs <= toMs ? [first + i] : []));
+  }
+
+  #addWatch(opening: Opening, source: string, id: number): void {
+    const groups = this.#users.get(userKeyOf(opening)) ?? new UserGroups();
+    this.#users.set(userKeyOf(opening), groups);
+    const key = JSON.stringify(opening.scope ?? [opening.resource, opening.selection]);
+    if (!groups.all.has(key) && groups.all.size < GROUPS_MAX) groups.add(key, new Group(opening));
+    const [watch, group] = [new Watch(opening), groups.all.get(key)];
+    group?.open(watch);
+    this.#open.set(source, (this.#open.get(source) ?? new Map()).set(id, [watch, group]));
+    this.count++;
+  }
+  #addRead(event: ClientEvent, { scope, revision, isPartial }: Coverage): void {
+    for (const group of this.#users.get(userKeyOf(event))?.near(scope) ?? []) {
+      const watched = group.subject.scope;
+      if (watched === undefined || !overlaps(scope, watched)) continue;
+      // The last page of a read of the store begins at a later key than the first.
+      const isLastPage = event.kind === "read" && event.isPaged === true && event.side === "store";
+      const isWhole = !isPartial && covers(isLastPage ? { ...scope, start: watched.start } : scope, watched);
+      group.read({ atMs: event.atMs, revision, ...(!isWhole && { isPartial: true }) });
+    }
+  }
+  #addDelivery(watch: Watch, { shown, atMs }: Extract<ClientEvent, { readonly kind: "sent" }>): void {
+    const [first = 0, last = 0] = [shown[0]?.revision, shown.at(-1)?.revision];
+    this.#commits.note(last, atMs);
+    watch.firstEvent ??= { revision: first, atMs };
+    watch.advance(last, atMs, true);
+    // A new watch may ask for old events. The gap of one that continues another is measured with its case.
+    this.#noteGap(watch.gapsMs, Math.max(this.#commits.msOf(first), watch.opening.atMs), atMs);
+  }
+  #close(watch: Watch, group: Group | undefined, { how, atMs }: Pick<End, "how" | "atMs">, noticedMs = atMs): void {
+    const [fault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
+    const startMs = fault === undefined ? undefined : this.#faults()[fault]?.startMs;
+    const endMs = Math.max(atMs, startMs ?? 0);
+    const fromMs = how === "killed" ? endMs : (startMs ?? atMs - CLOSE_DELAY_MS);
+    const ended = Object.assign(watch, { end: { how, fault, fromMs, atMs: endMs } });
+    this.#ended.push(ended);
+    if (group !== undefined) group.close(ended);
+    else if (isCutOff(ended)) this.#unfollowed.push(ended);
+  }
+
+  #noteGap(gapsMs: Map<number, number>, fromMs: number, toMs: number): void {
+    if (fromMs > toMs) return;
+    for (const fault of this.#faultsDuring(fromMs, toMs)) gapsMs.set(fault, Math.max(gapsMs.get(fault) ?? 0, toMs - fromMs));
+  }
+  #countGaps({ gapsMs, end, successor }: Watch): void {
+    const leftDuring = end !== undefined && successor !== undefined && successor.opening.atMs < end.atMs ? end.fault : undefined;
+    for (const [fault, ms] of gapsMs) if (fault !== leftDuring) this.gapsMs.set(fault, Math.max(this.gapsMs.get(fault) ?? 0, ms));
+  }
+
+  /** Undefined: no fault had a part in it. */
+  #caseOfPair(group: Group, pair: Pair): Case | undefined {
+    const { ended, next } = pair;
+    const { position } = ended.progressAt(next.opening.atMs);
+    const question = judgeResumption(group, pair);
+    const reads = readsOf(group, pair).filter(({ isPartial }) => !isPartial);
+    if (!pair.isAmbiguous) next.inherited = Math.max(position, ...reads.map(({ revision }) => revision));
+    if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
+    return caseOf(ended, question, ({ all: { first } }) => {
+      if (pair.isAmbiguous) return;
+      // After a new read or a skip, the watch is up to date from its opening. Otherwise its first delivery has what it had missed.
+      const missed = next.start > position ? first && { ...first, atMs: next.opening.atMs } : next.firstEvent;
+      if (missed !== undefined) this.#noteGap(this.gapsMs, this.#commits.msOf(Math.max(missed.revision, position + 1)), missed.atMs);
+    });
+  }
+  #caseOfAbsence(group: Group, ended: EndedWatch, endMs: number): Case {
+    const { fault } = ended.end;
+    const wasPaused = fault !== undefined && this.#faults()[fault]?.isPause === true;
+    return caseOf(ended, judgeAbsence(group, ended, { endMs, revision: this.#commits.newest, wasPaused }));
+  }
+}
+
+function caseOf(ended: EndedWatch, { after, through, decide }: Question, measure: (events: MatchingEvents) => void = () => {}): Case {
+  const { opening: watch, end, successor } = ended;
+  const { scope } = watch;
+  return {
+    query: scope !== undefined && through > after ? { scope, after, through } : undefined,
+    conclude: (events = NO_EVENTS) => {
+      measure(events);
+      const verdict = scope === undefined ? notJudged("its keys are too long for the journal") : decide(events);
+      return { watch, endedMs: end.atMs, fault: end.fault, resumedMs: successor?.opening.atMs, verdict };
+    },
+  };
+}

@@ -1,0 +1,22 @@
+/** A read this soon after a watch was opened belongs to it: the client watches first, and then reads. */
+export const READ_AFTER_OPEN_MS = 2_000;
+/** A watch that no fault ended is continued within this time, or not at all. */
+export const REOPEN_MS = 5_000;
+/** A master may notice that a client has closed a watch this much later than another master opens the next one. */
+export const CLOSE_DELAY_MS = 200;
+/** Links and clients notice a fault's end a little after the masters take writes again. It is shorter than the calm between two faults. */
+export const AFTERMATH_MS = 500;
+/** A further watch of the same keys within this time of a resumption could be the real successor. */
+export const RIVAL_MS = 10_000;
+/** A watch that stays away this long is deaf. client-go and gRPC libraries return within seconds after a single failure. */
+export const DEAF_MS = 30_000;
+/** A pause in a watch's deliveries of at least this length is remembered, because the client may have left during it. */
+export const SILENCE_MS = 200;
+/** Such pauses that are remembered for each watch. */
+export const SILENCES_MAX = 16;
+/** Reads and openings that are remembered for each user and scope. */
+export const RECENT_MAX = 2_000;
+/** Different users and scopes that are followed. Watches of further ones are not judged. */
+export const GROUPS_MAX = 100_000;
+/** Revisions whose time is remembered. When there are more, the older half is dropped. */
+export const COMMIT_TIMES_MAX = 1_000_000;

@@ -1,0 +1,91 @@
+import { type FieldSelector, type LabelSelector, matchesLabels, parseFieldSelector, parseLabelSelector } from "../../kube/meta/index.js";
+import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.js";
+import { KEY_BYTES_MAX, type Scope } from "../table/index.js";
+import { hasKey } from "./scope.js";
+
+/** The events of a scope after one revision, up to and including another. */
+export interface EventsQuery {
+  readonly scope: Scope;
+  readonly after: number;
+  readonly through: number;
+}
+export interface EventCount {
+  readonly count: number;
+  readonly first?: { readonly key: string; readonly revision: number };
+}
+export interface MatchingEvents {
+  readonly all: EventCount;
+  /** An object that leaves a selector is deleted for that watch. */
+  readonly deletions: EventCount;
+  /** Why there may be more. */
+  readonly unknown?: string;
+}
+
+interface StoredEvent {
+  readonly type: "put" | "delete";
+  readonly kv: { readonly key: Bytes; readonly value: Bytes; readonly modRevision: number; readonly version: number };
+  readonly prevKv: { readonly value: Bytes } | undefined;
+}
+
+/** Longer than any bound of a scope, so that a shortened key compares as the whole one does. */
+const COMPARED_BYTES_MAX = KEY_BYTES_MAX * 4;
+/** An absent value of these fields is selected as the empty string. Other fields have defaults or other names in the stored object. */
+const PLAIN_FIELDS = ["metadata.namespace", "spec.nodeName"];
+
+const valueAt = (object: unknown, path: string): unknown =>
+  path.split(".").reduce((value, key) => (isRecord(value) ? value[key] : undefined), object);
+
+/** Counts the events of a store's history that a watch would have had. */
+export class EventCounter {
+  result: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
+  readonly #scope: Scope;
+  readonly #labels: LabelSelector;
+  readonly #fields: FieldSelector;
+
+  constructor(scope: Scope) {
+    this.#scope = scope;
+    this.#labels = parseLabelSelector(scope.labels ?? "");
+    this.#fields = parseFieldSelector(scope.fields ?? "");
+  }
+
+  /** With selectors, events need their previous value. */
+  get needsValues(): boolean {
+    return this.#labels.length + this.#fields.length > 0;
+  }
+
+  add({ type, kv, prevKv }: StoredEvent): void {
+    if (!hasKey(this.#scope, latin1(kv.key.subarray(0, COMPARED_BYTES_MAX))) || this.#scope.omits?.includes(type)) return;
+    const isSelected = type === "put" && this.#selects(kv.value);
+    const wasSelected = (type === "delete" || kv.version > 1) && this.#selects(prevKv?.value);
+    if (isSelected === undefined || (!isSelected && wasSelected === undefined)) {
+      this.result = { ...this.result, unknown: "its selector cannot be applied to the stored objects" };
+      return;
+    }
+    if (!isSelected && !wasSelected) return;
+    const first = { key: utf8Text(kv.key.subarray(0, COMPARED_BYTES_MAX)), revision: kv.modRevision };
+    const counted = (sofar: EventCount): EventCount => ({ first, ...sofar, count: sofar.count + 1 });
+    const { all, deletions } = this.result;
+    this.result = { ...this.result, all: counted(all), deletions: isSelected ? deletions : counted(deletions) };
+  }
+
+  /** Undefined: the value is missing or encrypted, or a selected field is not stored as a string. */
+  #selects(value: Bytes | undefined): boolean | undefined {
+    if (!this.needsValues) return true;
+    const object = value && parseObject(value);
+    if (object === undefined) return undefined;
+    if (!matchesLabels(this.#labels, valueAt(object, "metadata.labels") as Record<string, string> | undefined)) return false;
+    const terms = this.#fields.map(({ label, equal, value: wanted }) => {
+      const actual = valueAt(object, label) ?? (PLAIN_FIELDS.includes(label) ? "" : undefined);
+      return typeof actual === "string" ? (actual === wanted) === equal : undefined;
+    });
+    return terms.includes(false) ? false : terms.includes(undefined) ? undefined : true;
+  }
+}
+
+function parseObject(value: Bytes): unknown {
+  try {
+    return JSON.parse(utf8Text(value));
+  } catch {
+    return undefined;
+  }
+}

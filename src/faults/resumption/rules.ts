@@ -1,0 +1,80 @@
+import type { Group, Pair, Read } from "./group.js";
+import { DEAF_MS, READ_AFTER_OPEN_MS } from "./limits.js";
+import type { EventCount, MatchingEvents } from "./matching.js";
+import type { EndedWatch } from "./watch.js";
+
+/** `repeated` and `would skip` are notes. `skipped` and `deaf` are broken rules. */
+export type Verdict =
+  | { readonly kind: "fine" | "would skip" }
+  | ({ readonly kind: "repeated" | "skipped" | "deaf" } & EventCount)
+  | { readonly kind: "not judged"; readonly why: string };
+
+/** A verdict that depends on the matching events after one revision, up to and including another. */
+export interface Question {
+  readonly after: number;
+  readonly through: number;
+  readonly decide: (events: MatchingEvents) => Verdict;
+}
+
+const FINE: Verdict = { kind: "fine" };
+export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
+export const OTHER_CLIENT = notJudged("it cannot be told from another client of that user");
+
+/** Events that are proven count even if there may be more. */
+function verdictOf(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, otherwise: Verdict): Verdict {
+  if (events.count > 0) return { kind, ...events };
+  return unknown === undefined ? otherwise : notJudged(unknown);
+}
+
+/** The reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
+export const readsOf = ({ reads }: Group, { ended, next }: Pair): readonly Read[] =>
+  reads.filter(
+    ({ atMs, revision }) => atMs <= next.opening.atMs + READ_AFTER_OPEN_MS && (atMs >= ended.end.fromMs || revision === next.opening.after),
+  );
+
+/** The rules for a watch that has a successor, in the order of their strength. */
+export function judgeResumption(group: Group, pair: Pair): Question {
+  const { ended, next } = pair;
+  const { after, initial, atMs } = next.opening;
+  const { sent, position } = ended.progressAt(atMs);
+  const always = (verdict: Verdict): Question => ({ after: position, through: next.start, decide: () => verdict });
+  const reads = readsOf(group, pair);
+  const whole = reads.filter(({ isPartial }) => !isPartial);
+  if (pair.isAmbiguous) return always(OTHER_CLIENT);
+  if (initial === "marked" || whole.some(({ revision }) => revision === after)) return always(FINE);
+  if (after !== undefined && after <= position)
+    return { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
+  if (group.forgottenMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs)) return always(OTHER_CLIENT);
+  // Without a revision, only a read that comes after the opening closes the hole for certain.
+  const closesHole = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
+  if (whole.some(closesHole)) return always(FINE);
+  if (reads.length > whole.length) return always(notJudged("it read only a part of its keys again"));
+  const known = Math.max(position, ...whole.map(({ revision }) => revision));
+  const otherwise: Verdict = after === undefined ? { kind: "would skip" } : FINE;
+  return {
+    after: known,
+    through: next.start,
+    decide: (events) => verdictOf("skipped", initial === "unmarked" ? events.deletions : events.all, events, otherwise),
+  };
+}
+
+interface Absence {
+  /** When the command ended, and the store's revision then. */
+  readonly endMs: number;
+  readonly revision: number;
+  readonly wasPaused: boolean;
+}
+
+/** The rules for a watch that the server ended, and that has no successor when the command ends. */
+export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence): Question {
+  const { atMs, fromMs } = ended.end;
+  const { position } = ended.progressAt(atMs);
+  const always = (verdict: Verdict): Question => ({ after: position, through: position, decide: () => verdict });
+  const hasRead = group.forgottenMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + DEAF_MS);
+  if (ended.mayBeContinued) return always(OTHER_CLIENT);
+  if (hasRead) return always(notJudged("it read again, and opened no new watch"));
+  if (absence.endMs - atMs < DEAF_MS) return always(notJudged("the command ended before it came back"));
+  if (absence.wasPaused) return always(notJudged("it did not come back, but may have left while its master was paused"));
+  const otherwise = notJudged("it did not come back, but no event has happened since");
+  return { after: position, through: absence.revision, decide: (events) => verdictOf("deaf", events.all, events, otherwise) };
+}

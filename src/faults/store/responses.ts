@@ -1,0 +1,32 @@
+import type { CallContext } from "../../store/etcd/api/index.js";
+import type { Injector } from "../injector/index.js";
+import { isServerError } from "./calls.js";
+
+/** Reports the outcome of each call to an owner that counts responses. */
+export class ResponseCounter {
+  readonly #injector: Injector;
+  constructor(injector: Injector) {
+    this.#injector = injector;
+  }
+
+  follow<T>(context: CallContext, isWrite: boolean, call: Promise<T>): Promise<T> {
+    if (this.#injector.onResponse === undefined) return call;
+    const report = (isError: boolean): void => {
+      if (!context.signal?.aborted) this.#injector.onResponse?.({ kind: "response", isWrite, isError });
+    };
+    call.then(
+      () => report(false),
+      (error: unknown) => report(isServerError(error)),
+    );
+    return call;
+  }
+  /** Only the refusal of a stream is a response. The calls in it have their own. */
+  openStream<T>(open: () => T): T {
+    try {
+      return open();
+    } catch (error) {
+      this.#injector.onResponse?.({ kind: "response", isWrite: false, isError: isServerError(error) });
+      throw error;
+    }
+  }
+}

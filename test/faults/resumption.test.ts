@@ -1,0 +1,177 @@
+import { describe, expect, test } from "vitest";
+import { EventCounter, type FaultSpan, WatchLedger } from "../../src/faults/resumption/index.js";
+import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
+import { utf8 } from "../../src/lib/base/index.js";
+
+const SCOPE: Scope = { start: "k/", end: "k0" };
+const SUBJECT = { side: "store", user: "app", verb: "watch", resource: "k/*", subresource: "", name: "" };
+/** The fault lasts from second 10 to second 15. */
+const FAULT: FaultSpan = { startMs: 10_000, healedMs: 15_000, isPause: false };
+/** The store's history: `k/` changes at these revisions, and 14 is a deletion. Other revisions are of other keys. */
+const REVISIONS = [5, 9, 10, 13, 14, 15];
+
+type Step = (ledger: WatchLedger) => void;
+const at =
+  (second: number, master: string, happening: object): Step =>
+  (ledger) =>
+    ledger.add({ ...SUBJECT, atMs: second * 1_000, ...happening } as ClientEvent, master);
+const open = (second: number, master: string, start: object, watch = 1) =>
+  at(second, master, { kind: "watch opened", watch, selection: "", scope: SCOPE, present: 15, ...start });
+const send = (second: number, master: string, revision: number, watch = 1) =>
+  at(second, master, { kind: "sent", watch, shown: [{ name: "k/a", revision }] });
+const end = (second: number, master: string, how: string, watch = 1) => at(second, master, { kind: "watch ended", watch, how });
+const read = (second: number, revision: number, more: object = {}) =>
+  at(second, "m3", { kind: "read", shown: [], covers: { scope: SCOPE, revision, ...more } });
+const kill =
+  (second: number, source: string): Step =>
+  (ledger) =>
+    void ledger.endSource({ source, atMs: second * 1_000 - 200, noticedMs: second * 1_000 + 50 });
+const commit =
+  (second: number, revision: number): Step =>
+  (ledger) =>
+    ledger.noteCommit(revision, second * 1_000);
+
+/** A watch at m1 that was sent everything up to revision 10. */
+const BEFORE = [open(1, "m1", { present: 4 }), send(2, "m1", 5), send(9, "m1", 10)];
+const KILLED = [...BEFORE, kill(10, "m1"), commit(11, 13), commit(11.5, 15)];
+
+function judge(steps: readonly Step[], { endSecond = 60, faults = [FAULT], unknown = undefined as string | undefined } = {}) {
+  const ledger = new WatchLedger(() => faults);
+  for (const step of steps) step(ledger);
+  const resumptions = ledger.finish(endSecond * 1_000).map(({ query, conclude }) => {
+    if (query === undefined) return conclude();
+    const counter = new EventCounter(query.scope);
+    for (const modRevision of REVISIONS.filter((revision) => revision > query.after && revision <= query.through && !unknown))
+      counter.add({
+        type: modRevision === 14 ? "delete" : "put",
+        kv: { key: utf8("k/a"), value: utf8(""), modRevision, version: 2 },
+        prevKv: undefined,
+      });
+    return conclude({ ...counter.result, ...(unknown && { unknown }) });
+  });
+  const verdicts = resumptions.map(({ verdict }) =>
+    "count" in verdict ? `${verdict.kind} ${verdict.count} from ${verdict.first?.revision}` : verdict.kind,
+  );
+  return { verdicts, resumptions, gapMs: ledger.gapsMs.get(0) };
+}
+
+describe("after its master was killed, a client", () => {
+  test.each([
+    ["resumes after its last event", [open(12, "m2", { after: 10 })], "fine"],
+    ["resumes later, but before the first event that it was not sent", [open(12, "m2", { after: 12 })], "fine"],
+    ["resumes earlier", [open(12, "m2", { after: 5 })], "repeated 2 from 9"],
+    ["resumes after that event", [open(12, "m2", { after: 13 })], "skipped 1 from 13"],
+    ["resumes without a revision", [open(12, "m2", {})], "skipped 3 from 13"],
+    ["resumes without a revision while nothing has happened", [open(12, "m2", { present: 12 })], "would skip"],
+    ["resumes without a revision at a master that lags", [open(12, "m2", { present: 8 })], "would skip"],
+    ["reads, and watches from that revision", [read(12, 14), open(12, "m2", { after: 14 })], "fine"],
+    ["reads an older state, and watches from there", [read(12, 5), open(12, "m2", { after: 5 })], "fine"],
+    ["reads, and watches from the present", [read(11.8, 13), open(12, "m2", {})], "skipped 2 from 14"],
+    ["does so while nothing happens", [read(11.8, 15), open(12, "m2", {})], "would skip"],
+    ["watches first, and then reads", [open(12, "m2", {}), read(12.1, 15)], "fine"],
+    ["watches first, and then reads an older state", [open(12, "m2", {}), read(12.1, 14)], "skipped 1 from 15"],
+    ["watches, and reads only at the end of the run", [open(12, "m2", {}), read(50, 15)], "skipped 3 from 13"],
+    ["reads other keys", [read(12, 15, { scope: singleKeyScope("x") }), open(12, "m2", { after: 15 })], "skipped 3 from 13"],
+    ["reads a part of its keys", [read(12, 15, { isPartial: true }), open(12, "m2", { after: 15 })], "not judged"],
+    ["gets initial events with their bookmark", [open(12, "m2", { initial: "marked" })], "fine"],
+    ["gets the state without an end mark", [open(12, "m2", { initial: "unmarked" })], "skipped 1 from 14"],
+    ["gets that state, and nothing was deleted", [open(12, "m2", { initial: "unmarked", present: 13 })], "would skip"],
+    ["never comes back", [], "deaf 3 from 13"],
+    ["reads again, but never watches", [read(12, 15)], "not judged"],
+    ["comes back with other keys", [open(12, "m2", { scope: { start: "k" } })], "not judged"],
+    ["comes back after long, at its revision", [open(55, "m2", { after: 10 })], "fine"],
+    ["comes back after long, or another client comes", [open(55, "m2", {})], "not judged"],
+    ["shares its user with a client that begins to watch too", [open(12, "m2", {}), open(13, "m2", { after: 10 }, 2)], "not judged"],
+    ["is known by its revision beside such a client", [open(12, "m2", { after: 10 }), open(13, "m2", {}, 2)], "fine"],
+    ["is not continued by another user", [open(12, "m2", { after: 10, user: "other" })], "deaf 3 from 13"],
+  ])("%s", (_, steps, verdict) => {
+    expect(judge([...KILLED, ...steps]).verdicts).toEqual([verdict]);
+  });
+
+  test("is not called deaf if the command ends soon, or if nothing happens", () => {
+    expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["not judged"]);
+    expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["not judged"]);
+  });
+  test("is not judged without the history, unless a bookmark proves that it lacks nothing", () => {
+    const options = { unknown: "compacted" };
+    expect(judge([...KILLED, open(12, "m2", { after: 12 })], options).verdicts).toEqual(["not judged"]);
+    const bookmark = at(9.5, "m1", { kind: "progress", watch: 1, revision: 12 });
+    expect(judge([...BEFORE, bookmark, kill(10, "m1"), open(12, "m2", { after: 12 })], options).verdicts).toEqual(["fine"]);
+  });
+  test("is not excused by the reads of a poller", () => {
+    const [first, ...sent] = BEFORE as [Step, ...Step[]];
+    const steps = [first, read(4, 5), read(7, 5), ...sent, kill(10, "m1"), open(12, "m2", {}), read(13, 15)];
+    expect(judge(steps).verdicts).toEqual(["not judged"]);
+  });
+  test("has its equal watches matched by count", () => {
+    const second = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
+    expect(judge([...second, ...KILLED, open(12, "m2", {}), open(12, "m2", { after: 10 }, 2)]).verdicts).toEqual([
+      "skipped 3 from 13",
+      "fine",
+    ]);
+    expect(judge([...second, ...KILLED, open(12, "m2", { after: 10 })]).verdicts).toEqual(["fine", "deaf 3 from 13"]);
+  });
+  test("is not blamed for what it had before it came to a master that lags", () => {
+    const steps = [...KILLED, open(11.6, "m2", { present: 4 }), end(12, "m2", "reset"), open(13, "m3", {})];
+    expect(judge(steps).verdicts).toEqual(["would skip", "skipped 3 from 13"]);
+  });
+  test("has a gap from the commit of the first event that it missed", () => {
+    const { resumptions, gapMs } = judge([...KILLED, open(12, "m2", { after: 10 }), send(12.5, "m2", 13)]);
+    expect([gapMs, resumptions]).toMatchObject([1_500, [{ endedMs: 10_000, resumedMs: 12_000, fault: 0 }]]);
+    expect(judge([...KILLED, read(13, 15), open(13, "m2", { after: 15 })]).gapMs).toBe(2_000);
+  });
+});
+
+describe("a watch that its client ends", () => {
+  test("is not judged between faults, or if it is not opened again", () => {
+    expect(judge([...BEFORE, end(9.5, "m1", "by the client"), open(9.6, "m2", {})]).verdicts).toEqual([]);
+    expect(judge([...BEFORE, end(11, "m1", "by the client"), open(30, "m2", {})]).verdicts).toEqual([]);
+  });
+  test("is judged if it is opened again during a fault", () => {
+    expect(judge([...BEFORE, end(11, "m1", "by the client"), open(12, "m2", {})]).verdicts).toEqual(["skipped 3 from 13"]);
+  });
+  test("does not get what a paused master sends after the client has left", () => {
+    const steps = [...BEFORE, commit(11, 13), open(12, "m2", {}), send(14, "m1", 15), end(14.1, "m1", "by the client")];
+    expect(judge(steps)).toMatchObject({ verdicts: ["skipped 3 from 13"], gapMs: 1_000 });
+  });
+});
+
+describe("a paused master", () => {
+  const faults = [{ ...FAULT, isPause: true }];
+  test("ends no watch, and the gap runs from an event's commit to its delivery", () => {
+    expect(judge([...BEFORE, commit(11, 13), send(14, "m1", 13)], { faults })).toMatchObject({ verdicts: [], gapMs: 3_000 });
+  });
+  test("cannot prove that a client is deaf", () => {
+    expect(judge([...BEFORE, commit(11, 13), end(14, "m1", "cleanly")], { faults }).verdicts).toEqual(["not judged"]);
+  });
+});
+
+test("a round between two faults returns only what later events cannot change", () => {
+  const ledger = new WatchLedger(() => [FAULT]);
+  for (const step of [...KILLED, open(12, "m2", { after: 10 })]) step(ledger);
+  expect([ledger.settle(16_000), ledger.settle(30_000), ledger.finish(60_000)].map(({ length }) => length)).toEqual([0, 1, 0]);
+});
+
+describe("the events of a watch with selectors", () => {
+  const pod = (app: string, more: object = {}) => utf8(JSON.stringify({ metadata: { name: "a", labels: { app } }, ...more }));
+  const ENCRYPTED = utf8("k8s:enc:aescbc:v1:key:...");
+  test.each([
+    ["an object that matches", { labels: "app=x" }, undefined, pod("x"), [1, 0, false]],
+    ["one that does not", { labels: "app=x" }, pod("y"), pod("z"), [0, 0, false]],
+    ["one that leaves the selector", { labels: "app=x" }, pod("x"), pod("y"), [1, 1, false]],
+    ["the deletion of one that matched", { labels: "app in (x)" }, pod("x"), undefined, [1, 1, false]],
+    ["the deletion of another", { labels: "app=x" }, pod("y"), undefined, [0, 0, false]],
+    ["a field that matches", { fields: "spec.nodeName=n" }, undefined, pod("x", { spec: { nodeName: "n" } }), [1, 0, false]],
+    ["a node's name that is absent", { fields: "spec.nodeName=n" }, undefined, pod("x"), [0, 0, false]],
+    ["a field with a default", { fields: "spec.hostNetwork=false" }, undefined, pod("x"), [0, 0, true]],
+    ["an encrypted object", { labels: "app=x" }, undefined, ENCRYPTED, [0, 0, true]],
+    ["an encrypted object without a selector", {}, undefined, ENCRYPTED, [1, 0, false]],
+    ["a type that the watch leaves out", { omits: ["put"] as const }, undefined, pod("x"), [0, 0, false]],
+  ])("%s", (_, selectors, before, after, expected) => {
+    const counter = new EventCounter({ ...SCOPE, ...selectors });
+    const kv = { key: utf8("k/a"), value: after ?? utf8(""), modRevision: 7, version: before ? 2 : 1 };
+    counter.add({ type: after ? "put" : "delete", kv, prevKv: before && { value: before } });
+    const { all, deletions, unknown } = counter.result;
+    expect([all.count, deletions.count, unknown !== undefined]).toEqual(expected);
+  });
+});
