@@ -111,6 +111,10 @@ describe("after its master was killed, a client", () => {
     ]);
     expect(judge([...second, ...KILLED, open(12, "m2", { after: 10 })]).verdicts).toEqual(["fine", "deaf 3 from 13"]);
   });
+  test("is judged although its other watches end with the command, right after the resumption", () => {
+    const steps = [open(1, "m3", { present: 4 }), ...KILLED, open(12, "m2", {}), end(12.1, "m3", "by the client")];
+    expect(judge(steps).verdicts).toEqual(["skipped 3 from 13"]);
+  });
   test("is not blamed for what it had before it came to a master that lags", () => {
     const steps = [...KILLED, open(11.6, "m2", { present: 4 }), end(12, "m2", "reset"), open(13, "m3", {})];
     expect(judge(steps).verdicts).toEqual(["would skip", "skipped 3 from 13"]);
@@ -132,7 +136,7 @@ describe("a watch that its client ends", () => {
   });
   test("does not get what a paused master sends after the client has left", () => {
     const steps = [...BEFORE, commit(11, 13), open(12, "m2", {}), send(14, "m1", 15), end(14.1, "m1", "by the client")];
-    expect(judge(steps)).toMatchObject({ verdicts: ["skipped 3 from 13"], gapMs: 1_000 });
+    expect(judge(steps, { faults: [{ ...FAULT, isPause: true }] })).toMatchObject({ verdicts: ["skipped 3 from 13"], gapMs: 1_000 });
   });
 });
 

@@ -99,7 +99,7 @@ export class Group {
         pair.isAmbiguous ||= pair.next.opening.atMs + RIVAL_MS >= atMs && !isIdentified(pair.ended, pair.next);
       return;
     }
-    const isMixed = candidates.some((other) => isCutOff(other) !== isCutOff(ended));
+    const isMixed = candidates.some((other) => other.end.atMs < atMs && isCutOff(other) !== isCutOff(ended));
     if (isMixed) this.lastNewMs = atMs;
     ended.successor = next;
     this.waiting.splice(this.waiting.indexOf(ended), 1);

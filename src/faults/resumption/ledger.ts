@@ -170,9 +170,9 @@ export class WatchLedger {
   }
   #close(watch: Watch, group: Group | undefined, { how, atMs }: Pick<End, "how" | "atMs">, noticedMs = atMs): void {
     const [fault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
-    const startMs = fault === undefined ? undefined : this.#faults()[fault]?.startMs;
-    const endMs = Math.max(atMs, startMs ?? 0);
-    const fromMs = how === "killed" ? endMs : (startMs ?? atMs - CLOSE_DELAY_MS);
+    const { startMs = 0, isPause = false } = this.#faults()[fault ?? -1] ?? {};
+    const endMs = Math.max(atMs, startMs);
+    const fromMs = how === "killed" ? endMs : isPause ? startMs : endMs - CLOSE_DELAY_MS;
     const ended = Object.assign(watch, { end: { how, fault, fromMs, atMs: endMs } });
     this.#ended.push(ended);
     if (group !== undefined) group.close(ended);

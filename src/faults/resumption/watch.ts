@@ -16,7 +16,7 @@ export interface End {
   readonly how: WatchEnd | "killed";
   /** The index of the fault during which it ended. */
   readonly fault: number | undefined;
-  /** A watch that is opened from then on may be its successor. A client can leave long before a faulty master notices. */
+  /** A watch that is opened from then on may be its successor. A client can leave long before a paused master notices. */
   readonly fromMs: number;
 }
 
