@@ -176,11 +176,20 @@ export class Injector {
     this.#gates.add(gate);
     return gate;
   }
-  begin(gate: WatchGate, start: WatchStart): void {
+  begin(
+    gate: WatchGate,
+    { acceptsFragments, ...start }: Omit<WatchStart, "acceptsFragments"> & { readonly acceptsFragments?: boolean },
+  ): void {
     if (!this.isActive) return;
     const { subject } = gate;
     const { selection, after } = subject;
-    this.record(subject, { kind: "watch opened", watch: gate.id, selection, ...filled({ after }), ...start });
+    this.record(subject, {
+      kind: "watch opened",
+      watch: gate.id,
+      selection,
+      ...start,
+      ...filled({ after, acceptsFragments: acceptsFragments || undefined }),
+    });
     // A watch of the store may wait for a revision that its member has not reached.
     const expired = this.expiredFor(subject, subject.side === "api" ? start.present : undefined);
     for (const armed of [...this.#due("watch", subject), ...this.#due("call", subject)]) {

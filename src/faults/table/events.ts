@@ -46,7 +46,7 @@ export interface WatchStart {
   readonly present?: number;
   /** The watch first sends the present state, with or without a bookmark that marks its end. */
   readonly initial?: "marked" | "unmarked";
-  readonly acceptsFragments?: boolean;
+  readonly acceptsFragments?: true;
 }
 
 /** A response that a client was still waiting for. `isError`: 429, 5xx, or their equivalents in gRPC. */
