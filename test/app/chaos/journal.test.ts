@@ -9,6 +9,7 @@ import { PLAIN } from "../../../src/app/cli/style.js";
 import { chaosText } from "../../../src/app/cli/try/chaos-report.js";
 import type { FaultRecord } from "../../../src/faults/chaos/index.js";
 import { Injector } from "../../../src/faults/injector/index.js";
+import { singleKeyScope } from "../../../src/faults/table/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 
 const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
@@ -94,4 +95,21 @@ test("the cluster's own writes reach the audit but are not the command's, and an
   expect(entries).toMatchObject([{ kind: "write" }, { kind: "write" }]);
   for (const entry of entries) tally.add(entry);
   expect(await reportOf(tally, [])).toContain("0 of 1 acknowledged write lost");
+});
+
+test("many harmless repetitions do not hide a watch that was not judged", async () => {
+  const tally = new ClientTally([CUT], async () => ({ all: { count: 1 }, deletions: { count: 0 } }));
+  const watches = Array.from({ length: 40 }, (_, watch) => ({
+    ...SUBJECT,
+    watch,
+    resource: `k${watch}`,
+    selection: "",
+    scope: singleKeyScope(`k${watch}`),
+  }));
+  tally.add(response(900));
+  for (const watch of watches) tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 1_000, source: "m1" });
+  for (const watch of watches) tally.add({ ...watch, kind: "sent", shown: [{ name: "k", revision: 4 }], atMs: 1_050, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  for (const watch of watches.slice(1)) tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_000, source: "m2" });
+  expect(await reportOf(tally, [CUT])).toMatch(/k0: 1 not judged.*was sent 1 event again.*and 10 more/s);
 });

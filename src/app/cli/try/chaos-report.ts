@@ -83,7 +83,7 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   ] as const;
   const counts = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);
   const sign = verdicts.skipped + verdicts.deaf > 0 ? bad : verdicts.fine + verdicts.repeated === ended && isComplete ? ok : warn;
-  const shown = findings.toSorted((a, b) => Number(isBroken(b)) - Number(isBroken(a))).slice(0, FINDINGS_SHOWN);
+  const shown = findings.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, FINDINGS_SHOWN);
   return [
     sign(style, `watches: faults ended ${ended}; ${counts.join(", ")}`),
     ...shown.map((finding) => `      ${findingText(finding, report)}`),
@@ -92,7 +92,9 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   ];
 }
 
-const isBroken = ({ first: { verdict } }: WatchFinding): boolean => verdict.kind === "skipped" || verdict.kind === "deaf";
+/** If there are too many findings, harmless repetitions must not hide those that may mean lost events. */
+const RANKS = { skipped: 0, deaf: 0, "would skip": 1, "not judged": 2, repeated: 3, fine: 4 } as const;
+const rankOf = ({ first: { verdict } }: WatchFinding): number => RANKS[verdict.kind];
 
 function findingText({ first: { watch, verdict, fault, endedMs }, times, events }: WatchFinding, { faults, startMs }: ChaosReport): string {
   const subject = `${watch.user}, watch of ${watch.resource}${watch.selection && ` (${watch.selection})`}`;
