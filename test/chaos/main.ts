@@ -2,6 +2,7 @@ import "../kit/home.js";
 
 import { parseArgs } from "node:util";
 import { RUN_SEED } from "../kit/seeds.js";
+import { runLibraries } from "../libraries/run.js";
 import { runPlanted } from "../planted/run.js";
 import { upgradeEach } from "../promises/upgrade/releases.js";
 import { EXERCISED } from "../sim/writes/exercised.js";
@@ -28,10 +29,10 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|planted|year] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|planted|libraries|year] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
- * `accidents` takes both too. test/planted/README.md has the options of `planted`.
+ * `accidents` takes both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
  */
 const TEXT = { type: "string" } as const;
 const FLAG = { type: "boolean", default: false } as const;
@@ -173,6 +174,11 @@ async function planted(): Promise<void> {
   process.stdout.write(`${wrong.join("\n") || "each bug is found, and no twin is blamed"}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 }
+async function libraries(): Promise<void> {
+  const { text, wrong } = await runLibraries({ ...common, names: positionals.slice(1), faults: Number(values.faults ?? 50) });
+  process.stdout.write(`${text}\n${wrong.join("\n") || "the report agrees with each client's own list"}\n`);
+  process.exitCode = wrong.length === 0 ? 0 : 1;
+}
 async function year(): Promise<void> {
   const report = await runYear({ progress: common.progress, only: values.only?.split(",") });
   process.stdout.write(`${yearText(report)}\n`);
@@ -195,6 +201,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   sick,
   clients,
   planted,
+  libraries,
   year,
 };
 try {

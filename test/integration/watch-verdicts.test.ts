@@ -1,0 +1,39 @@
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { missingLinux } from "../kit/missing.js";
+import { lacks } from "../kit/needs.js";
+import { type Calibration, calibrate, conductFindings, type Outcome } from "../libraries/calibrate.js";
+import { NODE_SUBJECTS } from "../libraries/subjects.js";
+
+/** Its first fault kills the leader, and its fifth another master. */
+const SEED = 2;
+const KILLS = 2;
+const RUN_MS_MAX = 300_000;
+const VERDICT_OF_BUG = { skips: "skipped", "loses deletions": "skipped", deaf: "deaf" } as const;
+
+describe.skipIf(lacks(missingLinux())).each(["store", "api"] as const)("the verdicts of run --chaos on clients of the %s", (side) => {
+  const subjects = NODE_SUBJECTS.filter((subject) => subject.side === side);
+  const stopping = new AbortController();
+  let calibration: Calibration;
+  beforeAll(async () => {
+    calibration = await calibrate({ side, subjects, seed: SEED, kills: KILLS, signal: stopping.signal });
+  }, RUN_MS_MAX);
+  afterAll(() => stopping.abort());
+
+  test.each(subjects)("agree with the own list of $name", (subject) => {
+    const { report, outcomes } = calibration;
+    const { disagreements, findings } = outcomes.find((outcome) => outcome.subject === subject) as Outcome;
+    expect(disagreements, report).toEqual([]);
+    const verdicts = findings.map(({ kind }) => kind);
+    if (subject.bug !== undefined) expect(verdicts, report).toContain(VERDICT_OF_BUG[subject.bug]);
+    else
+      expect(
+        findings.filter(({ kind, text }) => kind !== "repeated" && !text.includes("the command ended")),
+        report,
+      ).toEqual([]);
+  });
+
+  test("blame no client for its conduct", () => {
+    expect(calibration.report).toMatch(/watches: faults ended \d+; \d+ resumed without a skip/);
+    expect(conductFindings(calibration.report)).toEqual([]);
+  });
+});

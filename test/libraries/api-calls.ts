@@ -1,0 +1,66 @@
+import { readFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { Agent, type RequestOptions, request } from "node:https";
+import { dirname } from "node:path";
+import { createInterface } from "node:readline";
+import { json } from "node:stream/consumers";
+import { fromKubeconfig } from "../../src/kube/client/index.js";
+import { COMPONENT_HEADER } from "../../src/kube/meta/index.js";
+
+const CALL_MS_MAX = 1_500;
+
+export interface ApiObject {
+  readonly metadata: { readonly name: string; readonly namespace: string; readonly resourceVersion: string };
+}
+export interface ApiEvent {
+  readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
+  readonly object: ApiObject;
+}
+
+export const configMapsPath = (namespace: string): string => `/api/v1/namespaces/${namespace}/configmaps`;
+export const revisionOf = (object: ApiObject): number => Number(object.metadata.resourceVersion);
+
+/** Plain HTTP/1.1 as the user of KUBECONFIG. It repeats nothing by itself. */
+export class ApiCalls {
+  readonly #agent: Agent;
+  readonly #headers: Readonly<Record<string, string>>;
+
+  /** The report of `run --chaos` leaves out the requests of a witness, because they are marked as the cluster's own. */
+  constructor(role: "client" | "witness") {
+    const kubeconfig = process.env["KUBECONFIG"] as string;
+    this.#headers = role === "witness" ? { [COMPONENT_HEADER]: "true" } : {};
+    const { ca, cert, key } = fromKubeconfig(readFileSync(kubeconfig, "utf8"), { directory: dirname(kubeconfig) });
+    this.#agent = new Agent({ ca, cert, key, keepAlive: true });
+  }
+
+  async send(method: string, url: string, body?: object): Promise<{ readonly status: number; readonly object: ApiObject }> {
+    const headers = body && { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" };
+    const response = await this.#open(url, { method, headers, signal: AbortSignal.timeout(CALL_MS_MAX) }, body);
+    return { status: response.statusCode ?? 0, object: (await json(response)) as ApiObject };
+  }
+
+  /** Returns the revision of the list. */
+  async list(url: string): Promise<number> {
+    const { status, object } = await this.send("GET", url);
+    if (status !== 200) throw new Error(`the list failed with status ${status}`);
+    return revisionOf(object);
+  }
+
+  async *watch(url: string, query: string): AsyncGenerator<ApiEvent> {
+    const response = await this.#open(`${url}?watch=1&${query}`, {});
+    if (response.statusCode !== 200) throw new Error(`the watch failed: ${JSON.stringify(await json(response))}`);
+    for await (const line of createInterface(response)) {
+      const event = JSON.parse(line) as ApiEvent;
+      if (event.type === "ERROR") throw new Error(line);
+      yield event;
+    }
+  }
+
+  #open(url: string, options: RequestOptions, body?: object): Promise<IncomingMessage> {
+    return new Promise((resolve, reject) => {
+      request(url, { ...options, headers: { ...options.headers, ...this.#headers }, agent: this.#agent }, resolve)
+        .on("error", reject)
+        .end(body && JSON.stringify(body));
+    });
+  }
+}

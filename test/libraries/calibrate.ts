@@ -1,0 +1,60 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { PROGRAM } from "../kit/api.js";
+import { bundleOf } from "../kit/bundle.js";
+import type { Plan } from "./driver.js";
+import { installClient } from "./install.js";
+import type { Side, WatcherRecord } from "./record.js";
+import { type Finding, findDisagreements, parseFindings } from "./report.js";
+import type { Subject } from "./subjects.js";
+
+/** `run` calls a watch deaf after 30 s. The driver notices a kill later than `run` does. */
+const DEAF_MS = 30_000;
+const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
+/** The shell holds `run` before its first fault. The driver might take too long to start. */
+const HOLD_PARENT = ["sh", "-c", 'kill -STOP $PPID; exec "$@"', "sh"];
+
+export interface Outcome {
+  readonly subject: Subject;
+  readonly records: readonly WatcherRecord[];
+  readonly findings: readonly Finding[];
+  readonly disagreements: readonly string[];
+}
+
+export interface Calibration {
+  /** The text that `run --chaos` printed. */
+  readonly report: string;
+  readonly outcomes: readonly Outcome[];
+}
+
+interface CalibrationOptions {
+  readonly side: Side;
+  readonly subjects: readonly Subject[];
+  readonly seed: number;
+  readonly kills: number;
+  readonly signal: AbortSignal;
+}
+
+/** Runs clients of one side in one `run --chaos`, each on its own keys. */
+export async function calibrate({ side, subjects, seed, kills, signal }: CalibrationOptions): Promise<Calibration> {
+  const clients = subjects.map((subject) => ({ name: subject.name, command: installClient(subject), isDeaf: subject.bug === "deaf" }));
+  const plan: Plan = { side, clients, kills, afterFirstKillMs: clients.some(({ isDeaf }) => isDeaf) ? DEAF_MS : 0 };
+  const flags = ["--no-recording", ...(side === "store" ? ["--roles", "store"] : ["--nodes", "0"]), "--chaos", `${seed}`];
+  const driver = [process.execPath, bundleOf("test/libraries/driver.ts"), JSON.stringify(plan)];
+  const running = promisify(execFile)(process.execPath, [PROGRAM, "run", ...flags, "--", ...HOLD_PARENT, ...driver], {
+    env: { ...process.env, NO_COLOR: "1" },
+    maxBuffer: OUTPUT_BYTES_MAX,
+    signal,
+  });
+  const { stdout, stderr: report } = await running;
+  const [allRecords, allFindings] = [JSON.parse(stdout) as readonly WatcherRecord[], parseFindings(report)];
+  const outcomes = subjects.map((subject) => {
+    const records = allRecords.filter(({ client }) => client === subject.name);
+    const findings = allFindings.filter(({ scope }) => records.some((record) => record.scope === scope));
+    return { subject, records, findings, disagreements: findDisagreements(subject, records, findings) };
+  });
+  return { report, outcomes };
+}
+
+/** No client here breaks a rule of conduct, so each such line is a false report. */
+export const conductFindings = (report: string): readonly string[] => report.match(/conduct: (?!no broken).*/g) ?? [];

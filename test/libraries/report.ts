@@ -1,0 +1,61 @@
+import type { Change, WatcherRecord } from "./record.js";
+import type { Subject } from "./subjects.js";
+
+const PHRASES = {
+  skipped: /^skipped (\d+) /,
+  deaf: /^deaf since /,
+  "would skip": /^would have skipped /,
+  "not judged": /^(\d+) not judged/,
+  repeated: /^was sent (\d+) /,
+} as const;
+type Kind = keyof typeof PHRASES;
+
+/** One line about a watch in the report of `run --chaos`. */
+export interface Finding {
+  readonly scope: string;
+  readonly kind: Kind;
+  /** It counts events, or the resumptions that were not judged. */
+  readonly count: number;
+  readonly firstRevision: number | undefined;
+  readonly text: string;
+}
+
+/** Reads the text that a user gets, so that the check covers the report's last step too. */
+export function parseFindings(report: string): readonly Finding[] {
+  return [...report.matchAll(/, watch of (?:configmaps \((\S+)\)|(\S+)\*): (.*)/g)].map(([, namespace, prefix, text = ""]) => {
+    const kind = (Object.keys(PHRASES) as Kind[]).find((name) => PHRASES[name].test(text));
+    if (kind === undefined) throw new Error(`unknown finding: ${text}`);
+    const revision = / at revision (\d+)/.exec(text)?.[1];
+    const count = Number(PHRASES[kind].exec(text)?.[1] ?? 1);
+    return { scope: (namespace ?? prefix) as string, kind, count, firstRevision: revision ? Number(revision) : undefined, text };
+  });
+}
+
+/** A watch without a version gets the present state, which makes up for every change but a deletion. */
+export const lostChanges = ({ bug }: Subject, changes: readonly Change[]): readonly Change[] =>
+  changes.filter(({ kind }) => bug !== "loses deletions" || kind === "delete");
+
+/** Compares the findings about one scope with the lists of its watchers. */
+function compareScope(subject: Subject, records: readonly WatcherRecord[], findings: readonly Finding[]): readonly string[] {
+  const skipped = records.flatMap((record) => lostChanges(subject, record.skipped));
+  const missing = [...skipped, ...records.flatMap((record) => lostChanges(subject, record.pending))];
+  const isDeaf = records.some((record) => record.isDeaf);
+  const isTrue = ({ kind, count, firstRevision }: Finding): boolean => {
+    const isMissing = missing.some(({ revision }) => revision === firstRevision);
+    return kind === "skipped" ? isMissing && count <= missing.length : kind !== "deaf" || (isMissing && isDeaf);
+  };
+  const has = (...kinds: readonly Kind[]): boolean => findings.some(({ kind }) => kinds.includes(kind));
+  const wrong = findings.filter((finding) => !isTrue(finding)).map(({ text }) => `false report: ${text}`);
+  if (skipped.length > 0 && !has("skipped", "would skip", "not judged"))
+    wrong.push(`not reported: it skipped ${skipped.length} events, the first at revision ${skipped[0]?.revision}`);
+  if (isDeaf && !has("deaf", "not judged")) wrong.push("not reported: it did not catch up");
+  return wrong;
+}
+
+/** Returns each false report about a client, and each loss in its own lists that the report is silent about. */
+export function findDisagreements(subject: Subject, records: readonly WatcherRecord[], findings: readonly Finding[]): readonly string[] {
+  return [...new Set(records.map(({ scope }) => scope))].flatMap((scope) => {
+    const isOfScope = (item: { readonly scope: string }): boolean => item.scope === scope;
+    return compareScope(subject, records.filter(isOfScope), findings.filter(isOfScope)).map((text) => `${scope}: ${text}`);
+  });
+}
