@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import {
+  allDifferences,
   brokenRelations,
   compileInvariants,
   differences,
@@ -118,10 +119,68 @@ const wrote = (verb: string, name: string, more = {}) =>
 test("more deletions than without faults are an alarm, and fewer are none", () => {
   const deletion = wrote("delete", "default/a");
   const reference = referenceOf(() => [phase([object("secrets", "a")], { events: [deletion] })]);
-  expect([[], [deletion]].map((events) => surplusDeletions(reference, events))).toEqual([undefined, undefined]);
-  expect(surplusDeletions(reference, [deletion, deletion])?.differences).toEqual([
+  expect([[], [deletion]].map((events) => surplusDeletions(reference, events, []).alarm)).toEqual([undefined, undefined]);
+  expect(surplusDeletions(reference, [deletion, deletion], []).alarm?.differences).toEqual([
     { object: "secrets/default/a", path: "", expected: "deleted once", actual: "deleted 2 times" },
   ]);
+});
+
+describe("one more deletion", () => {
+  const [put, deletion] = [false, true].map((isGone) =>
+    wrote("txn", "lock", { side: "store", changed: [{ name: "lock", revision: 1, ...(isGone && { isGone }) }] }),
+  ) as [ClientEvent, ClientEvent];
+  const gone = (item: Item) => [{ revision: 1, item, isGone: true }];
+  const [lock, plain] = [key("lock", "", true), key("lock", "")];
+  const of = (resource: string) => [wrote("delete", "default/a", { resource })];
+  test.each([
+    ["of its own leased key is a trace", lock, true, [put, deletion], "trace"],
+    ["of a leased key that it never put is wrong", lock, true, [deletion], "alarm"],
+    ["of a key without a lease that is there at rest is wrong", plain, true, [put, deletion], "alarm"],
+    ["of an object that is never there at rest is a trace", object("secrets", "a"), false, of("secrets"), "trace"],
+    ["of a Job is wrong, because it has run twice", object("jobs.batch", "a"), false, of("jobs.batch"), "alarm"],
+  ])("%s", (_, item, isAtRest, events, expected) => {
+    const reference = referenceOf(() => [phase(isAtRest ? [item] : [], { events, changes: gone(item) })]);
+    const { alarm, trace } = surplusDeletions(reference, [...events, ...events], gone(item));
+    expect([alarm !== undefined, trace.length]).toEqual(expected === "alarm" ? [true, 0] : [false, 1]);
+  });
+});
+
+test("one more rollout is only a trace, unless its ReplicaSet still has pods or no Deployment", () => {
+  const deployment = (n: number) => object("deployments.apps", "a", {}, { annotations: { "deployment.kubernetes.io/revision": `${n}` } });
+  const former = (replicas: number, kind: string) =>
+    object("replicasets.apps", "a-1", { spec: { replicas } }, { ownerReferences: [{ kind }] });
+  const state = () => [deployment(1)];
+  expect(compare(state, [deployment(2), former(0, "Deployment")])).toEqual([]);
+  expect([former(1, "Deployment"), former(0, "Site")].map((set) => compare(state, [deployment(1), set]).length)).toEqual([1, 1]);
+  const { lens } = referenceOf(() => [phase(state())]);
+  expect(allDifferences(snapshot(...state()), snapshot(deployment(2), former(0, "Deployment")), lens)).toHaveLength(2);
+});
+
+test.each([
+  [["Running", "Pending", "Running"], true],
+  [["1", "2", "1"], true],
+  [["true", undefined, "true"], true],
+  [["secretone", "secrettwo", "secretsix"], false],
+  [["1767225600", "1767225601", "1767225601"], false],
+  [["db-xkqzt", "db-xkqzt", "db-bcdfg"], false],
+])("a field that ends as %j without faults is a race: %s", (values, isRace) => {
+  const { races, masked } = referenceOf((n) => [phase([object("sites", "a", { status: { phase: values[n - 1] } })])]);
+  expect([races.map(({ path }) => path), masked.length]).toEqual([isRace ? ["status.phase"] : [], 1]);
+});
+
+test.each([
+  ["a short lease", 10, false, ["lease-end", "quick restart"]],
+  ["a long one that it renews", 600, true, ["lease-end"]],
+  ["a long one that it never renews", 3_600, false, []],
+])("a program with %s gets only the plans that could happen to it", (_, ttlSeconds, isRenewed, expected) => {
+  const lease = { side: "store", lease: "1" } as const;
+  const events = [
+    event({ ...lease, kind: "lease granted", ttlSeconds }),
+    ...(isRenewed ? [event({ ...lease, kind: "lease renewal" })] : []),
+  ];
+  const plans = plansFor(referenceOf(() => [phase([key("result", "", true)], { events })]));
+  const kinds = plans.map(({ kind, actions }) => (actions.some((action) => "keepsLocks" in action) ? "quick restart" : kind));
+  expect(kinds.filter((kind) => kind === "lease-end" || kind === "quick restart").sort()).toEqual(expected);
 });
 
 test("what only a hidden state leads to may be missing, but not be left over", () => {
@@ -225,6 +284,7 @@ describe("plans", () => {
 
   test("play each slow outage once, and excuse an exit for a read only at a start", () => {
     expect(plans.filter(({ graceMs = 0 }) => graceMs >= 60_000).map(({ text }) => text)).toEqual([
+      "it is restarted while its old locks still exist",
       "the API is away for 35 s at step 1",
       "its connections to the API go dead at step 1",
     ]);
@@ -310,8 +370,21 @@ describe("children", () => {
   });
   test("must run before their owner is ready", () => {
     expect(plansWith("sites")[0]?.actions[1]).toMatchObject({ owners: [idOf(site)] });
-    const alarm = (body: object) => earlyReadiness([idOf(site)], events, snapshot(site, set, pod(body)))?.kind;
+    const alarm = (body: object) => earlyReadiness({ owners: [idOf(site)] }, events, snapshot(site, set, pod(body)))?.kind;
     expect([alarm({}), alarm(ready)]).toEqual(["state", undefined]);
+  });
+  test.each([
+    ["Ready", "state"],
+    ["Available", undefined],
+  ])("that a later step adds must run before their owner is %s: %s", (type, kind) => {
+    const owner = object("sites", "a", { status: { conditions: [{ type, status: "True" }] } }, { uid: uid(1) });
+    const second = (body: object) => object("pods", "a-1", body, { ...below(2), uid: uid(9) });
+    const first = [owner, set, pod(ready)];
+    const plans = plansFor(referenceOf(() => [phase([]), phase(first, { events }), phase([...first, second(ready)])]));
+    const action = plans.filter((plan) => plan.kind === "pod-unready")[1]?.actions[1];
+    if (action?.do !== "uncordon") throw new Error("the second step has no plan");
+    const alarm = (body: object) => earlyReadiness(action, events, snapshot(...first, second(body)))?.kind;
+    expect([action.pods, alarm({}), alarm(ready)]).toEqual([2, kind, undefined]);
   });
 });
 

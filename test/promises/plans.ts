@@ -13,7 +13,7 @@ const resize = (size: number): string => `kubectl patch configmap db -p '{"data"
 /** It does not notice the end of its lease. */
 const leaseHolder = (root: string): string => `import { connect } from "${pathToFileURL(join(root, "dist/lib/kv.js"))}";
 const { kv } = connect({ endpoints: process.env.ETCD_ENDPOINTS.split(",") });
-await kv.put("worker", "ready", { lease: await kv.lease("10m") });
+await kv.put("worker", "ready", { lease: await kv.lease("2s") });
 setInterval(() => {}, 1000);
 `;
 

@@ -5,7 +5,7 @@ import type { MasterFaults } from "./faults/index.js";
 
 type Fault = table.Released<table.ClientFault>;
 type FaultView = table.Released<table.FaultView>;
-type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" }>;
+type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
 type Moment = Extract<table.Moment, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
 
 interface Report extends Omit<table.ClientsReport, "faults" | "events"> {

@@ -1,7 +1,7 @@
-import { LEADER_ANNOTATION } from "../../faults/search/index.js";
+import { folderOf, type GrantedLease, LEADER_ANNOTATION, leasesIn, mayExpire } from "../../faults/search/index.js";
 import { isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
-import { leaseId } from "../../lib/base/index.js";
+import { leaseId, utf8Text } from "../../lib/base/index.js";
 import { RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
 import type { GroupProcess } from "./process.js";
 import { PROGRAM, type Stage, subjectOf } from "./stage.js";
@@ -17,6 +17,10 @@ export class Copy {
   readonly #stage: Stage;
   /** Where its present life begins in the stage's events. */
   #firstEvent = 0;
+  /** Where the events begin whose locks have not been released. */
+  #firstLockEvent = 0;
+  /** By the ids of its leases that were ended here, the folders of their keys. */
+  readonly #expired = new Map<string, readonly string[]>();
   #startedMs = 0;
   #hasAsked = false;
   #requestsBefore = 0;
@@ -60,18 +64,18 @@ export class Copy {
     this.process = await this.#stage.startCopy(this.user);
   }
   /** It stays down until the next `restart`. */
-  async stop(why: string): Promise<void> {
+  async stop(why: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
     await this.process?.kill();
     this.#stage.disturb(`${this.user} ${why}`);
-    await this.#releaseLocks();
+    if (!keepsLocks) await this.#releaseLocks();
   }
   /** `between` runs while it is dead. */
-  async restart(why: string, between: () => void = () => {}): Promise<void> {
+  async restart(why: string, { between = (): void => {}, keepsLocks = false } = {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
     try {
-      await this.stop(`${why}, and starts again`);
+      await this.stop(`${why}, and starts again`, { keepsLocks });
       between();
       this.#stage.injector.record(subjectOf(this.user), { kind: "restarted" });
       await this.start();
@@ -81,15 +85,21 @@ export class Copy {
     }
   }
 
-  /** The store's leases that it was granted, in their order. */
-  get leases(): readonly bigint[] {
-    return this.events.flatMap((event) => (event.kind === "lease granted" ? [BigInt.asIntN(64, BigInt(`0x${event.lease}`))] : []));
+  /** Ends a lease of the store as if its time had run out. False: it was gone already. */
+  async expire({ id: hex }: GrantedLease): Promise<boolean> {
+    const [{ etcd }, id] = [this.#stage.cluster, leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)))];
+    try {
+      const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
+      await etcd.leaseRevoke({}, id);
+      this.#expired.set(hex, keys.map(utf8Text).map(folderOf));
+      return true;
+    } catch {
+      return false;
+    }
   }
-  async revoke(lease: bigint): Promise<boolean> {
-    return this.#stage.cluster.etcd.leaseRevoke({}, leaseId(lease)).then(
-      () => true,
-      () => false,
-    );
+  /** The folders of keys whose lease was ended here, and that the program never tried to renew. They would expire without a fault too. */
+  get transientFolders(): readonly string[] {
+    return leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#expired.get(id) ?? [])));
   }
 
   /** The events of its present process. */
@@ -100,7 +110,9 @@ export class Copy {
   /** What would expire in a while: the next copy would wait that long, in every plan. client-go takes a Lease without a holder at once. */
   async #releaseLocks(): Promise<void> {
     const { cluster, history } = this.#stage;
-    const written = this.events.flatMap((event) =>
+    const events = this.#stage.events.slice(this.#firstLockEvent).filter(({ user }) => user === this.user);
+    this.#firstLockEvent = this.#stage.events.length;
+    const written = events.flatMap((event) =>
       event.kind === "write" && event.side === "api" ? event.changed.map(({ name }) => `${event.resource}/${name}`) : [],
     );
     const items = [...new Set(written)].flatMap((id) => history.present.get(id) ?? []);
@@ -112,6 +124,6 @@ export class Copy {
       const lock = cluster.client.resource(resource === "configmaps" ? RESOURCES.configMaps : RESOURCES.endpoints, namespace);
       await lock.patch(name, "merge", { metadata: { annotations: { [LEADER_ANNOTATION]: "{}" } } });
     }
-    for (const lease of this.leases) await this.revoke(lease);
+    for (const lease of leasesIn(events).filter(mayExpire)) await this.expire(lease);
   }
 }

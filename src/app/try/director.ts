@@ -5,6 +5,7 @@ import {
   earlyReadiness,
   type Finding,
   isSameWatch,
+  leasesIn,
   type Plan,
   type PlannedFault,
 } from "../../faults/search/index.js";
@@ -75,9 +76,10 @@ export class Director {
   get #hasRunningTimer(): boolean {
     return this.#stage.injector.faults().some(({ leftMs }) => leftMs !== undefined);
   }
-  /** A step may have lost its own connection. */
-  get hasKilledLeader(): boolean {
-    return this.#plan?.kind === "kill-leader" && this.hasHit;
+  /** A step may lose its own connection from the kill of the leader until the other masters serve. */
+  get leaderKill(): "none" | "under way" | "over" {
+    if (this.#plan?.kind !== "kill-leader" || !this.hasHit) return "none";
+    return this.#work.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
   }
 
   /** The program loses its connections just before that step, and may take long to notice. */
@@ -137,10 +139,10 @@ export class Director {
         return void (await this.#during(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true)));
       case "start":
       case "uncordon":
-        return this.#giveBack(action.do === "uncordon" ? action.owners : []);
+        return this.#giveBack(action.do === "uncordon" ? action : { owners: [] });
       case "restart":
         this.#hasActed = true;
-        return this.#copy.restart("is killed");
+        return this.#copy.restart("is killed", { keepsLocks: action.keepsLocks === true });
       case "pause":
         return atHit(this.#stage.injector, this.#set(action.fault), () => this.#during(this.#pause()));
       case "resume":
@@ -181,12 +183,12 @@ export class Director {
       this.#again = undefined;
     }
   }
-  async #giveBack(owners: readonly string[]): Promise<void> {
+  async #giveBack(readiness: Parameters<typeof earlyReadiness>[0]): Promise<void> {
     const { withheld } = this;
     this.withheld = undefined;
     if (withheld === "program") await this.#copy.restart("was down");
     if (withheld !== "nodes") return;
-    this.finding = earlyReadiness(owners, this.#stage.events, this.#stage.history.present);
+    this.finding = earlyReadiness(readiness, this.#stage.events, this.#stage.history.present);
     await this.#during(cordonNodes(this.#stage, false));
   }
   /** No process can know that it was paused between a check of its Lease and a write. So only what such a write does to the state counts. */
@@ -240,7 +242,7 @@ export class Director {
     const armed = this.#set(fault);
     const whenHit = (work: () => Promise<unknown>): void => atHit(injector, armed, () => this.#during(work()));
     // The answer is released when the program is dead, so that the next copy's writes do not wait behind it.
-    if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", () => injector.end(armed.id)));
+    if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (lastsMs === undefined) return;
     this.#noteTimed(armed);
@@ -268,14 +270,15 @@ export class Director {
     if (revision === undefined) return;
     // A program that lists consistently has met the plan too: it was restarted, and saw the present.
     this.#hasActed = true;
-    await this.#copy.restart("is killed", () => {
+    const between = (): void => {
       const stale = this.#set({ kind: "stale-list", side: "api" }, revision - 1);
       const late = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
       // The old master catches up: from the first list on, however long the program takes to start.
       const caughtUp = (): Promise<unknown> =>
         new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(late.id));
       atHit(this.#stage.injector, stale, () => this.#during(caughtUp()));
-    });
+    };
+    await this.#copy.restart("is killed", { between });
   }
 
   async #startSecond(): Promise<void> {
@@ -305,8 +308,8 @@ export class Director {
   }
 
   async #endLease(nth: number): Promise<void> {
-    const lease = this.#copy.leases[nth];
-    if (lease === undefined || !(await this.#copy.revoke(lease))) return;
+    const lease = leasesIn(this.#copy.events)[nth];
+    if (lease === undefined || !(await this.#copy.expire(lease))) return;
     this.#hasActed = true;
     this.excusesExit = true;
     this.#stage.disturb(`lease ${nth + 1} is revoked`);

@@ -26,16 +26,16 @@ export async function runBeforeEach(stage: Stage): Promise<void> {
   if (failure !== undefined) throw new NoVerdict("input", failure, "it must succeed before the first run, and after any other");
 }
 
-/** Rest says nothing about work outside the cluster. So the check is repeated, and may fail for as long as a state may be wrong. */
-export async function runCheck(stage: Stage, waitUntil: WaitUntil): Promise<Finding | undefined> {
+/** Rest says nothing about work outside the cluster. So the check is repeated, and may fail for as long as a state may be wrong. `raise` throws to end it. */
+export async function runCheck(stage: Stage, waitUntil: WaitUntil, raise: (finding: Finding) => void): Promise<void> {
   const { check, quietMs, patienceMs } = stage.base.scenario;
-  if (check === undefined) return undefined;
+  if (check === undefined) return;
   const untilMs = stage.nowMs + patienceMs;
   for (;;) {
     const text = await runHook(stage, "check", check, waitUntil);
-    if (text === undefined) return undefined;
-    if (stage.nowMs >= untilMs) return { kind: "check", text, differences: [] };
-    const againMs = Math.min(untilMs, stage.nowMs + quietMs);
+    if (text === undefined) return;
+    if (stage.nowMs >= untilMs) raise({ kind: "check", text, differences: [] });
+    const againMs = stage.nowMs < untilMs ? Math.min(untilMs, stage.nowMs + quietMs) : stage.nowMs + quietMs;
     await waitUntil(() => stage.nowMs >= againMs);
   }
 }

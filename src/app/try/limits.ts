@@ -2,6 +2,8 @@
 export const REFERENCE_RUNS = 3;
 /** An alarm counts if it comes again in one of so many more plays. */
 export const CONFIRMATIONS_MAX = 2;
+/** An alarm that could heal gets this much time after the patience. It outlasts the retry of common frameworks: kopf's comes after 60 s. */
+export const LONG_WAIT_MS = 70_000;
 /** From the program's start to its first request: a JVM, or a compiler in front of it. */
 export const START_MS_MAX = 60_000;
 /** The default time for which a step may run without any change in the cluster. Above the 30 s after which `kubectl wait` reports by itself. */

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { type Action, isPlanKind, type Plan } from "../../faults/search/index.js";
 import { type ClientFault, isFaultKind, problemOf, rowOf } from "../../faults/table/index.js";
 import { isRecord } from "../../lib/base/index.js";
@@ -30,6 +31,7 @@ const optional =
   (check: Check): Check =>
   (value) =>
     value === undefined || check(value);
+const isRelativePath: Check = (value) => typeof value === "string" && value === posix.normalize(value) && !posix.isAbsolute(value);
 const isShell: Check = (value) => value === "sh" || value === "bash";
 
 const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
@@ -45,6 +47,8 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   stepLimitMs: (value) => value === undefined || (isCount(value) && value !== 0),
   stepsShell: optional(isShell),
   setupShell: optional(isShell),
+  stepsFile: optional(isRelativePath),
+  setupFile: optional(isRelativePath),
   beforeEach: optional(isText),
   check: optional(isText),
   ignore: optional((value) => isTexts(value) && (value as string[]).every(isIgnoreRule)),
@@ -65,11 +69,11 @@ const ACTIONS: Readonly<Record<Action["do"], Readonly<Record<string, Check>>>> =
   release: { fault: isFault, again: (value) => value === undefined || isFault(value) },
   stop: {},
   start: {},
-  restart: {},
+  restart: { keepsLocks: optional((value) => value === true) },
   pause: { fault: isFault },
   resume: {},
   cordon: {},
-  uncordon: { owners: isTexts },
+  uncordon: { owners: isTexts, pods: optional(isCount) },
   "delete child": { id: isText },
   "edit child": {
     id: isText,

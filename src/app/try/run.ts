@@ -1,11 +1,13 @@
 import {
   acceptedFailures,
+  allDifferences,
   brokenRelations,
   type Checkpoint,
   type Difference,
   differences,
   type Finding,
   type FindingKind,
+  isAboutValues,
   isSameWatch,
   isUnrepaired,
   omissionsOf,
@@ -31,6 +33,7 @@ import {
   STEP_WAITS_FACTOR,
   TAKEOVER_MS_MAX,
 } from "./limits.js";
+import { LongWait } from "./long-wait.js";
 import type { Command } from "./process.js";
 import type { Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
@@ -46,8 +49,20 @@ class Ended extends Error {
   }
 }
 
+const findingOf = (kind: FindingKind, text: string, process: Command | undefined): Finding => ({
+  kind,
+  text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"),
+  differences: [],
+});
+
 /** A plan, and what the runs without faults have reached; or, for one of those, how long it waits for more to happen. */
-export type Purpose = { readonly plan: Plan; readonly reference: Reference } | { readonly restMs: number };
+export type Purpose = Trial | { readonly restMs: number };
+interface Trial {
+  readonly plan: Plan;
+  readonly reference: Reference;
+  /** Whether an alarm that could heal gets the long wait. Absent: the patience is a deadline. */
+  readonly isWorthWaiting?: ((finding: Finding) => boolean) | undefined;
+}
 
 /** One run: the program starts, and each step is followed by rest. Without a plan it only notes what happens. */
 export class Run {
@@ -59,10 +74,15 @@ export class Run {
   readonly #copy: Copy;
   readonly #director: Director;
   readonly #isOmission: (difference: Difference) => boolean;
+  readonly #longWait: LongWait;
+  /** The first differences that were only in the history. */
+  #trace: Outcome | undefined;
+  /** The folders of leased keys that are no longer expected. */
+  #transientFolders: readonly string[] = [];
   #restMs: number;
   #step = 0;
   /** Where the present phase begins. */
-  #from = { events: 0, changes: 0, ms: 0 };
+  #from = { events: 0, changes: 0, ms: 0, realMs: 0 };
   /** The state at the previous rest. */
   #rested: Snapshot | undefined;
   readonly #plan: Plan | undefined;
@@ -74,6 +94,7 @@ export class Run {
     this.#reference = trial?.reference;
     this.#restMs = "restMs" in purpose ? purpose.restMs : stage.base.scenario.quietMs;
     this.#isOmission = trial === undefined ? () => false : omissionsOf(trial.reference, trial.plan);
+    this.#longWait = new LongWait(stage, (finding) => !this.#awaitsFault && trial?.isWorthWaiting?.(finding) === true);
     this.#copy = new Copy(stage);
     this.#director = new Director(stage, this.#copy, trial?.plan);
   }
@@ -87,9 +108,13 @@ export class Run {
     try {
       await runBeforeEach(this.#stage);
       await this.#playSteps();
-      const failedCheck = await runCheck(this.#stage, (isDone) => this.#waitUntil(isDone));
-      if (failedCheck !== undefined) this.#end(failedCheck);
-      return { kind: this.#reference === undefined || this.#director.hasHit ? "passed" : "not reached" };
+      await runCheck(
+        this.#stage,
+        (isDone) => this.#waitUntil(isDone),
+        (finding) => this.#raise(finding),
+      );
+      this.#noteHealed();
+      return this.#reference === undefined || this.#director.hasHit ? this.#goodOutcome : { kind: "not reached" };
     } catch (error) {
       if (error instanceof Ended) return error.outcome;
       throw error;
@@ -98,6 +123,10 @@ export class Run {
       await this.#stage.stopProcesses();
       await this.#director.finish();
     }
+  }
+
+  get #goodOutcome(): Outcome {
+    return this.#longWait.late ?? this.#trace ?? { kind: "passed" };
   }
 
   async #playSteps(): Promise<void> {
@@ -137,7 +166,7 @@ export class Run {
   #beginPhase(step: number): void {
     const stage = this.#stage;
     this.#step = step;
-    this.#from = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs };
+    this.#from = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs, realMs: performance.now() };
     stage.beginPauses();
   }
   async #endPhase(): Promise<void> {
@@ -159,16 +188,17 @@ export class Run {
   async #runStep(step: string): Promise<void> {
     const director = this.#director;
     const [wasHolding, restarts] = [director.isHolding, this.#copy.restarts];
-    const { failedReads } = director;
+    const { failedReads, leaderKill } = director;
     const first = await this.#runCommand(step);
     if (first.hasSucceeded) return;
     const text = `step ${this.#step} ${first.endText}: ${titleOf(step)}`;
-    let isOwnFault = wasHolding || director.hasKilledLeader || director.isPaused || director.isCutOffAt(this.#step);
+    const hasLostMaster = leaderKill !== "over" && director.leaderKill !== "none";
+    let isOwnFault = wasHolding || hasLostMaster || director.isPaused || director.isCutOffAt(this.#step);
     isOwnFault ||= director.failedReads > failedReads;
-    if (this.#copy.isDown || this.#copy.restarts > restarts) {
+    if (this.#copy.isDown || this.#copy.restarts > restarts || director.isPaused) {
       await director.releaseEarly();
       const waitMs = RETURN_FACTOR * this.#stage.base.scenario.quietMs;
-      await this.#waitUntil(() => !this.#copy.isStarting);
+      await this.#waitUntil(() => !this.#copy.isStarting && !(director.isPaused && director.isBusy));
       const untilMs = this.#stage.nowMs + this.#patienceMs;
       await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > untilMs);
       const second = await this.#runCommand(step);
@@ -190,10 +220,14 @@ export class Run {
       if (command.hasEnded || isOverdue || stage.stepAskedMs !== undefined) this.#director.stepHasBegun();
       if (command.hasEnded) return true;
       if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();
-      if (this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) && !this.#director.isBusy)
-        this.#fail("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
+      if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#director.isBusy) return false;
+      const finding = findingOf("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
+      // A limit that the user has set is a deadline, as a patience is.
+      if (stage.base.scenario.stepLimitMs === undefined) this.#raise(finding);
+      else this.#end(finding);
       return false;
     });
+    if (command.hasSucceeded) this.#noteHealed();
     stage.beginPauses();
     return command;
   }
@@ -215,7 +249,7 @@ export class Run {
     const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
     const usualMs = this.#reference?.runs[0]?.[this.#step]?.tookMs ?? 0;
     const waitsMs = stepLimitOf(this.#stage.base.scenario) + START_MS_MAX + TAKEOVER_MS_MAX;
-    return waitsMs + DEADLINE_FACTOR * (usualMs + this.#patienceMs) + faults.reduce((sum, ms) => sum + ms, 0);
+    return waitsMs + this.#longWait.grantedMs + DEADLINE_FACTOR * (usualMs + this.#patienceMs) + faults.reduce((sum, ms) => sum + ms, 0);
   }
   get #checkpoint(): Checkpoint | undefined {
     return this.#reference?.checkpoints[this.#step];
@@ -256,7 +290,7 @@ export class Run {
         if (isOver || (this.#isBack && !this.#mayRetry(reachedMs, accepted))) return true;
       }
       if (isAtRest) restedMs = nowMs;
-      const hasRested = restedMs > sinceMs + patienceMs / 2;
+      const hasRested = restedMs > sinceMs + patienceMs / 2 + this.#longWait.spentMs;
       if (isOver && this.#restMs > quietMs) {
         // It writes now and then for ever, such as a heartbeat. Those pauses are none in its work.
         this.#restMs = quietMs;
@@ -264,15 +298,36 @@ export class Run {
         this.isPeriodic = true;
         return false;
       }
+      if (!isOver || this.#longWait.isRunning) return false;
+      // Only now, because the program may have been about to renew their lease.
+      this.#transientFolders = this.#copy.transientFolders;
       // A heartbeat may come at this very moment: that is no alarm if the program has rested lately and the state is right.
-      if (isOver && !(hasRested && this.#differences().length === 0)) this.#failAtRest(hasRested);
-      return isOver;
+      if (hasRested && this.#differences().length === 0) return true;
+      this.#raise(this.#findingAtRest(hasRested));
+      return false;
     });
+    this.#noteHealed();
     // Later steps would show the traces of the repair, which may also need deletions.
-    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended({ kind: "passed" });
+    if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended(this.#goodOutcome);
     this.#rested = new Map(stage.history.present);
-    const surplus = this.#reference && surplusDeletions(this.#reference, stage.events);
-    if (surplus !== undefined) this.#end(surplus);
+    this.#judgeHistory();
+  }
+  /** The state is right, but the way to it may have lost data or left traces. */
+  #judgeHistory(): void {
+    const [reference, { events, history }] = [this.#reference, this.#stage];
+    if (reference === undefined) return;
+    const { alarm, trace } = surplusDeletions(reference, events, history.changes);
+    if (alarm !== undefined) this.#end(alarm);
+    const expected = this.#checkpoint?.snapshot ?? history.present;
+    const found = [...trace, ...allDifferences(expected, history.present, reference.lens).filter((one) => this.#counts(one))];
+    // Without a fault, such a trace says nothing about the plan.
+    if (found.length === 0 || this.#awaitsFault) return;
+    const finding: Finding = {
+      kind: "state",
+      text: `${this.#afterText}, the state is right, and only its history differs`,
+      differences: found,
+    };
+    this.#trace ??= { kind: "another trace", finding, step: this.#step };
   }
   /** A program whose write has just failed is not at rest. The wait is bounded, because it may repeat such a write for ever. */
   #mayRetry(reachedMs: number, accepted: readonly string[]): boolean {
@@ -301,7 +356,11 @@ export class Run {
         (one) => isUnrepaired(damage.action, one) && !isIgnored(one),
       );
     const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#rested)];
-    return found.filter((one) => !this.#isOmission(one) && !isIgnored(one));
+    return found.filter((one) => this.#counts(one));
+  }
+  #counts(difference: Difference): boolean {
+    const hasExpired = difference.isMissing && this.#transientFolders.some((folder) => difference.object === `${folder}* with a lease`);
+    return !hasExpired && !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
   }
   /** No later step would show that a watch stays away. */
   async #expectWatches(): Promise<void> {
@@ -311,24 +370,24 @@ export class Run {
       const owed = this.#reference === undefined ? [] : watchesOwed(this.#reference, (this.#director.second ?? this.#copy).events);
       const away = owed.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
       if (away !== undefined && stage.nowMs > untilMs)
-        this.#fail("deaf", `it is deaf: its watch of ${away.resource} stays away after the last step`, undefined);
+        this.#raise(findingOf("deaf", `it is deaf: its watch of ${away.resource} stays away after the last step`, undefined));
       return away === undefined;
     });
+    this.#noteHealed();
   }
 
-  /** `hasRested`: in the second half of the patience. */
-  #failAtRest(hasRested: boolean): never {
+  get #afterText(): string {
+    return this.#step === 0 ? "after its start" : `after step ${this.#step}`;
+  }
+  /** `hasRested`: in the second half of the patience, or after the long wait in as much time. */
+  #findingAtRest(hasRested: boolean): Finding {
     const { history, events } = this.#stage;
-    const found = this.#differences();
-    const after = this.#step === 0 ? "after its start" : `after step ${this.#step}`;
-    const patience = durationText(this.#patienceMs);
+    const [found, after] = [this.#differences(), this.#afterText];
+    const waited = durationText(this.#patienceMs + this.#longWait.spentMs);
     if (!hasRested) {
       const { resource = "", name = "" } = history.changes.at(-1)?.item ?? {};
-      this.#end({
-        kind: "restless",
-        text: `it does not come to rest within ${patience} ${after}; the last change is of ${[resource, name].filter(Boolean).join("/")}`,
-        differences: found,
-      });
+      const text = `it does not come to rest within ${waited} ${after}; the last change is of ${[resource, name].filter(Boolean).join("/")}`;
+      return { kind: "restless", text, differences: found };
     }
     const isDeaf =
       this.#checkpoint?.hasReacted &&
@@ -336,8 +395,8 @@ export class Run {
       workOf(events.slice(this.#from.events), this.#reference?.locks ?? new Set()).length === 0;
     const hasFailed = events.slice(this.#from.events).some((event) => event.kind === "write" && event.outcome !== "unchanged");
     if (isDeaf && !hasFailed)
-      this.#end({ kind: "deaf", text: `it is deaf: step ${this.#step} gets no reaction within ${patience}`, differences: found });
-    return this.#end({ kind: "state", text: `${after}, the state still differs ${patience} later`, differences: found });
+      return { kind: "deaf", text: `it is deaf: step ${this.#step} gets no reaction within ${waited}`, differences: found };
+    return { kind: "state", text: `${after}, the state still differs ${waited} later`, differences: found };
   }
 
   // ---------------------------------------------------------------- whatever it waits for
@@ -376,11 +435,21 @@ export class Run {
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }
 
+  /** For an alarm that could heal. It returns if the run goes on waiting. */
+  #raise(finding: Finding): void {
+    if (!this.#longWait.excuses(finding)) this.#end(finding);
+  }
+  #noteHealed(): void {
+    this.#longWait.noteHealed(this.#step, Math.max(this.#from.realMs, this.#stage.disturbedRealMs));
+  }
   #fail(kind: FindingKind, text: string, process: Command | undefined): never {
-    return this.#end({ kind, text: [text, ...(process?.lastLines ?? []).map((line) => `| ${line}`)].join("\n"), differences: [] });
+    return this.#end(findingOf(kind, text, process));
   }
   #end(finding: Finding): never {
     const text = [finding.text, ...[...this.#stage.denied].map((request) => `RBAC denied it: ${request}`)].join("\n");
+    // Until its fault hits, a plan is one more run without faults.
+    if (this.#awaitsFault && finding.kind === "state" && isAboutValues(finding))
+      throw new Ended({ kind: "race", finding, step: this.#step });
     // Conduct and invariants need no comparison, and are wrong with or without a fault.
     if (this.#awaitsFault && finding.kind !== "conduct" && finding.kind !== "invariant")
       throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });

@@ -1,20 +1,25 @@
 import { writeFileSync } from "node:fs";
-import { compileInvariants, type Finding, type Plan, type Reference } from "../../faults/search/index.js";
+import { compileInvariants, type Finding, isAboutFields, isAboutValues, type Plan, type Reference } from "../../faults/search/index.js";
 import { type AcceptedAlarms, causeOf, symptomsOf } from "./ci/alarms.js";
 import { fingerprintOf, packReference, unpackReference } from "./ci/carried.js";
+import { callOf, cluesOf, type Evidence } from "./ci/causes.js";
 import { filesAt, saveEvidence, saveLog } from "./evidence.js";
 import { CONFIRMATIONS_MAX } from "./limits.js";
 import { type PlanFile, planFileText } from "./plan-file.js";
+import { type PlayOptions, playOnce, type Setting } from "./play.js";
 import type { Prepared } from "./prepare.js";
-import { Run } from "./run.js";
-import { Stage } from "./stage.js";
-import type { Outcome, PlanResult, StoppedPlan } from "./types.js";
+import type { Stage } from "./stage.js";
+import type { PlanResult, StoppedPlan } from "./types.js";
 
 export interface SearchOptions {
   /** Plans that are played side by side. */
   readonly jobs: number;
   /** No plan begins after so many have failed. */
   readonly failuresMax: number;
+  /** An alarm that outlasts the patience fails, without the long wait. */
+  readonly hasDeadline: boolean;
+  /** The time limit. It ends the plans under way, but none that has raised an alarm. */
+  readonly stop: AbortSignal;
   /** For the files of a plan: a path without an extension. */
   readonly stemOf: (number: number) => string;
   readonly accepted: AcceptedAlarms;
@@ -22,24 +27,26 @@ export interface SearchOptions {
   readonly finished: (result: PlanResult) => void;
 }
 
-/** Plays the plans in their order, as long as the limits allow. The signal ends it, also the plans under way, with the results so far. */
+/** Plays the plans in their order, as long as the limits allow. An interruption ends it, also the plans under way, with the results so far. */
 export async function playPlans(prepared: Prepared, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
   const { signal } = prepared.base;
   const results: PlanResult[] = [];
-  const causes: Causes = new Map();
+  const judge = new Judge(prepared, options);
   const waiting = [...plans.entries()];
-  const mayGoOn = (): boolean => !signal.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
+  const mayGoOn = (): boolean =>
+    !signal.aborted && !options.stop.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined && mayGoOn(); next = waiting.shift()) {
-      const result = await judge(prepared, { number: next[0] + 1, plan: next[1] }, options, causes);
+      const result = await judge.judge({ number: next[0] + 1, plan: next[1] });
       results.push(result);
       options.finished(result);
+      await judge.confirmations();
     }
   };
   // After an error in one job the others finish their plans, so that no cluster or process is left.
-  const giveUp = (error: unknown): never => {
+  const giveUp = (error: unknown): void => {
     waiting.length = 0;
-    throw error;
+    if (error !== options.stop.reason) throw error;
   };
   const jobs = await Promise.allSettled(Array.from({ length: options.jobs }, () => work().catch(giveUp)));
   const failed = jobs.find((job) => job.status === "rejected");
@@ -48,28 +55,33 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
 }
 
 type Numbered = Pick<PlanResult, "number" | "plan">;
-/** By cause: the number of the plan that confirmed it, once all that try to have ended. */
-type Causes = Map<string, Promise<number | undefined>>;
-/** What a plan is played on. */
-type Setting = Pick<Prepared, "base" | "reference" | "invariants">;
+type Failure = { readonly finding: Finding; readonly step: number };
+interface FirstPlay extends Pick<PlayOptions, "isWorthWaiting" | "stop"> {
+  /** False: the alarm is left unconfirmed. */
+  readonly counts?: (stage: Stage, failure: Failure) => boolean;
+}
 
-/** The play whose log and recording are kept, if it fails in a way that `counts`. */
+/** The play whose log and recording are kept, if it fails or is late. */
 async function playFirst(
   setting: Setting,
   { number, plan }: Numbered,
   { stemOf, stopped, accepted }: SearchOptions,
-  counts: (stage: Stage, failure: Failure) => boolean = () => true,
-): Promise<PlanResult> {
+  { counts = () => true, ...waits }: FirstPlay,
+): Promise<{ readonly result: PlanResult; readonly evidence: Evidence }> {
   const stem = stemOf(number);
   const beganMs = performance.now();
   let judged: Pick<PlanResult, "verdict" | "files"> | undefined;
+  let evidence: Evidence = { failedCall: undefined, log: "" };
   const outcome = await playOnce(setting, plan, {
-    failed: async (stage, failure) => {
-      if (!counts(stage, failure)) judged = { verdict: "unconfirmed" };
-      else if (accepted.accept(plan, failure.finding)) judged = { verdict: "accepted" };
+    ...waits,
+    ended: async (stage, end) => {
+      evidence = { failedCall: stage.failedCall, log: stage.log.text };
+      if (end.kind !== "failed" && end.kind !== "late") return;
+      if (!counts(stage, end)) judged = { verdict: "unconfirmed" };
+      else if (accepted.accept(plan, end.finding)) judged = { verdict: "accepted" };
       else {
-        await saveEvidence(stage, stem, failure.finding.text);
-        judged = { verdict: "failed", files: filesAt(stem) };
+        await saveEvidence(stage, stem, end.kind === "late" ? `late: ${end.finding.text}` : end.finding.text);
+        judged = { verdict: end.kind, files: filesAt(stem) };
       }
     },
     stopped: (stage) => {
@@ -77,35 +89,94 @@ async function playFirst(
       stopped({ number, plan, log: filesAt(stem).log });
     },
   });
-  return { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - beganMs), ...judged };
+  return { result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - beganMs), ...judged }, evidence };
 }
 
-/** An alarm is reported only if the plan fails again in the same way, or another has done so. */
-async function judge(prepared: Prepared, { number, plan }: Numbered, options: SearchOptions, causes: Causes): Promise<PlanResult> {
-  const { scenario, signal } = prepared.base;
-  const result = await playFirst(prepared, { number, plan }, options);
-  if (result.outcome.kind !== "failed" || result.files === undefined) return result;
-  const { finding, step } = result.outcome;
-  const cause = causeOf(finding);
-  const confirmation = Promise.resolve(causes.get(cause)).then(
-    async (first) => first ?? ((await failsAgain(prepared, plan, finding)) ? number : undefined),
-  );
-  causes.set(cause, confirmation);
-  let reference: string | undefined;
-  try {
-    const first = await confirmation;
-    if (first === undefined) return { ...result, verdict: "unconfirmed" };
-    reference = packReference(
-      { reference: prepared.reference, resources: prepared.resources, alarm: fingerprintOf(finding, step) },
-      prepared.ground,
-      prepared.containerEnvs,
+/** Gives the plans of one search their verdicts, with what the earlier ones have shown. */
+class Judge {
+  readonly #prepared: Prepared;
+  readonly #options: SearchOptions;
+  /** By cause: whether a plan has failed again in that way, once all that try to have ended. */
+  readonly #confirmed = new Map<string, Promise<boolean>>();
+  /** The causes, each with its failed call, that have outlasted the long wait. The same symptom after another call may only be late. */
+  readonly #lasting = new Set<string>();
+  /** Fields that have differed in a plan before its fault hit. */
+  readonly #racing = new Set<string>();
+  /** By verdict and clue: the number of the plan whose report stands for it. */
+  readonly #reported = new Map<string, number>();
+
+  constructor(prepared: Prepared, options: SearchOptions) {
+    this.#prepared = prepared;
+    this.#options = options;
+  }
+
+  /** No new plan competes with them for the CPU. */
+  async confirmations(): Promise<void> {
+    await Promise.allSettled(this.#confirmed.values());
+  }
+
+  async judge(numbered: Numbered): Promise<PlanResult> {
+    const { plan } = numbered;
+    const { hasDeadline, accepted, stop } = this.#options;
+    const lastingKeyOf = (finding: Finding, failedCall: string | undefined): string => `${callOf(plan, failedCall)}\n${causeOf(finding)}`;
+    let firstAlarm: string | undefined;
+    const isWorthWaiting = ({ failedCall }: Stage, finding: Finding): boolean => {
+      firstAlarm = lastingKeyOf(finding, failedCall);
+      return !hasDeadline && !this.#lasting.has(firstAlarm) && !this.#isRace(finding) && !accepted.accept(plan, finding);
+    };
+    const { result: first, evidence } = await playFirst(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
+    const { outcome } = first;
+    if (!("finding" in outcome) || first.verdict === "accepted") return first;
+    if (outcome.kind === "race") for (const { object, path } of outcome.finding.differences) this.#racing.add(`${object} ${path}`);
+    const result = outcome.kind === "failed" ? await this.#confirm(first, outcome.finding) : first;
+    if (result.verdict === "failed" && firstAlarm !== undefined) this.#lasting.add(firstAlarm);
+    this.#savePlan(result, outcome);
+    return this.#withEarlierReport(result, cluesOf(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence));
+  }
+
+  #isRace(finding: Finding): boolean {
+    const { lens } = this.#prepared.reference;
+    const isRacing = ({ object, path }: Finding["differences"][number]) =>
+      lens.isMasked(object, path) || this.#racing.has(`${object} ${path}`);
+    return isAboutValues(finding) && finding.differences.every(isRacing);
+  }
+
+  /** An alarm is reported only if the plan fails again in the same way, or another has done so. */
+  async #confirm(result: PlanResult, finding: Finding): Promise<PlanResult> {
+    const cause = causeOf(finding);
+    const confirmation = Promise.resolve(this.#confirmed.get(cause)).then(
+      (isConfirmed) => isConfirmed || this.#failsAgain(result.plan, finding),
     );
-    return first === number ? result : { ...result, sameAs: first };
-  } catch (error) {
-    if (!signal.aborted) throw error;
-    return { ...result, verdict: "unconfirmed", isCutShort: true };
-  } finally {
-    writeFileSync(result.files.plan, planFileText({ scenario, plan, reference }));
+    this.#confirmed.set(cause, confirmation);
+    try {
+      const isConfirmed = await confirmation;
+      return { ...result, verdict: this.#isRace(finding) ? "race" : isConfirmed ? "failed" : "unconfirmed" };
+    } catch (error) {
+      if (!this.#prepared.base.signal.aborted) throw error;
+      return { ...result, verdict: "unconfirmed", isCutShort: true };
+    }
+  }
+  async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
+    if (isAboutFields(finding)) await this.#prepared.recheck();
+    for (let plays = 0; plays < CONFIRMATIONS_MAX && !this.#isRace(finding); plays++) {
+      const again = await playOnce(this.#prepared, plan);
+      if (again.kind === "failed" && isSameAlarm(finding, again.finding)) return true;
+    }
+    return false;
+  }
+
+  #savePlan({ plan, verdict, files }: PlanResult, { finding, step }: Failure): void {
+    if (files === undefined) return;
+    const { base, reference: learned, resources, ground, containerEnvs } = this.#prepared;
+    const carried = { reference: learned, resources, alarm: fingerprintOf(finding, step) };
+    const reference = verdict === "failed" || verdict === "late" ? packReference(carried, ground, containerEnvs) : undefined;
+    writeFileSync(files.plan, planFileText({ scenario: base.scenario, plan, reference }));
+  }
+  #withEarlierReport(result: PlanResult, clues: readonly string[]): PlanResult {
+    const keys = clues.map((clue) => `${result.verdict} ${clue}`);
+    const sameAs = keys.map((key) => this.#reported.get(key)).find((number) => number !== undefined);
+    for (const key of keys) if (!this.#reported.has(key)) this.#reported.set(key, sameAs ?? result.number);
+    return sameAs === undefined ? result : { ...result, sameAs };
   }
 }
 
@@ -126,8 +197,8 @@ export async function playCarried(
   const isKnown = (stage: Stage, { finding, step }: Failure): boolean =>
     stage.disturbedMs !== undefined && fingerprintOf(finding, step) === alarm;
   try {
-    const result = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, isKnown);
-    if (!["passed", "failed", "accepted"].includes(result.verdict)) return undefined;
+    const { result } = await playFirst({ base, reference, invariants }, { number: 1, plan: file.plan }, options, { counts: isKnown });
+    if (!["passed", "another trace", "failed", "accepted"].includes(result.verdict)) return undefined;
     if (result.files !== undefined) writeFileSync(result.files.plan, planFileText({ ...file, scenario: base.scenario }));
     return { reference, results: [result] };
   } catch (error) {
@@ -136,38 +207,7 @@ export async function playCarried(
   }
 }
 
-async function failsAgain(prepared: Prepared, plan: Plan, finding: Finding): Promise<boolean> {
-  const { differences } = finding;
-  if (differences.length > 0 && differences.every(({ path }) => path !== "")) await prepared.recheck();
-  for (let plays = 0; plays < CONFIRMATIONS_MAX; plays++) {
-    const again = await playOnce(prepared, plan);
-    if (again.kind === "failed" && isSameAlarm(finding, again.finding)) return true;
-  }
-  return false;
-}
-
 function isSameAlarm(first: Finding, second: Finding): boolean {
   if (first.differences.length === 0) return first.kind === second.kind;
   return symptomsOf(first).some((symptom) => symptomsOf(second).includes(symptom));
-}
-
-type Failure = Extract<Outcome, { readonly kind: "failed" }>;
-/** Called while the run's cluster still exists. */
-interface Endings {
-  failed(stage: Stage, failure: Failure): Promise<void>;
-  stopped(stage: Stage): void;
-}
-
-async function playOnce({ base, reference, invariants }: Setting, plan: Plan, endings?: Endings): Promise<Outcome> {
-  const stage = await Stage.open(base, invariants);
-  try {
-    const outcome = await new Run(stage, { plan, reference }).play();
-    if (outcome.kind === "failed") await endings?.failed(stage, outcome);
-    return outcome;
-  } catch (error) {
-    if (base.signal.aborted) endings?.stopped(stage);
-    throw error;
-  } finally {
-    await stage.close();
-  }
 }

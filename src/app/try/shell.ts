@@ -1,3 +1,5 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { POLL_MS, SHELL_EXIT_MS_MAX } from "./limits.js";
 import { type Command, type GroupProcess, OutputTail, type RunLog } from "./process.js";
@@ -32,8 +34,31 @@ _try_serve() {
     )
     _try_report "$?"
   done
+}`;
+
+interface ShellOptions {
+  readonly name: ShellName;
+  /** The file of the steps, relative to the working directory. */
+  readonly file?: string | undefined;
+  /** A folder of the run. */
+  readonly directory?: string;
 }
-_try_serve`;
+
+/**
+ * Steps find their neighbours by `$0` and, in bash, by `BASH_SOURCE`. That is the path by which the running function was loaded, and cannot be
+ * assigned. So the driver is loaded by the same relative path as the steps' file, from another folder.
+ */
+function commandOf({ name, file, directory }: ShellOptions): readonly string[] {
+  // With a socket for its input, bash would read ~/.bashrc, which may set another KUBECONFIG.
+  const shell = name === "bash" ? [name, "--norc", "-c"] : [name, "-c"];
+  if (file === undefined) return [...shell, `${DRIVER}\n_try_serve`];
+  const path = file.startsWith("../") ? file : `./${file}`;
+  if (name !== "bash" || directory === undefined) return [...shell, `${DRIVER}\n_try_serve`, path];
+  const folder = join(directory, "shell", ...path.split("/").flatMap((part) => (part === ".." ? ["up"] : [])));
+  for (const needed of [folder, dirname(join(folder, path))]) mkdirSync(needed, { recursive: true });
+  writeFileSync(join(folder, path), DRIVER);
+  return [...shell, 'cd "$1" && . "$0" && cd "$OLDPWD" && shift && _try_serve', path, folder];
+}
 
 const toLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
 
@@ -81,10 +106,9 @@ export class StepShell {
   /** They run again with the next step. */
   #lostSettings = "";
 
-  constructor(name: ShellName, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {
+  constructor(options: ShellOptions, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {
     this.#log = log;
-    // With a socket for its input, bash would read ~/.bashrc, which may set another KUBECONFIG.
-    this.#process = spawn([name, ...(name === "bash" ? ["--norc"] : []), "-c", DRIVER], (text) => this.#read(text));
+    this.#process = spawn(commandOf(options), (text) => this.#read(text));
   }
 
   get isInStep(): boolean {

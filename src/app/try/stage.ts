@@ -90,6 +90,13 @@ export class Stage {
   activeMs = 0;
   /** When a fault last hit, or the program was started again. */
   disturbedMs: number | undefined;
+  /** The same on the machine's clock. */
+  disturbedRealMs = 0;
+  /** Ends the run at its next look, as long as it `isStoppable`. */
+  stop: AbortSignal | undefined;
+  isStoppable = true;
+  /** The program's request that a fault hit first: its verb and resource. */
+  failedCall: string | undefined;
   longestPauseMs = 0;
   /** Set before the program starts, if the plan has faults of connections. */
   hasOutages = false;
@@ -169,6 +176,7 @@ export class Stage {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
     await sleep(POLL_MS);
     this.base.signal.throwIfAborted();
+    if (this.isStoppable) this.stop?.throwIfAborted();
     this.#standIn?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
     // An answer or an event wakes the program, so an older check no longer holds.
@@ -194,6 +202,7 @@ export class Stage {
     this.log.add("fault", what);
     this.touch();
     this.disturbedMs = this.activeMs;
+    this.disturbedRealMs = performance.now();
   }
 
   /** What is wrong whatever the state is: conduct, and invariants. */
@@ -236,8 +245,9 @@ export class Stage {
     const options = { env: await this.#envOf(undefined), log: this.log, guard };
     if (this.#shell === undefined) {
       const enter = await this.#enter(shell, options.env);
+      const file = image === undefined ? scenario.setupFile : scenario.stepsFile;
       this.#shell = new StepShell(
-        shell,
+        { name: shell, file, directory: this.#ownDirectory() },
         this.log,
         (command, onOutput) => new GroupProcess(shell, [...enter, ...command], { ...options, onOutput }),
       );
@@ -336,6 +346,7 @@ export class Stage {
   #seeHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
     const fault = this.injector.faults().find(({ id }) => id === event.fault);
     const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
+    this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");
     if ((fault?.hits ?? 0) <= DISTURBING_HITS_MAX)
       this.disturb(`${fault === undefined ? event.fault : faultText(fault)} hits "${request}"`);
     else if (event.verb === "watch") this.#futileWatches.add(watchKeyOf(event));

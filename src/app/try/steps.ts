@@ -24,10 +24,34 @@ export function shellFor(text: string): ShellName | undefined {
   return text.includes("pipefail") || /^#!.*bash/.test(text) ? "bash" : "sh";
 }
 
+const SHELLS = ["sh", "dash", "ash", "bash"];
+
+/** The `set` command for the options of a `#!` line, such as `#!/bin/bash -e`. Throws a SyntaxError for those that only a start can give. */
+function settingsOfFirstLine(line: string): readonly string[] {
+  const words = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
+  const at = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
+  // "-" and "--" only end the options, and bash is always started with --norc.
+  const options = words.slice(at + 1).filter((word) => at >= 0 && !["-", "--", "--norc", "--noprofile"].includes(word));
+  if (options.length === 0) return [];
+  if (!options.every((word, i) => /^[-+][aCefuvxBEHPT]*o?$/.test(word) || (/^[a-z]+$/.test(word) && options[i - 1]?.endsWith("o"))))
+    throw new SyntaxError(`line 1: steps cannot have the options ${options.join(" ")}; keep those that the command "set" takes`);
+  return [`set ${options.join(" ")}`];
+}
+
+/** The interpreter of a `#!` line that is not the one which runs the steps. */
+export function otherInterpreterOf(text: string): string | undefined {
+  const words = text.startsWith("#!") ? (text.split("\n", 1)[0] ?? "").slice(2).trim().split(/\s+/) : [];
+  const names = words.map((word) => word.slice(word.lastIndexOf("/") + 1));
+  return names.some((name) => SHELLS.includes(name)) ? undefined : names.find((name) => name !== "env" && !name.startsWith("-"));
+}
+
+/** A step may turn on extended patterns for the later ones, so bash parses each with them. */
+const parseOnly = (shell: ShellName): readonly string[] => (shell === "bash" ? ["-n", "-O", "extglob"] : ["-n"]);
+
 /** The shell parses it without running it. An open quote, here-document or continuation swallows the closing brace. */
 async function isComplete(command: string, shell: ShellName | undefined): Promise<boolean> {
   if (shell === undefined) return !["\\", "|", "&&"].some((end) => command.trimEnd().endsWith(end));
-  return (await tryProgram(shell, ["-n"], { input: `{ ${command}\n}\n` })).exitCode === 0;
+  return (await tryProgram(shell, parseOnly(shell), { input: `{ ${command}\n}\n` })).exitCode === 0;
 }
 
 /** The index of the last line of the command that begins at `first`. */
@@ -38,14 +62,14 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
     const word = HERE_DOCUMENT.exec(lines[at] ?? "")?.[1];
     at = Math.max(at + 1, word === undefined ? 0 : lines.indexOf(word, at));
   }
-  const complaint = shell && (await tryProgram(shell, ["-n"], { input: lines.join("\n") })).stderr.trim();
+  const complaint = shell && (await tryProgram(shell, parseOnly(shell), { input: lines.join("\n") })).stderr.trim();
   throw new SyntaxError(`line ${first + 1}: ${complaint || "the command or its here-document has no end"}`);
 }
 
 /** A step is a complete command of the shell. Comments and blank lines are none. Rejects with a SyntaxError. */
 export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
-  const leadIn: string[] = [];
+  const leadIn = shell === undefined ? [] : [...settingsOfFirstLine(lines[0] ?? "")];
   const steps: string[] = [];
   for (let at = 0; at < lines.length; at++) {
     const first = at;

@@ -27,6 +27,9 @@ export interface Scenario {
   /** The shell that all steps of a run share. Absent, as in the plan files of 0.4.0 and on Windows: each step has its own. */
   readonly stepsShell?: ShellName;
   readonly setupShell?: ShellName;
+  /** The files that the steps came from, relative to the working directory. Steps see them as `$0`. */
+  readonly stepsFile?: string;
+  readonly setupFile?: string;
   /** A shell command that resets state outside the cluster, before the program's first start in each run. */
   readonly beforeEach?: string;
   /** A shell command that judges the end of each run. */
@@ -56,11 +59,23 @@ export interface Surroundings {
   readonly denied?: (request: string) => void;
 }
 
-/** `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's. */
+/** An alarm that ended by itself, `healedMs` after the fault or the step that led to it. */
+export interface Late {
+  readonly kind: "late";
+  readonly finding: Finding;
+  readonly step: number;
+  readonly healedMs: number;
+}
+
+/**
+ * `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's.
+ * `another trace`: the states were right, and only their history differs. `race`: a field differed that also does without a fault.
+ */
 export type Outcome =
   | { readonly kind: "passed" | "not reached" }
   | { readonly kind: "inconclusive"; readonly why: string }
-  | { readonly kind: "failed"; readonly finding: Finding; readonly step: number };
+  | { readonly kind: "failed" | "another trace" | "race"; readonly finding: Finding; readonly step: number }
+  | Late;
 
 export interface PlanResult {
   /** Its place in the order, from 1. */
@@ -68,14 +83,14 @@ export interface PlanResult {
   readonly plan: Plan;
   /** `unconfirmed`: it failed once, and not again. `accepted`: its alarm is in the file of accepted ones. */
   readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
-  /** The number of a plan whose confirmed alarm has the same cause. This one was played only once. */
+  /** The number of an earlier result with the same verdict and cause, which stands for this one in the report. */
   readonly sameAs?: number;
   readonly outcome: Outcome;
   /** Of its first play. */
   readonly tookMs: number;
-  /** It failed once, and the search ended before it was played again. */
+  /** It failed once, and the search was interrupted before it was played again. */
   readonly isCutShort?: true;
-  /** For a plan that has failed. */
+  /** For a plan that has failed or was late. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };
 }
 

@@ -1,7 +1,7 @@
 import type { ClientEvent } from "../table/index.js";
 import { fieldsOf, parsed } from "./fields.js";
 import { type Reference, workOf, writtenId } from "./reference.js";
-import { type Action, type Difference, type Finding, type Item, idOf, type Plan, type Snapshot } from "./types.js";
+import { type Action, type Difference, type Finding, type Item, idOf, type Phase, type Plan, type Snapshot } from "./types.js";
 
 interface Body {
   readonly apiVersion?: string;
@@ -90,29 +90,50 @@ function driftPlans(reference: Reference): readonly Plan[] {
     });
 }
 
-function podPlans({ runs: [run = []], checkpoints, lens, locks }: Reference): readonly Plan[] {
+/** `Available` and `Running` also hold with fewer pods than wanted, as a Deployment's condition does during a rollout. */
+const claimsAllPods = (item: Item | undefined): boolean =>
+  item !== undefined &&
+  [...fieldsOf(item, (uid) => uid)].some(
+    ([path, value]) => READY[path]?.includes(value) && value !== "Running" && !path.includes("Available"),
+  );
+
+/** One plan for each step that gives the program pods. Undefined for any other step. */
+function unreadyPlan({ runs: [run = []], lens, locks }: Reference, step: number): Plan | undefined {
+  const podsAt = (at: number) => podsOf(eventsUntil(run, at), run[at]?.snapshot ?? new Map());
+  const [{ snapshot = new Map<string, Item>() } = {}, before] = [run[step], run[step - 1]?.snapshot];
+  const [pods, events] = [podsAt(step), eventsUntil(run, step)];
+  const added = pods.filter((pod) => !before?.has(idOf(pod)));
+  if (before === undefined || added.length === 0) return undefined;
+  const isFirst = podsAt(step - 1).length === 0;
+  const isReady = (item: Item | undefined): boolean => item !== undefined && readyField(item) !== undefined;
+  const made = madeBy(events, snapshot);
+  const written = new Set(workOf(events, locks).map((write) => writtenId(write, write.name)));
+  const above = added.flatMap((pod) => lineOf(pod, snapshot).map(idOf));
+  const isTurned = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
+  const candidates = [...written].filter(
+    (id) => lens.isFixed(id) && !made.has(id) && (isFirst ? isTurned(id) : claimsAllPods(snapshot.get(id))),
+  );
+  const owners = candidates.filter((id) => candidates.length === 1 || above.includes(id));
+  return {
+    kind: "pod-unready",
+    text: `its ${isFirst ? "" : "new "}pods stay pending during step ${step}`,
+    actions: [
+      { before: step, do: "cordon" },
+      { after: step, do: "uncordon", owners, ...(!isFirst && { pods: pods.length }) },
+    ],
+  };
+}
+const eventsUntil = (run: readonly Phase[], step: number): readonly ClientEvent[] => run.slice(0, step + 1).flatMap(({ events }) => events);
+
+function podPlans(reference: Reference): readonly Plan[] {
+  const [run = []] = reference.runs;
   const step = run.findIndex(({ events, snapshot }) => podsOf(events, snapshot).length > 0);
   const phase = run[step];
   if (phase === undefined) return [];
-  const { events, snapshot } = phase;
-  const pods = podsOf(events, snapshot);
-  const isReadyIn = (state: Snapshot | undefined, id: string): boolean => {
-    const item = state?.get(id);
-    return item !== undefined && readyField(item) !== undefined;
-  };
-  const made = madeBy(events, snapshot);
-  const written = new Set(workOf(events, locks).map((write) => writtenId(write, write.name)));
-  const turned = [...written].filter(
-    (id) => lens.isFixed(id) && !made.has(id) && isReadyIn(snapshot, id) && !isReadyIn(run[step - 1]?.snapshot, id),
-  );
-  const above = pods.flatMap((pod) => lineOf(pod, snapshot).map(idOf));
-  const owners = turned.filter((id) => turned.length === 1 || above.includes(id));
-  const actions = [
-    { before: step, do: "cordon" },
-    { after: step, do: "uncordon", owners },
-  ] as const;
-  const unready: readonly Plan[] = step === 0 ? [] : [{ kind: "pod-unready", text: `its pods stay pending during step ${step}`, actions }];
-  if (pods.some((pod) => made.has(idOf(pod))) && !checkpoints[step]?.watches.some(({ resource }) => resource === "pods")) return unready;
+  const unready = [...run.keys()].flatMap((at) => unreadyPlan(reference, at) ?? []);
+  const made = madeBy(phase.events, phase.snapshot);
+  const watchesPods = reference.checkpoints[step]?.watches.some(({ resource }) => resource === "pods");
+  if (podsOf(phase.events, phase.snapshot).some((pod) => made.has(idOf(pod))) && !watchesPods) return unready;
   return [
     ...unready,
     { kind: "pod-fails", text: "one of its pods fails", actions: [{ before: step + 1, do: "fail pod" }] },
@@ -123,17 +144,31 @@ function podPlans({ runs: [run = []], checkpoints, lens, locks }: Reference): re
 export const childPlans = (reference: Reference): readonly Plan[] =>
   reference.isJob ? [] : [...podPlans(reference), ...driftPlans(reference)];
 
-/** While none of the program's pods runs, none of these owners may say that it is ready. */
-export function earlyReadiness(owners: readonly string[], events: readonly ClientEvent[], snapshot: Snapshot): Finding | undefined {
+/** While fewer than `pods` of the program's pods run, none of these owners may say that it is ready. */
+export function earlyReadiness(
+  { owners, pods = 1 }: { readonly owners: readonly string[]; readonly pods?: number },
+  events: readonly ClientEvent[],
+  snapshot: Snapshot,
+): Finding | undefined {
+  const running = podsOf(events, snapshot).length;
+  const share = running === 0 ? "no pod runs" : `only ${running} of ${pods} run`;
   const differences = owners.flatMap((object) => {
     const item = snapshot.get(object);
-    const field = item && readyField(item);
+    const field = item && (running === 0 || claimsAllPods(item)) ? readyField(item) : undefined;
     return field === undefined
       ? []
-      : [{ object, path: field[0], expected: `${field[1]}, and its pods run`, actual: `${field[1]}, and no pod runs` }];
+      : [
+          {
+            object,
+            path: field[0],
+            expected: `${field[1]}, and its pods run`,
+            actual: `${field[1]}, and ${share}`,
+            breaksRule: true as const,
+          },
+        ];
   });
-  if (differences.length === 0 || podsOf(events, snapshot).length > 0) return undefined;
-  return { kind: "state", text: "it reports readiness before any of its pods runs", differences };
+  if (differences.length === 0 || running >= pods) return undefined;
+  return { kind: "state", text: `it reports readiness before ${running === 0 ? "any of its pods runs" : "its new pods run"}`, differences };
 }
 
 /** A repair leaves traces, such as counters, new random values and a scaled-away replica's claim. It is complete when nothing is missing, edited or unready. */

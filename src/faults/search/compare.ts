@@ -1,4 +1,5 @@
 import { fieldsOf, isBookkeeping, isLooseGeneration, parsed } from "./fields.js";
+import { isCounter, withoutFormerTemplates } from "./traces.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
 /** What the runs without faults have taught about comparing. */
@@ -88,8 +89,12 @@ const countDifference = (object: string, expected: number, actual: number): Diff
   ...(actual < expected && { isMissing: true }),
 });
 
-/** Missing and surplus objects first, then fields. */
-export function differences(expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] {
+/** Missing and surplus objects first, then fields. What only records the way to a state is left out. */
+export const differences = (expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] =>
+  allDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), lens).filter(({ path }) => !isCounter(path));
+
+/** If `differences` finds none, these are traces of another history. */
+export function allDifferences(expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] {
   const [want, have] = [new Named(expected, lens), new Named(actual, lens)];
   const [wanted, had] = [want.groupsBeside(actual), have.groupsBeside(expected)];
   const found = [...new Set([...wanted.keys(), ...had.keys()])].sort().flatMap((object): readonly Difference[] => {

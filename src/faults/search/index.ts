@@ -1,18 +1,21 @@
 export { bodyOf, earlyReadiness, isUnrepaired, podsOf } from "./children.js";
-export { ABSENT, differences, type Lens } from "./compare.js";
+export { ABSENT, allDifferences, differences, type Lens } from "./compare.js";
+export { surplusDeletions } from "./deletions.js";
 export { acceptedFailures, OpenFailures } from "./failures.js";
 export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";
 export { compileInvariants, InvariantChecker, type Invariants } from "./invariants.js";
 export * from "./kinds.js";
+export { type GrantedLease, leasesIn, mayExpire } from "./leases.js";
 export { plansFor } from "./plans.js";
+export type { Race } from "./races.js";
 export {
   type Checkpoint,
+  folderOf,
   isSameWatch,
   type Learned,
   learnReference,
   omissionsOf,
   type Reference,
-  surplusDeletions,
   watchesOwed,
   workOf,
 } from "./reference.js";

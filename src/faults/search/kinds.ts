@@ -56,8 +56,11 @@ export const PLAN_KINDS = { ...OF_SERVERS, ...OF_TRY };
 export type PlanKind = keyof typeof PLAN_KINDS;
 export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
 
+/** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans are only played if they are asked for by name. */
+export const ON_REQUEST: readonly PlanKind[] = ["watch-gone"];
+
 /** The kinds that the name of a kind or of a family stands for. */
 export const kindsNamed = (name: string): readonly PlanKind[] =>
   Object.keys(PLAN_KINDS)
     .filter(isPlanKind)
-    .filter((kind) => kind === name || PLAN_KINDS[kind].family === name);
+    .filter((kind) => kind === name || (PLAN_KINDS[kind].family === name && !ON_REQUEST.includes(kind)));

@@ -1,6 +1,7 @@
 import { LEASES } from "../table/index.js";
+import { leasesIn } from "./leases.js";
 import type { Reference } from "./reference.js";
-import type { Plan } from "./types.js";
+import { DOWNTIME_SECONDS, type Phase, type Plan } from "./types.js";
 import { cancellingPairs, faultOf, stepsHeard, watchesOf } from "./watch-plans.js";
 import { type Aim, aimsOf } from "./write-plans.js";
 
@@ -38,6 +39,19 @@ function pauses(reference: Reference): readonly Plan[] {
     }));
 }
 
+/** Other plans let its locks expire while it is down. Here it meets them, and has to wait for them, so one plan stands for all. */
+function quickRestart({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
+  const holdsLock = ({ events, snapshot }: Phase): boolean =>
+    events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
+    (leasesIn(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
+  const step = run.findIndex(holdsLock);
+  const isBrief = leasesIn(run.flatMap(({ events }) => events)).every(({ ttlSeconds }) => ttlSeconds <= DOWNTIME_SECONDS);
+  if (step < 0 || !isBrief) return [];
+  const next = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > step);
+  const actions = [{ before: next < 0 ? step + 1 : next, do: "restart", keepsLocks: true }] as const;
+  return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];
+}
+
 export function lifePlans(reference: Reference): readonly Plan[] {
   const {
     runs: [run = []],
@@ -61,6 +75,7 @@ export function lifePlans(reference: Reference): readonly Plan[] {
       .map((step) => downDuring(step, step)),
     ...watches.flatMap((watch) => cancellingPairs(run, watch)).map(([from, to]) => downDuring(from, to)),
     ...busy.map(restart),
+    ...quickRestart(reference),
     ...pauses(reference),
   ];
 }

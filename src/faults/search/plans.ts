@@ -1,6 +1,7 @@
 import { durationText, LEASES } from "../table/index.js";
 import { childPlans } from "./children.js";
 import { type Family, PLAN_KINDS, type PlanKind } from "./kinds.js";
+import { leasesIn, mayExpire } from "./leases.js";
 import { lifePlans, recoveryPlans } from "./life-plans.js";
 import { outagePlans } from "./outage-plans.js";
 import { readPlans } from "./read-plans.js";
@@ -38,14 +39,15 @@ function secondCopy({ runs: [run = []], checkpoints }: Reference): readonly Plan
 
 function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const grants = run.flatMap(({ events }, phase) => events.filter(({ kind }) => kind === "lease granted").map(() => phase));
-  const leases = grants.slice(0, LEASES_MAX).map((phase, nth): Plan => {
-    return {
-      kind: "lease-end",
-      text: `its lease ${nth + 1} of ${grants.length} ends`,
-      actions: [{ before: phase + 1, do: "end lease", nth }],
-    };
-  });
-  const busy = [...run.keys()].filter((step) => run[step]?.events.some(({ side }) => side === "store"));
+  const leases = leasesIn(run.flatMap(({ events }) => events))
+    .flatMap((lease, nth): readonly Plan[] => {
+      const actions = [{ before: (grants[nth] ?? 0) + 1, do: "end lease", nth }] as const;
+      return mayExpire(lease) ? [{ kind: "lease-end", text: `its lease ${nth + 1} of ${grants.length} ends`, actions }] : [];
+    })
+    .slice(0, LEASES_MAX);
+  const busy = [...run.keys()].filter((step) =>
+    run[step]?.events.some(({ side, kind }) => side === "store" && kind !== "lease renewal" && kind !== "progress"),
+  );
   const elections = busy.map((step): Plan => {
     const text = `its member has no leader for ${durationText(NO_LEADER_MS)} ${step === 0 ? "at its start" : `during step ${step}`}`;
     const fault = { kind: "no-leader", side: "store" } as const;

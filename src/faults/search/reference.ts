@@ -1,8 +1,9 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
 import { ABSENT, differences, type Lens } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
+import { type Race, racesIn } from "./races.js";
 import { learnRelations, type Relations } from "./relations.js";
-import { type Difference, type Finding, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
+import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
@@ -21,6 +22,8 @@ export interface Reference {
   readonly isIgnored: (difference: Difference) => boolean;
   /** The fields that differ between the runs, as "OBJECT PATH". */
   readonly masked: readonly string[];
+  /** Those of them whose values are no times and not random. */
+  readonly races: readonly Race[];
   readonly relations: Relations;
   /** Leader locks that are not Leases: their writes are no work of the program. */
   readonly locks: ReadonlySet<string>;
@@ -55,13 +58,15 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
     isMasked: (object, path) =>
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
   };
+  const races: Race[] = [];
   for (const [phase, { snapshot }] of first.entries()) {
-    const found = runs
+    const byRun = runs
       .slice(1)
-      .flatMap((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens))
-      .filter((one) => !isIgnored(one));
+      .map((run) => differences(snapshot, run[phase]?.snapshot ?? new Map(), lens).filter((one) => !isIgnored(one)));
+    const found = byRun.flat();
     const objects = found.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
+    races.push(...racesIn(byRun));
     for (const difference of found)
       masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(maskOf(difference)));
   }
@@ -79,7 +84,7 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
   return {
     kind: "agreed",
-    reference: { runs, checkpoints, lens, isIgnored, masked, relations: learnRelations(runs, isIgnored), locks, isJob },
+    reference: { runs, checkpoints, lens, isIgnored, masked, races, relations: learnRelations(runs, isIgnored), locks, isJob },
   };
 }
 
@@ -136,37 +141,4 @@ export function watchesOwed({ checkpoints }: Reference, life: readonly ClientEve
     (watch) =>
       owed.some((other) => isSameWatch(watch, other)) && !leased.some(({ name }) => isSameWatch(watch, { side: "store", resource: name })),
   );
-}
-
-function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const write of workOf(events, locks)) {
-    const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
-    for (const id of isDeletion ? new Set(write.changed.map(({ name }) => writtenId(write, name))) : [])
-      counts.set(id, (counts.get(id) ?? 0) + 1);
-  }
-  return counts;
-}
-
-const timesText = (count: number): string => (count === 0 ? "never deleted" : count === 1 ? "deleted once" : `deleted ${count} times`);
-
-/**
- * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:
- * one that missed a state rightly does less, and what it makes again for an owner that is gone is the garbage collector's to delete.
- */
-export function surplusDeletions({ runs, lens, locks, isIgnored }: Reference, events: readonly ClientEvent[]): Finding | undefined {
-  const allowed = runs.map((run) =>
-    deletionsIn(
-      run.flatMap((phase) => phase.events),
-      locks,
-    ),
-  );
-  const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
-    const most = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
-    const difference = { object, path: "", expected: timesText(most), actual: timesText(count) };
-    return lens.isFixed(object) && count > most && !isIgnored(difference) ? [difference] : [];
-  });
-  return found.length === 0
-    ? undefined
-    : { kind: "deleted", text: "it deleted what it does not delete without faults", differences: found };
 }

@@ -109,5 +109,6 @@ export function brokenRelations(
     const value = valueAt(rested, place);
     return before && now && uidOf(before) === uidOf(now) && value !== undefined && value !== valueAt(present, place);
   });
-  return [...unequal, ...changed.map((place) => ({ ...place, expected: "never changes", actual: "has changed" }))];
+  const broken = [...unequal, ...changed.map((place) => ({ ...place, expected: "never changes", actual: "has changed" }))];
+  return broken.map((difference) => ({ ...difference, breaksRule: true }));
 }

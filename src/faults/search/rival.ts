@@ -32,7 +32,13 @@ export function judgeRival(changes: readonly Change[], events: readonly ClientEv
   const write = writeOf(loss);
   const isOwn = writes.some(({ verb }) => verb === "create");
   if (loss.isGone || write?.verb !== "update" || (write.knowsRival ?? isOwn)) return { kind: "passed" };
-  const difference = { object, path: `metadata.annotations.${RIVAL.annotation}`, expected: "kept", actual: ABSENT };
+  const difference = {
+    object,
+    path: `metadata.annotations.${RIVAL.annotation}`,
+    expected: "kept",
+    actual: ABSENT,
+    breaksRule: true as const,
+  };
   const text = "its update has undone a rival's write: after a conflict, read the object again and change that version";
   return { kind: "lost", finding: { kind: "state", text, differences: [difference] } };
 }

@@ -52,9 +52,11 @@ export type Action =
   /** The watch that is held ends in this way, and what it held is never sent. `again` ends its successor too, before that has caught up. */
   | { readonly do: "release"; readonly fault: PlannedFault; readonly again?: PlannedFault }
   /** From `stop` to `start` the program is down, and from `cordon` to `uncordon` new pods stay pending. No state is compared meanwhile. */
-  | { readonly do: "stop" | "start" | "restart" | "cordon" | "resume" }
-  /** `owners`: ids of the objects that must not claim to be ready by then. */
-  | { readonly do: "uncordon"; readonly owners: readonly string[] }
+  | { readonly do: "stop" | "start" | "cordon" | "resume" }
+  /** `keepsLocks`: it is back before its Leases and its leases in the store have expired. */
+  | { readonly do: "restart"; readonly keepsLocks?: true }
+  /** `owners`: ids of the objects that must not claim to be ready while fewer than `pods` run. The default is one pod. */
+  | { readonly do: "uncordon"; readonly owners: readonly string[]; readonly pods?: number }
   /** SIGSTOP where the fault would kill, until `resume`. A second copy takes over. */
   | { readonly do: "pause"; readonly fault: PlannedFault }
   /** These four end the run when the program has repaired the damage. `path` is a field and a key in it. */
@@ -80,6 +82,9 @@ export interface Plan {
   readonly excusesExit?: boolean;
 }
 
+/** A program that is down after a kill is assumed to stay down this long, so leases with a longer life outlast that. */
+export const DOWNTIME_SECONDS = 60;
+
 export interface Difference {
   readonly object: string;
   /** "" if the object itself is missing, or there are too many. */
@@ -88,6 +93,8 @@ export interface Difference {
   readonly actual: string;
   /** There are fewer such objects than expected. */
   readonly isMissing?: true;
+  /** It breaks a rule, such as one about readiness or about random values, and is no comparison with the runs without faults. */
+  readonly breaksRule?: true;
 }
 
 export type FindingKind = "state" | "deleted" | "died" | "restless" | "deaf" | "conduct" | "invariant" | "step" | "check";
@@ -96,3 +103,8 @@ export interface Finding {
   readonly text: string;
   readonly differences: readonly Difference[];
 }
+/** The same objects exist, and only values differ. */
+export const isAboutFields = ({ differences }: Finding): boolean => differences.length > 0 && differences.every(({ path }) => path !== "");
+/** Only such an alarm can come from a race that the runs without faults have too. */
+export const isAboutValues = (finding: Finding): boolean =>
+  isAboutFields(finding) && !finding.differences.some(({ breaksRule }) => breaksRule);

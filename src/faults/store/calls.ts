@@ -121,13 +121,14 @@ export class FaultyCalls {
     const subject = storeSubject(user, "grant");
     await this.admit(subject, context);
     const result = await this.#parts.api.leaseGrant(context, request);
-    this.#parts.injector.record(subject, { kind: "lease granted", lease: hexId(result.id) });
+    this.#parts.injector.record(subject, { kind: "lease granted", lease: hexId(result.id), ttlSeconds: result.ttl });
     return result;
   }
 
   async renew(user: string, context: CallContext, id: LeaseId): ReturnType<EtcdApi["leaseKeepAlive"]> {
     const { api, injector } = this.#parts;
     const subject = storeSubject(user, "renew");
+    injector.record(subject, { kind: "lease renewal", lease: hexId(id) });
     await this.#needLeader(subject, context);
     const armed = injector.take("renewal", subject);
     // The renewal itself reports a lease that is gone already, or is not this user's.

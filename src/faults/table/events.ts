@@ -93,7 +93,9 @@ export type Happening =
       readonly tookMs?: number;
       readonly isDryRun?: true;
     }
-  | { readonly kind: "lease granted"; readonly lease: string }
+  | { readonly kind: "lease granted"; readonly lease: string; readonly ttlSeconds?: number }
+  /** The client has asked for it, whatever the result is. */
+  | { readonly kind: "lease renewal"; readonly lease: string }
   /** `watch` numbers the watches of one injector. */
   | ({ readonly kind: "watch opened"; readonly watch?: number } & WatchStart & Pick<WatchSubject, "selection" | "after">)
   | { readonly kind: "sent"; readonly watch?: number; readonly shown: readonly Shown[]; readonly isInitial?: true }
@@ -159,7 +161,8 @@ export function isOwnComponent(user: string): boolean {
 export const requestOf = ({ verb, resource, name, subresource }: Subject): string => [verb, resource, name, subresource].join(" ");
 
 /** The client has asked for objects or keys, or met a fault. Discovery and a login only prepare that. */
-export const isRequest = ({ kind }: Happening): boolean => !["sent", "progress", "watch ended", "discovered", "new token"].includes(kind);
+export const isRequest = ({ kind }: Happening): boolean =>
+  !["sent", "progress", "lease renewal", "watch ended", "discovered", "new token"].includes(kind);
 
 export const LEASES = "leases.coordination.k8s.io";
 /** Writes that keep a client alive or tell about it, and are no part of its work. */

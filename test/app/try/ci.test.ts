@@ -6,6 +6,7 @@ import { tryRequestOf } from "../../../src/app/cli/try/flags.js";
 import { TimeLimit } from "../../../src/app/cli/try/time-limit.js";
 import { AcceptedAlarms, alarmLines, causeOf, symptomsOf } from "../../../src/app/try/ci/alarms.js";
 import { type Ground, packReference, unpackReference } from "../../../src/app/try/ci/carried.js";
+import { cluesOf } from "../../../src/app/try/ci/causes.js";
 import { isIgnoredBy } from "../../../src/app/try/ci/ignore.js";
 import { differences, type Finding, type Item, idOf, learnReference, type Plan } from "../../../src/faults/search/index.js";
 import { present } from "../../../src/lib/base/index.js";
@@ -51,6 +52,15 @@ test("shards partition the plans, whatever order and texts each has learned", as
   expect([played.length, new Set(played).size]).toEqual([60, 60]);
 });
 
+test.each([
+  [{}, 0],
+  [{ only: "watches" }, 0],
+  [{ only: "watch-gone" }, 1],
+])("a fault that kube-apiserver does not cause is played only by name: %j", async (flags, count) => {
+  const { offer, choose } = await tryRequestOf(flags);
+  expect(choose(offer([{ kind: "watch-gone", text: "", actions: [] }]))).toHaveLength(count);
+});
+
 test("the time limit also ends the runs without faults, after a grace", async () => {
   const short = new TimeLimit(0, "a.log");
   expect(await short.beforePlans(async () => short.signal.aborted)).toBe(false);
@@ -80,6 +90,18 @@ describe("alarms", () => {
     expect([about("x"), about("y")].map((one) => accepted.accept({ kind: "down", actions: [] }, one))).toEqual([false, true]);
     expect(accepted.unused).toEqual(["kill state pods/a/b w"]);
     expect(() => new AcceptedAlarms("\nkil state x")).toThrow("line 2");
+  });
+  test("with different symptoms have one cause if the same call failed, or the program logged the same line", () => {
+    const logOf = (line: string): string => `   1.500 program   12:00:0${line.length % 10} ${line}: injected by the fault read-error\n`;
+    const clues = (path: string, failedCall: string, line: string) =>
+      cluesOf(
+        { kind: "read-error", text: "", actions: [] },
+        { kind: "failed", finding: about(path), step: 1 },
+        { failedCall, log: logOf(line) },
+      );
+    const first = clues("x", "list pods", "cannot list");
+    const others = [clues("y", "list pods", "other"), clues("y", "list secrets", "cannot list"), clues("y", "list secrets", "other")];
+    expect(others.map((other) => other.some((clue) => first.includes(clue)))).toEqual([true, true, false]);
   });
   test("of one crash do not hide another", () => {
     const crash = (output: string): Finding => ({ kind: "died", text: `it exited with 1\n| ${output}`, differences: [] });

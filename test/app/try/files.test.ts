@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parsePlanFile, parseSteps, titleOf } from "../../../src/app/try/index.js";
+import { otherInterpreterOf, parsePlanFile, parseSteps, titleOf } from "../../../src/app/try/index.js";
 
 describe("steps", () => {
   test.each([
@@ -16,6 +16,14 @@ describe("steps", () => {
     ["are commands even if they begin with an assignment", 'A=1 x\ncd sub && y\nB="$(z)"', ["A=1 x", "cd sub && y", 'B="$(z)"']],
   ])("%s", async (_, text, steps) => expect(await parseSteps(text, "sh")).toEqual(steps));
 
+  test.each([
+    ["#!/bin/bash -e", "set -e"],
+    ["#! /usr/bin/env -S bash --norc -euo pipefail -x", "set -euo pipefail -x"],
+  ])("begin with the options of %s", async (line, set) => expect(await parseSteps(`${line}\na`, "bash")).toEqual([`${set}\n#:step\na`]));
+  test("refuse an option that only a shell's start has, and name another interpreter", async () => {
+    await expect(parseSteps("#!/bin/bash -l\na", "bash")).rejects.toThrow(/^line 1: .* -l/);
+    expect(["#!/usr/bin/env zsh", "#!/bin/sh -", "zsh"].map(otherInterpreterOf)).toEqual(["zsh", undefined, undefined]);
+  });
   test("know a here-string from a here-document", async () => {
     expect(await parseSteps("a <<<word\nb", "bash")).toEqual(["a <<<word", "b"]);
   });

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { temporaryPki } from "../../../src/app/cluster/index.js";
-import { POLL_MS, STEP_LIMIT_MS } from "../../../src/app/try/limits.js";
+import { LONG_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/app/try/limits.js";
 import { prepare } from "../../../src/app/try/prepare.js";
 import type { GroupProcess } from "../../../src/app/try/process.js";
 import { Run } from "../../../src/app/try/run.js";
@@ -295,6 +295,41 @@ test("a failure before the plan's fault has hit is not blamed on the plan", asyn
   const step = ({ endStep }: Scene): void => endStep("no such file");
   const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
   expect(outcome).toEqual({ kind: "inconclusive", why: expect.stringMatching(/^before the fault hit, step 1/) });
+});
+
+describe("an alarm that could heal", () => {
+  const SECRET = { metadata: { name: "a" } };
+  const secrets = (stage: Stage) => stage.cluster.client.resource(RESOURCES.secrets, "default");
+  const actions: Plan["actions"] = [{ before: 1, do: "restart" }];
+  const creating = (ms: number | undefined): Script => ({
+    step: ({ stage, at, endStep }) => {
+      if (ms === 0)
+        void secrets(stage)
+          .create(SECRET)
+          .then(() => endStep());
+      else endStep();
+      if (ms) at(ms, () => void secrets(stage).create(SECRET));
+    },
+  });
+  async function playWaiting(script: Script, reference: Reference, isWorthWaiting = true) {
+    return onStage(script, (stage) =>
+      new Run(stage, { plan: { kind: "restart", text: "", actions }, reference, isWorthWaiting: () => isWorthWaiting }).play(),
+    );
+  }
+
+  test.each([
+    ["is late if it heals in the long wait", LONG_WAIT_MS - 10_000, true, "late", "4 s later"],
+    ["is wrong if it does not", undefined, true, "failed", "74 s later"],
+    ["fails at the patience if that is a deadline", 2 * PATIENCE_MS, false, "failed", "4 s later"],
+  ])("%s", async (_, ms, waits, kind, words) => {
+    const outcome = await playWaiting(creating(ms), await referenceOf(creating(0)), waits);
+    expect(outcome).toMatchObject({ kind, step: 1, finding: { text: expect.stringContaining(` ${words}`) } });
+  });
+  test("is also a step that waits for the program beyond its default limit", async () => {
+    const script = (scenario = {}): Script => ({ scenario, step: ({ at, endStep }) => at(STEP_LIMIT_MS + 5_000, endStep) });
+    expect((await playWaiting(script(), idle)).kind).toBe("late");
+    expect((await playWaiting(script({ stepLimitMs: STEP_LIMIT_MS }), idle)).kind).toBe("failed");
+  });
 });
 
 test("a watch that stays away after the last step is an alarm", async () => {

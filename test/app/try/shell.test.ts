@@ -1,14 +1,25 @@
-import { describe, expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
 import { GroupProcess, RunLog } from "../../../src/app/try/process.js";
 import { StepShell } from "../../../src/app/try/shell.js";
 import { parseSteps } from "../../../src/app/try/steps.js";
 import { until } from "../../kit/until.js";
 
+const directory = mkdtempSync(join(tmpdir(), "trimast-shell-"));
+const file = relative(".", join(directory, "steps.sh"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
 describe.each(["sh", "bash"] as const)("steps in %s", (name) => {
   async function play(script: string) {
     const log = new RunLog();
     const options = { env: { PATH: process.env["PATH"], ETCD_ENDPOINTS: "here" }, log, guard: () => {} };
-    const shell = new StepShell(name, log, (command, onOutput) => new GroupProcess(name, command, { ...options, onOutput }));
+    const shell = new StepShell(
+      { name, file, directory },
+      log,
+      (command, onOutput) => new GroupProcess(name, command, { ...options, onOutput }),
+    );
     const results: string[] = [];
     try {
       for (const step of await parseSteps(script, name)) {
@@ -41,6 +52,12 @@ describe.each(["sh", "bash"] as const)("steps in %s", (name) => {
       "A=x$A\nexit 0\ncd /usr\nexec true\nfalse\necho $A $PWD\necho $A",
       ["", "", "exited with 1", "x /usr", "x"],
     ],
+    ["obey the options of their first line", "#!/bin/sh -eu\nfor i in 1 2; do false; echo no; done", ["exited with 1"]],
+    [
+      "know their own file, and begin in the working directory",
+      'echo $PWD $#\ncd "$(dirname "$0")" && pwd',
+      [`${process.cwd()} 0`, directory],
+    ],
     ["run a file that the last line sources", ". /dev/null", [""]],
     ["have no input", "cat\necho a >&2", ["", "a"]],
     ["wait for the jobs before them", "(exit 4) &\nP=$!\nwait $P", ["exited with 4"]],
@@ -51,6 +68,13 @@ describe.each(["sh", "bash"] as const)("steps in %s", (name) => {
     ],
     ["fail if the shell is killed", "kill -9 0", ["lost its shell (was ended by SIGKILL)"]],
   ])("%s", async (_, script, results) => expect((await play(script)).results).toEqual(results));
+
+  if (name === "bash")
+    test("find their neighbours by BASH_SOURCE, and may turn on extended patterns", async () => {
+      writeFileSync(join(directory, "lib.sh"), 'LIB=$(basename "$BASH_SOURCE")');
+      const script = 'source "$(dirname "$BASH_SOURCE")/lib.sh"; shopt -s extglob\ncase $LIB in @(lib|x).sh) echo found;; esac';
+      expect((await play(script)).results).toEqual(["", "found"]);
+    });
 
   test("run an EXIT trap at the end, and not at a failure", async () => {
     const { log } = await play("trap 'echo cleaned' EXIT\nfalse\necho last");

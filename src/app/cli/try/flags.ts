@@ -1,11 +1,12 @@
 import { availableParallelism, totalmem } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
-import { FAMILIES, kindsNamed, type Plan } from "../../../faults/search/index.js";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { FAMILIES, kindsNamed, ON_REQUEST, type Plan } from "../../../faults/search/index.js";
 import { filled } from "../../../lib/base/index.js";
 import { readText } from "../../../lib/host/text/index.js";
 import {
   AcceptedAlarms,
   isIgnoreRule,
+  otherInterpreterOf,
   type PlanFile,
   parsePlanFile,
   parseSteps,
@@ -49,8 +50,13 @@ export interface TryFlags {
 
 export interface TryRequest {
   readonly scenario: Scenario;
-  /** Of all that the runs without faults suggest, those to play. */
+  /** Of all that the runs without faults suggest, those that a whole search would play. */
+  readonly offer: (plans: readonly Plan[]) => readonly Plan[];
+  /** Of these, those to play. */
   readonly choose: (plans: readonly Plan[]) => readonly Plan[];
+  /** The user has said how long a wrong state may last, here or by keeping a plan. */
+  readonly hasDeadline: boolean;
+  readonly warnings: readonly string[];
   readonly jobs: number;
   readonly limitMs: number;
   /** Paths without an extension. */
@@ -77,9 +83,13 @@ function wholeNumber(text: string | undefined, flag: string, [least, most]: read
   return value;
 }
 
-async function parseScript(text: string) {
-  const shell = shellFor(text);
-  return { shell, steps: await parseSteps(text, shell) };
+async function readScript(file: string | undefined, flag: string, warnings: string[]) {
+  return read(file, flag, async (text) => {
+    const [shell, other] = [shellFor(text), otherInterpreterOf(text)];
+    if (shell !== undefined && other !== undefined)
+      warnings.push(`${flag} ${file} names ${other} in its first line, but is run by ${shell}`);
+    return { shell, steps: await parseSteps(text, shell), file: shell && relative(".", file ?? "") };
+  });
 }
 
 function deploymentOf(text: string | undefined): string | undefined {
@@ -91,9 +101,9 @@ function deploymentOf(text: string | undefined): string | undefined {
   });
 }
 
-async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise<Scenario> {
-  const setup = await read(flags.setup, "--setup", parseScript);
-  const script = await read(flags.steps, "--steps", parseScript);
+async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings: string[]): Promise<Scenario> {
+  const setup = await readScript(flags.setup, "--setup", warnings);
+  const script = await readScript(flags.steps, "--steps", warnings);
   const controllers = flags.controllers === false ? false : (saved?.controllers ?? true);
   const scenario = {
     setup: setup?.steps ?? saved?.setup ?? [],
@@ -109,6 +119,8 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined): Promise
       endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? saved?.endpoints,
       setupShell: setup?.shell ?? saved?.setupShell,
       stepsShell: script?.shell ?? saved?.stepsShell,
+      setupFile: setup?.file ?? saved?.setupFile,
+      stepsFile: script?.file ?? saved?.stepsFile,
       beforeEach: flags.beforeEach ?? saved?.beforeEach,
       check: flags.check ?? saved?.check,
       ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
@@ -186,8 +198,13 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
     throw new CliError("TE0002", `--accept ${flags.accept} would be replaced by the next alarms`, {
       fix: "copy its lines to a file of your own",
     });
+  const warnings: string[] = [];
+  const requested = kindsIn(flags.only, "--only") ?? [];
   return {
-    scenario: await scenarioOf(flags, saved?.scenario),
+    scenario: await scenarioOf(flags, saved?.scenario, warnings),
+    warnings,
+    hasDeadline: flags.patience !== undefined || saved !== undefined,
+    offer: (plans) => plans.filter(({ kind }) => !ON_REQUEST.includes(kind) || requested.includes(kind)),
     choose: chooser(flags),
     saved,
     accepted: (await read(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),

@@ -1,5 +1,6 @@
-import { type Difference, type Reference, watchesOf, workOf } from "../../../faults/search/index.js";
-import type { PlanResult, Scenario, StoppedPlan } from "../../try/index.js";
+import { type Difference, type Race, type Reference, watchesOf, workOf } from "../../../faults/search/index.js";
+import { durationText } from "../../../faults/table/index.js";
+import { LONG_WAIT_MS, type PlanResult, type Scenario, type StoppedPlan } from "../../try/index.js";
 import { quoted } from "../hints.js";
 import { age } from "../printers.js";
 import { bad, ok, paint, type Style, warn } from "../style.js";
@@ -7,6 +8,9 @@ import { bad, ok, paint, type Style, warn } from "../style.js";
 export interface TryReport {
   readonly command: readonly string[];
   readonly scenario: Scenario;
+  readonly jobs: number;
+  /** There was no long wait, so an alarm that fails a plan may only be late. */
+  readonly hasDeadline: boolean;
   readonly reference: Reference;
   /** The reference came from the plan's file. */
   readonly isCarried: boolean;
@@ -55,34 +59,51 @@ export function referenceLine(style: Style, reference: Reference): string {
   return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
 }
 
+const short = (value: string): string =>
+  (value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value).replaceAll("\n", "\\n");
+
 function differenceLines({ object, path, expected, actual }: Difference): readonly string[] {
-  const short = (value: string): string =>
-    (value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value).replaceAll("\n", "\\n");
   const place = `${object}  ${path === "" ? "" : `${path}: `}`;
   return [`without faults  ${place}${short(expected)}`, `with the fault  ${place}${short(actual)}`];
 }
 
 /** What went wrong, without the plan's own line. */
 function findingLines({ outcome }: PlanResult, shown: number): readonly string[] {
-  if (outcome.kind !== "failed") return outcome.kind === "inconclusive" ? [outcome.why] : [];
+  if (!("finding" in outcome)) return outcome.kind === "inconclusive" ? [outcome.why] : [];
   const { text, differences } = outcome.finding;
   const more = differences.length > shown ? [`and ${count(differences.length - shown, "more difference")}`] : [];
   return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
 }
 
-/** Undefined for a plan that needs no word. */
-export function resultText(style: Style, result: PlanResult, { command, plans }: Pick<TryReport, "command" | "plans">): string | undefined {
-  const { number, plan, verdict, files } = result;
-  if (verdict === "passed" || verdict === "not reached" || verdict === "accepted" || result.sameAs !== undefined) return undefined;
-  const head = `plan ${number} of ${plans}: ${plan.text}`;
-  const again = result.isCutShort ? "the search ended before that was confirmed" : "not when it was played again";
-  const note = verdict === "unconfirmed" ? `failed once, and ${again}` : "no verdict";
+/** The kinds of alarm that the long wait might have seen heal. */
+const mayBeLate = ({ outcome }: PlanResult): boolean =>
+  "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
+
+/** What follows the plan's own text. Undefined for a plan that needs no report: races have their lines in the summary. */
+function verdictText(result: PlanResult, hasDeadline: boolean): string | undefined {
+  const { verdict, outcome, isCutShort } = result;
+  if (verdict === "failed") return hasDeadline && mayBeLate(result) ? "" : ": wrong";
+  if (verdict === "unconfirmed")
+    return `: failed once, and ${isCutShort ? "the search ended before that was confirmed" : "not when it was played again"}`;
+  if (verdict === "late" && outcome.kind === "late") return `: late, healed after ${Math.round(outcome.healedMs / 1_000)} s`;
+  return verdict === "another trace" ? ": another trace" : verdict === "inconclusive" ? ": no verdict" : undefined;
+}
+
+export function resultText(
+  style: Style,
+  result: PlanResult,
+  report: Pick<TryReport, "command" | "plans" | "hasDeadline">,
+): string | undefined {
+  const [{ number, plan, verdict, files }, { command, plans }] = [result, report];
+  const note = verdictText(result, report.hasDeadline);
+  if (note === undefined || result.sameAs !== undefined) return undefined;
+  const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
   const next = files && [
     `again: trimast try --plan ${quoted(files.plan)} -- ${command.map(quoted).join(" ")}`,
     `look:  trimast replay ${quoted(files.recording)}      output: ${files.log}`,
   ];
   const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(next ?? []).map((line) => paint(style, "dim", line))];
-  return [verdict === "failed" ? bad(style, head) : warn(style, `${head}: ${note}`), ...lines.map((line) => `      ${line}`)].join("\n");
+  return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
 }
 
 const playedToEnd = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
@@ -91,18 +112,46 @@ function shareText(report: TryReport): string {
   const played = playedToEnd(report);
   return `partial run: ${played} of ${count(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
 }
+/** For so many plans with the present jobs, by those played so far. Undefined before the first. */
+function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
+  const totalMs = results.reduce((sum, { tookMs }) => sum + tookMs, 0);
+  return results.length === 0 ? undefined : Math.round(((totalMs / results.length) * plans) / jobs);
+}
 function partialLines(style: Style, report: TryReport): readonly string[] {
   const stopped = report.stopped.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
-  return isPartial(report) ? [warn(style, shareText(report)), ...stopped] : [];
+  const allMs = estimateMs(report, report.allPlans);
+  const estimate = allMs === undefined ? "" : `; all would take about ${age(allMs)} with ${count(report.jobs, "job")}`;
+  return isPartial(report) ? [warn(style, `${shareText(report)}${estimate}`), ...stopped] : [];
 }
 
+const REPEATED: Partial<Record<PlanResult["verdict"], string>> = {
+  failed: "the cause",
+  late: "the delay",
+  "another trace": "the trace",
+  unconfirmed: "the unconfirmed alarm",
+};
+
 function repeatLines(style: Style, { results }: TryReport): readonly string[] {
-  return results.flatMap(({ number }) => {
+  return results.flatMap(({ number, verdict }) => {
     const repeats = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
-    return repeats.length === 0
-      ? []
-      : [bad(style, `the alarm of plan ${number} came in ${count(repeats.length, "more plan")}: ${repeats.join(", ")}`)];
+    const text = `${REPEATED[verdict]} of plan ${number} came in ${count(repeats.length, "more plan")}: ${repeats.join(", ")}`;
+    return repeats.length === 0 || REPEATED[verdict] === undefined ? [] : [(verdict === "failed" ? bad : warn)(style, text)];
   });
+}
+
+/** Those of the runs without faults, and those that plans have shown, each field once. */
+function racesOf(report: TryReport): readonly Race[] {
+  const shown = withVerdict(report, "race")
+    .flatMap(({ outcome }) => ("finding" in outcome ? outcome.finding.differences : []))
+    .map(({ object, path, expected, actual }) => ({ object, path, values: [expected, actual].sort() }));
+  return [...new Map([...shown, ...report.reference.races].map((race) => [`${race.object} ${race.path}`, race])).values()];
+}
+function raceLines(style: Style, report: TryReport): readonly string[] {
+  const races = racesOf(report);
+  const lineOf = ({ object, path, values }: Race): string =>
+    warn(style, `a race in the program: ${object} ${path} ends as ${values.map(short).join(" or ")}, even without faults`);
+  const more = races.length > MASKS_SHOWN ? [`      and ${races.length - MASKS_SHOWN} more; -o json has all`] : [];
+  return [...races.slice(0, MASKS_SHOWN).map(lineOf), ...more];
 }
 
 function noteLines(report: TryReport): readonly string[] {
@@ -110,6 +159,11 @@ function noteLines(report: TryReport): readonly string[] {
   const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not test"}`;
   return [
     ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${alarmsFile} to a file for --accept`] : []),
+    ...(report.hasDeadline && withVerdict(report, "failed").some(mayBeLate)
+      ? [
+          `the patience was a deadline; without --patience and --plan, an alarm gets ${durationText(LONG_WAIT_MS)} more, and is only late if it heals`,
+        ]
+      : []),
     ...(isPartial(report) ? [] : unusedAccepted.map((line) => `accepted, but not raised: ${line}`)),
     `not seen: ${outside}${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`,
   ];
@@ -118,17 +172,19 @@ function noteLines(report: TryReport): readonly string[] {
 export function summaryText(style: Style, report: TryReport): string {
   const { results, plans, tookMs } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
-  const others = (["accepted", "not reached", "inconclusive", "unconfirmed"] as const).map(
+  const others = (["late", "another trace", "race", "accepted", "not reached", "inconclusive", "unconfirmed"] as const).map(
     (verdict) => [withVerdict(report, verdict).length, verdict] as const,
   );
-  const rest = [...others, [plans - results.length, "not played"] as const].filter(([n]) => n > 0).map(([n, what]) => `${n} ${what}`);
+  const rest = [...others, [plans - results.length, "not played"] as const]
+    .filter(([n]) => n > 0)
+    .map(([n, what]) => `${n} ${what === "another trace" || what === "race" ? `with ${what === "race" ? "a race" : what}` : what}`);
   const tail = `${rest.length > 0 ? ` (${rest.join(", ")})` : ""}, in ${Math.round(tookMs / 1_000)} s`;
   const head =
     failed > 0
       ? bad(style, `${failed} of ${count(plans, "plan")} failed${tail}`)
       : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${count(plans, "plan")} passed${tail}`);
   const notes = noteLines(report).map((line) => `    ${paint(style, "dim", line)}`);
-  return [...partialLines(style, report), ...repeatLines(style, report), head, ...notes].join("\n");
+  return [...partialLines(style, report), ...raceLines(style, report), ...repeatLines(style, report), head, ...notes].join("\n");
 }
 
 function medianMs(results: readonly PlanResult[]): number | undefined {
@@ -137,12 +193,10 @@ function medianMs(results: readonly PlanResult[]): number | undefined {
 }
 
 /** `limitMs`: what is left of the time limit. */
-export function progressText(
-  report: Pick<TryReport, "results" | "plans">,
-  { jobs, limitMs }: { readonly jobs: number; readonly limitMs: number },
-): string {
-  const leftMs = Math.max(0, Math.min(limitMs, ((medianMs(report.results) ?? 0) * (report.plans - report.results.length)) / jobs));
-  const left = report.results.length === 0 ? "" : `, about ${age(leftMs)} left`;
+export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs">, limitMs: number): string {
+  const leftMs = estimateMs(report, report.plans - report.results.length);
+  const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${age(Math.max(0, limitMs))}` : "";
+  const left = leftMs === undefined ? "" : `, about ${age(leftMs)} left${limit}`;
   return `  ${report.results.length} of ${count(report.plans, "plan")} played, ${withVerdict(report, "failed").length} failed${left}`;
 }
 
@@ -150,9 +204,9 @@ export function progressText(
 export function reportJson(report: TryReport) {
   const { results, plans, tookMs, reference } = report;
   const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
-  const accepted = withVerdict(report, "accepted").length;
+  const [accepted, late, traces] = [withVerdict(report, "accepted"), withVerdict(report, "late"), withVerdict(report, "another trace")];
   return {
-    verdict: failed > 0 ? "failed" : passed + accepted > 0 ? "passed" : "none",
+    verdict: failed > 0 ? "failed" : passed + accepted.length + late.length + traces.length > 0 ? "passed" : "none",
     partial: isPartial(report),
     reference: { ...referenceFacts(reference), fromFile: report.isCarried },
     plans,
@@ -161,10 +215,14 @@ export function reportJson(report: TryReport) {
     played: results.length,
     passed,
     failed,
-    accepted,
+    accepted: accepted.length,
+    late: late.length,
+    anotherTrace: traces.length,
+    races: racesOf(report),
     denied: report.denied,
     tookMs: Math.round(tookMs),
     medianPlanMs: medianMs(results) ?? null,
+    allPlansMs: estimateMs(report, report.allPlans) ?? null,
     results: results.map(({ number, plan, verdict, outcome, tookMs: ms, files, sameAs }) => {
       const { kind: _, ...details } = outcome;
       return {
@@ -187,6 +245,8 @@ const xml = (text: string): string =>
   [...text].map((c) => ('<>&"'.includes(c) ? `&#${c.charCodeAt(0)};` : isXmlCharacter(c) ? c : "\uFFFD")).join("");
 const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
+const isSurvived = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
+
 /** A test case for each plan that was played. One without a verdict is skipped. */
 export function junitText(report: TryReport): string {
   const { results, command, tookMs } = report;
@@ -194,16 +254,13 @@ export function junitText(report: TryReport): string {
     const { number, plan, verdict, outcome, files } = result;
     const lines = [...findingLines(result, Number.POSITIVE_INFINITY), ...(files ? [`trimast try --plan ${quoted(files.plan)}`] : [])];
     const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${xml(lines[0] ?? "")}">${xml(lines.join("\n"))}</failure>`;
-    const inner =
-      verdict === "failed"
-        ? failure
-        : verdict === "passed"
-          ? ""
-          : `<skipped message="${xml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
+    const note = `<system-out>${xml([verdict, ...lines].join("\n"))}</system-out>`;
+    const skipped = `<skipped message="${xml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
+    const inner = verdict === "failed" ? failure : verdict === "passed" ? "" : isSurvived(result) ? note : skipped;
     return `    <testcase classname="${plan.kind}" name="${xml(`plan ${number}: ${plan.text}`)}" time="${seconds(result.tookMs)}">${inner}</testcase>`;
   });
   const failures = withVerdict(report, "failed").length;
-  const skipped = results.length - failures - withVerdict(report, "passed").length;
+  const skipped = results.length - failures - results.filter(isSurvived).length;
   return junitSuite(
     command,
     `tests="${results.length}" failures="${failures}" errors="0" skipped="${skipped}" time="${seconds(tookMs)}"`,

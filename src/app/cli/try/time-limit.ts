@@ -4,7 +4,11 @@ import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.js";
 /** `--time-limit`, counted from its construction. */
 export class TimeLimit {
   readonly #overdue = new AbortController();
+  readonly #over = new AbortController();
+  /** Ends the setup and the first runs without faults, and nothing later: a confirmation outlasts the limit. */
   readonly signal: AbortSignal = this.#overdue.signal;
+  /** Ends the plans. */
+  readonly stop: AbortSignal = this.#over.signal;
   readonly #untilMs: number;
   readonly #log: string;
 
@@ -16,9 +20,11 @@ export class TimeLimit {
   get leftMs(): number {
     return this.#untilMs - performance.now();
   }
-  /** Aborts the signal if the time is over before the work ends. */
-  during<T>(work: () => Promise<T>, graceMs = 0): Promise<T> {
-    const check = (): void => void (this.leftMs + graceMs <= 0 && this.#overdue.abort());
+  duringPlans<T>(work: () => Promise<T>): Promise<T> {
+    return this.#abortIfOver(this.#over, work, 0);
+  }
+  #abortIfOver<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
+    const check = (): void => void (this.leftMs + graceMs <= 0 && controller.abort());
     const timer = setInterval(check, TRY_LIMIT_CHECK_MS);
     check();
     return work().finally(() => clearInterval(timer));
@@ -26,7 +32,7 @@ export class TimeLimit {
   /** A step without faults has no deadline while the cluster keeps changing. Throws NoVerdict. */
   async beforePlans<T>(work: () => Promise<T>): Promise<T> {
     try {
-      return await this.during(work, TRY_LEARNING_GRACE_MS);
+      return await this.#abortIfOver(this.#overdue, work, TRY_LEARNING_GRACE_MS);
     } catch (error) {
       if (!this.signal.aborted) throw error;
       const fix = `raise it, or look for a step that does not end in ${this.#log}`;

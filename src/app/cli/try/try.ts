@@ -46,6 +46,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   const interrupted = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, () => interrupted.abort());
   const screen = new Screen(out, flags.output === "json");
+  for (const warning of request.warnings) out.complain(warn(out.errorStyle, warning));
   const cleanup = await CleanupProcess.start(out);
   try {
     const report = await search({ command, request, flags, cleanup, screen, signal: interrupted.signal });
@@ -96,7 +97,7 @@ function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly
 
 async function search(given: Search): Promise<TryReport> {
   const { command, request, flags, cleanup, screen, signal } = given;
-  const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile } = request;
+  const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile, hasDeadline } = request;
   const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
   const beganMs = performance.now();
   const denied = new Set<string>();
@@ -115,8 +116,8 @@ async function search(given: Search): Promise<TryReport> {
       },
     }),
   );
-  const sofar = { command, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
-  const showProgress = (): void => screen.progress(progressText(sofar, { jobs, limitMs: limit.leftMs }));
+  const sofar = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
+  const showProgress = (): void => screen.progress(progressText(sofar, limit.leftMs));
   const finished = (result: PlanResult): void => {
     sofar.results.push(result);
     const text = resultText(screen.style, result, sofar);
@@ -124,7 +125,8 @@ async function search(given: Search): Promise<TryReport> {
     showProgress();
   };
   const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
-  const options: SearchOptions = { jobs, failuresMax, stemOf, accepted, finished, stopped: (plan) => sofar.stopped.push(plan) };
+  const stopped = (plan: StoppedPlan): void => void sofar.stopped.push(plan);
+  const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, stemOf, accepted, finished, stopped };
   const report = (played: Pick<TryReport, "reference" | "results" | "isCarried">): TryReport => {
     const unusedAccepted = saved === undefined ? accepted.unused : [];
     return { ...sofar, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
@@ -141,12 +143,13 @@ async function search(given: Search): Promise<TryReport> {
   await limit.beforePlans(() => prepared.learn(played));
   const { reference } = prepared;
   screen.print(referenceLine(screen.style, reference));
-  const all = saved === undefined ? plansFor(reference, scenario.endpoints) : [saved.plan];
+  const all = saved === undefined ? request.offer(plansFor(reference, scenario.endpoints)) : [saved.plan];
   const plans = choosePlans(all, given);
   [sofar.plans, sofar.allPlans] = [plans.length, all.length];
   showProgress();
-  const results = await limit.during(() => playPlans(prepared, plans, options));
-  return report({ reference, results, isCarried: false });
+  const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
+  // An alarm may have led to more runs without faults.
+  return report({ reference: prepared.reference, results, isCarried: false });
 }
 
 /** Results, and below them one line of progress on standard error. A pipe gets that line now and then. */

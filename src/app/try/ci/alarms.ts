@@ -6,7 +6,7 @@ const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
 const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
 
 /** Without revisions, times and random names. Resources stay, although many have a digit, as in `k8s.io`. */
-function maskVarying(line: string): string {
+export function maskVarying(line: string): string {
   const masked = wordsOf(line).map((word, at, words) => {
     const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[at - 1] === "of");
     return word.split("/").map((part, i) => (mayVary(part) && !(hasResource && i === 0) ? "*" : part));
@@ -34,7 +34,7 @@ export function symptomsOf(finding: Finding): readonly string[] {
   return [...new Set(places.length > 0 ? places : [`${kind} ${gistOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
 }
 
-/** Equal for findings that get one report. Only its output tells one crash or failed command from another. */
+/** Equal for findings that one confirmation stands for. Only its output tells one crash or failed command from another. */
 export function causeOf(finding: Finding): string {
   const output = finding.text.split("\n").filter((line) => line.startsWith("| "));
   return [...symptomsOf(finding), ...output.map(maskVarying)].join("\n");

@@ -6,6 +6,6 @@ import type { Plan } from "../../../faults/search/index.js";
  * place in the list nor its text, which numbers the writes.
  */
 export function shardOf({ kind, actions }: Plan, shards: number): number {
-  const text = JSON.stringify([kind, actions], (key, value: unknown) => (key === "owners" ? undefined : value));
+  const text = JSON.stringify([kind, actions], (key, value: unknown) => (key === "owners" || key === "pods" ? undefined : value));
   return (createHash("sha256").update(text).digest().readUInt32BE() % shards) + 1;
 }

@@ -1,0 +1,35 @@
+import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/index.js";
+import type { Outcome } from "../types.js";
+import { causeOf, maskVarying } from "./alarms.js";
+
+/** What a run shows about the cause of its finding, besides the finding itself. */
+export interface Evidence {
+  /** The request that the fault hit first. */
+  readonly failedCall: string | undefined;
+  readonly log: string;
+}
+
+/** Each injected error of the API has these words, so a line with them is the program's own report of the failed call. */
+const INJECTED = "injected by the fault";
+/** Alarms that heal after about the same time wait for the same timer. */
+const TIMER_STEP_MS = 15_000;
+
+/** Empty if the plan hit no request. */
+export const callOf = ({ kind }: Plan, failedCall: string | undefined): string =>
+  failedCall === undefined ? "" : `${PLAN_KINDS[kind].family} ${failedCall}`;
+
+function loggedErrorOf(log: string): string {
+  const line = log.split("\n").find((one) => one.includes(INJECTED) && /^ *[\d.]+ program/.test(one));
+  return line === undefined ? "" : maskVarying(line);
+}
+
+/** Results with the same verdict get one report if they share any of these. */
+export function cluesOf(plan: Plan, outcome: Outcome & { readonly finding: Finding }, { failedCall, log }: Evidence): readonly string[] {
+  const { finding } = outcome;
+  if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];
+  if (outcome.kind !== "failed") return finding.differences.map(({ object, path }) => `${object} ${path}`);
+  // Whether a program has reacted at all can depend on timing. Other kinds of alarm after one call are different bugs.
+  const alarm = finding.kind === "deaf" ? "state" : finding.kind;
+  const clues = [callOf(plan, failedCall), loggedErrorOf(log)].filter(Boolean);
+  return [causeOf(finding), ...clues.map((clue) => `${alarm} ${clue}`)];
+}

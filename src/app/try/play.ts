@@ -1,0 +1,37 @@
+import type { Finding, Plan } from "../../faults/search/index.js";
+import type { Prepared } from "./prepare.js";
+import { Run } from "./run.js";
+import { Stage } from "./stage.js";
+import type { Outcome } from "./types.js";
+
+/** What a plan is played on. */
+export type Setting = Pick<Prepared, "base" | "reference" | "invariants">;
+
+/** The functions are called while the run's cluster still exists. */
+export interface PlayOptions {
+  /** The time limit. It stops a run only before its first alarm. */
+  readonly stop?: AbortSignal;
+  readonly isWorthWaiting?: (stage: Stage, finding: Finding) => boolean;
+  readonly ended?: (stage: Stage, outcome: Outcome) => Promise<void>;
+  readonly stopped?: (stage: Stage) => void;
+}
+
+export async function playOnce({ base, reference, invariants }: Setting, plan: Plan, options: PlayOptions = {}): Promise<Outcome> {
+  const { stop, isWorthWaiting, ended, stopped } = options;
+  const stage = await Stage.open(base, invariants);
+  stage.stop = stop;
+  try {
+    const outcome = await new Run(stage, {
+      plan,
+      reference,
+      isWorthWaiting: (finding) => isWorthWaiting?.(stage, finding) === true,
+    }).play();
+    await ended?.(stage, outcome);
+    return outcome;
+  } catch (error) {
+    if (base.signal.aborted || error === stop?.reason) stopped?.(stage);
+    throw error;
+  } finally {
+    await stage.close();
+  }
+}

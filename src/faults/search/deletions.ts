@@ -1,0 +1,59 @@
+import type { ClientEvent } from "../table/index.js";
+import { type Reference, workOf, writtenId } from "./reference.js";
+import type { Change, Difference, Finding } from "./types.js";
+
+/** Each of these does work or holds data, however short its life is. */
+const NEVER_SCRATCH = ["pods", "jobs.batch", "persistentvolumeclaims"];
+
+function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const write of workOf(events, locks)) {
+    const isDeletion = write.side === "api" ? write.verb.startsWith("delete") : write.changed.some(({ isGone }) => isGone);
+    for (const id of isDeletion ? new Set(write.changed.map(({ name }) => writtenId(write, name))) : [])
+      counts.set(id, (counts.get(id) ?? 0) + 1);
+  }
+  return counts;
+}
+
+const timesText = (count: number): string => (count === 0 ? "never deleted" : count === 1 ? "deleted once" : `deleted ${count} times`);
+
+/** The program has put the key, and it had a lease whenever it was deleted: the store would have dropped it by itself. */
+function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
+  const deletions = changes.filter(({ item, isGone }) => isGone && item.resource === "" && item.name === id);
+  const isPut = workOf(events, new Set()).some(
+    ({ side, changed }) => side === "store" && changed.some(({ name, isGone }) => name === id && !isGone),
+  );
+  return isPut && deletions.length > 0 && deletions.every(({ item }) => item.isLeased);
+}
+
+/** Without faults it never outlasts the piece of work that made it. */
+const isScratch = (id: string, { runs }: Reference): boolean =>
+  !NEVER_SCRATCH.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
+
+/**
+ * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:
+ * one that missed a state rightly does less, and what it makes again for an owner that is gone is the garbage collector's to delete.
+ * A retry that releases its lock or removes its scratch object once more loses nothing, and is only a `trace`.
+ */
+export function surplusDeletions(
+  reference: Reference,
+  events: readonly ClientEvent[],
+  changes: readonly Change[],
+): { readonly alarm: Finding | undefined; readonly trace: readonly Difference[] } {
+  const { runs, lens, locks, isIgnored } = reference;
+  const allowed = runs.map((run) =>
+    deletionsIn(
+      run.flatMap((phase) => phase.events),
+      locks,
+    ),
+  );
+  const found = [...deletionsIn(events, locks)].flatMap(([object, count]): readonly Difference[] => {
+    const most = Math.max(...allowed.map((counts) => counts.get(object) ?? 0));
+    const difference = { object, path: "", expected: timesText(most), actual: timesText(count) };
+    return lens.isFixed(object) && count > most && !isIgnored(difference) ? [difference] : [];
+  });
+  const trace = found.filter(({ object }) => isOwnLock(object, events, changes) || isScratch(object, reference));
+  const differences = found.filter((one) => !trace.includes(one));
+  const text = "it deleted what it does not delete without faults";
+  return { alarm: differences.length === 0 ? undefined : { kind: "deleted", text, differences }, trace };
+}

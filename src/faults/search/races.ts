@@ -1,0 +1,24 @@
+import type { Difference } from "./types.js";
+
+/** A field that ends in different values without any fault, although it is neither a time nor random. */
+export interface Race {
+  readonly object: string;
+  readonly path: string;
+  readonly values: readonly string[];
+}
+
+/** Shorter values with a digit are small numbers or sizes. */
+const RANDOM_CHARS_MIN = 6;
+const GENERATED_SUFFIX = /-[bcdfghj-np-tv-z2-9]{5}\b/;
+const looksRandom = (text: string): boolean => GENERATED_SUFFIX.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));
+
+/** `found`: for each run but the first, how it differs from the first. Long values that never repeat are random, however they look. */
+export function racesIn(found: readonly (readonly Difference[])[]): readonly Race[] {
+  const places = new Map(found.flat().map((one) => [`${one.object} ${one.path}`, one]));
+  return [...places.values()].flatMap(({ object, path, expected }) => {
+    const all = [expected, ...found.map((run) => run.find((one) => one.object === object && one.path === path)?.actual ?? expected)];
+    const values = [...new Set(all)].sort();
+    const isDrawn = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
+    return isDrawn || [path.split(/[.[]/).at(-1) ?? "", ...values].some(looksRandom) ? [] : [{ object, path, values }];
+  });
+}

@@ -1,0 +1,29 @@
+// What only records how a state was reached. A fault may change it without any harm.
+import { parsed } from "./fields.js";
+import type { Item, Snapshot } from "./types.js";
+
+interface Body {
+  readonly metadata?: { readonly ownerReferences?: readonly { readonly kind?: string }[] };
+  readonly spec?: { readonly replicas?: number };
+  readonly status?: { readonly replicas?: number };
+}
+
+/** Kubernetes' controllers count rollouts in these fields. */
+const COUNTERS = new Set([
+  "metadata.annotations.deployment.kubernetes.io/revision",
+  "metadata.annotations.deployment.kubernetes.io/revision-history",
+  "metadata.annotations.deprecated.daemonset.template.generation",
+  "metadata.labels.pod-template-generation",
+]);
+export const isCounter = (path: string): boolean => COUNTERS.has(path);
+
+/** A former template of a workload, which is kept for a rollback. */
+function isFormerTemplate(item: Item): boolean {
+  if (item.resource === "controllerrevisions.apps") return true;
+  if (item.resource !== "replicasets.apps") return false;
+  const { metadata, spec, status } = parsed(item) as Body;
+  return spec?.replicas === 0 && !status?.replicas && metadata?.ownerReferences?.[0]?.kind === "Deployment";
+}
+
+export const withoutFormerTemplates = (snapshot: Snapshot): Snapshot =>
+  new Map([...snapshot].filter(([, item]) => !isFormerTemplate(item)));
