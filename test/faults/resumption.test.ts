@@ -69,6 +69,7 @@ describe("after its master was killed, a client", () => {
     ["reads, and watches from the present", [read(11.8, 13), open(12, "m2", {})], "skipped 2 from 14"],
     ["does so while nothing happens", [read(11.8, 15), open(12, "m2", {})], "would skip"],
     ["watches first, and then reads", [open(12, "m2", {}), read(12.1, 15)], "fine"],
+    ["watches first, and its read waits until the fault is over", [open(12, "m2", {}), read(15.5, 15)], "fine"],
     ["watches first, and then reads an older state", [open(12, "m2", {}), read(12.1, 14)], "skipped 1 from 15"],
     ["watches, and reads only at the end of the run", [open(12, "m2", {}), read(50, 15)], "skipped 3 from 13"],
     ["reads other keys", [read(12, 15, { scope: singleKeyScope("x") }), open(12, "m2", { after: 15 })], "skipped 3 from 13"],
@@ -91,6 +92,13 @@ describe("after its master was killed, a client", () => {
   test("is not called deaf if the command ends soon, or if nothing happens", () => {
     expect(judge(KILLED, { endSecond: 20 }).verdicts).toEqual(["not judged"]);
     expect(judge([...BEFORE, kill(10, "m1")]).verdicts).toEqual(["not judged"]);
+  });
+  test("gets more time after a second kill, because its backoff may have grown", () => {
+    const faults = [FAULT, { ...FAULT, startMs: 20_000, healedMs: 25_000 }];
+    const twice = [...KILLED, open(12, "m2", { after: 10 }), kill(20, "m2")];
+    expect(judge(twice, { faults, endSecond: 80 }).verdicts).toEqual(["fine", "not judged"]);
+    expect(judge(twice, { faults, endSecond: 120 }).verdicts).toEqual(["fine", "deaf 3 from 13"]);
+    expect(judge([...twice, open(72, "m3", { initial: "marked" })], { faults, endSecond: 120 }).verdicts).toEqual(["fine", "fine"]);
   });
   test("is not judged without the history, unless a bookmark proves that it lacks nothing", () => {
     const options = { unknown: "compacted" };

@@ -1,5 +1,5 @@
 import type { Coverage } from "../table/index.js";
-import { DEAF_MS, READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, RIVAL_MS } from "./limits.js";
+import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, RIVAL_MS } from "./limits.js";
 import { type EndedWatch, isCutOff, type Opening, type Watch } from "./watch.js";
 
 export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
@@ -102,7 +102,8 @@ export class Group {
     const isMixed = candidates.some((other) => other.end.atMs < atMs && isCutOff(other) !== isCutOff(ended));
     if (isMixed) this.lastNewMs = atMs;
     ended.successor = next;
+    next.followsFault = isCutOff(ended);
     this.waiting.splice(this.waiting.indexOf(ended), 1);
-    this.#pairs.push({ ended, next, isAmbiguous: (isMixed || atMs - ended.end.atMs > DEAF_MS) && !isIdentified(ended, next) });
+    this.#pairs.push({ ended, next, isAmbiguous: (isMixed || atMs - ended.end.atMs > ended.patienceMs) && !isIdentified(ended, next) });
   }
 }

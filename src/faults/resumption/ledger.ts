@@ -170,10 +170,11 @@ export class WatchLedger {
   }
   #close(watch: Watch, group: Group | undefined, { how, atMs }: Pick<End, "how" | "atMs">, noticedMs = atMs): void {
     const [fault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
-    const { startMs = 0, isPause = false } = this.#faults()[fault ?? -1] ?? {};
+    const span = this.#faults()[fault ?? -1];
+    const { startMs = 0, isPause = false } = span ?? {};
     const endMs = Math.max(atMs, startMs);
     const fromMs = how === "killed" ? endMs : isPause ? startMs : endMs - CLOSE_DELAY_MS;
-    const ended = Object.assign(watch, { end: { how, fault, fromMs, atMs: endMs } });
+    const ended = Object.assign(watch, { end: { how, fault, span, fromMs, atMs: endMs } });
     this.#ended.push(ended);
     if (group !== undefined) group.close(ended);
     else if (isCutOff(ended)) this.#unfollowed.push(ended);
@@ -204,9 +205,7 @@ export class WatchLedger {
     });
   }
   #caseOfAbsence(group: Group, ended: EndedWatch, endMs: number): Case {
-    const { fault } = ended.end;
-    const wasPaused = fault !== undefined && this.#faults()[fault]?.isPause === true;
-    return caseOf(ended, judgeAbsence(group, ended, { endMs, revision: this.#commits.newest, wasPaused }));
+    return caseOf(ended, judgeAbsence(group, ended, { endMs, revision: this.#commits.newest }));
   }
 }
 

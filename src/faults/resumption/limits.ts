@@ -10,6 +10,8 @@ export const AFTERMATH_MS = 500;
 export const RIVAL_MS = 10_000;
 /** A watch that stays away this long is deaf. client-go and gRPC libraries return within seconds after a single failure. */
 export const DEAF_MS = 30_000;
+/** The same for a watch that continues one that a fault ended. After several failures, client-go waits up to 60 s between two attempts. */
+export const DEAF_AFTER_BACKOFF_MS = 90_000;
 /** A pause in a watch's deliveries of at least this length is remembered, because the client may have left during it. */
 export const SILENCE_MS = 200;
 /** Such pauses that are remembered for each watch. */

@@ -1,5 +1,5 @@
 import type { Group, Pair, Read } from "./group.js";
-import { DEAF_MS, READ_AFTER_OPEN_MS } from "./limits.js";
+import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
 
@@ -27,10 +27,11 @@ function verdictOf(kind: "repeated" | "skipped" | "deaf", events: EventCount, { 
 }
 
 /** The reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
-export const readsOf = ({ reads }: Group, { ended, next }: Pair): readonly Read[] =>
-  reads.filter(
-    ({ atMs, revision }) => atMs <= next.opening.atMs + READ_AFTER_OPEN_MS && (atMs >= ended.end.fromMs || revision === next.opening.after),
-  );
+export function readsOf({ reads }: Group, { ended, next }: Pair): readonly Read[] {
+  // A watch opens without a leader, but a read waits for one. So the time for the read begins when the fault is over.
+  const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
+  return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
+}
 
 /** The rules for a watch that has a successor, in the order of their strength. */
 export function judgeResumption(group: Group, pair: Pair): Question {
@@ -62,7 +63,6 @@ interface Absence {
   /** When the command ended, and the store's revision then. */
   readonly endMs: number;
   readonly revision: number;
-  readonly wasPaused: boolean;
 }
 
 /** The rules for a watch that the server ended, and that has no successor when the command ends. */
@@ -70,11 +70,11 @@ export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence):
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);
   const always = (verdict: Verdict): Question => ({ after: position, through: position, decide: () => verdict });
-  const hasRead = group.forgottenMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + DEAF_MS);
+  const hasRead = group.forgottenMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.patienceMs);
   if (ended.mayBeContinued) return always(OTHER_CLIENT);
+  if (absence.endMs - atMs < ended.patienceMs) return always(notJudged("the command ended before it came back"));
   if (hasRead) return always(notJudged("it read again, and opened no new watch"));
-  if (absence.endMs - atMs < DEAF_MS) return always(notJudged("the command ended before it came back"));
-  if (absence.wasPaused) return always(notJudged("it did not come back, but may have left while its master was paused"));
+  if (ended.end.span?.isPause) return always(notJudged("it did not come back, but may have left while its master was paused"));
   const otherwise = notJudged("it did not come back, but no event has happened since");
   return { after: position, through: absence.revision, decide: (events) => verdictOf("deaf", events.all, events, otherwise) };
 }

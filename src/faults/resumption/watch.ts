@@ -1,5 +1,5 @@
 import type { ClientEvent, WatchEnd } from "../table/index.js";
-import { SILENCE_MS, SILENCES_MAX } from "./limits.js";
+import { DEAF_AFTER_BACKOFF_MS, DEAF_MS, SILENCE_MS, SILENCES_MAX } from "./limits.js";
 
 export type Opening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
 
@@ -18,6 +18,8 @@ export interface End {
   readonly fault: number | undefined;
   /** A watch that is opened from then on may be its successor. A client can leave long before a paused master notices. */
   readonly fromMs: number;
+  /** The times of that fault. Its end is not known yet when the watch ends. */
+  readonly span: FaultSpan | undefined;
 }
 
 /** `sent`: the last event. `position`: the revision up to which the client lacks nothing. */
@@ -31,6 +33,8 @@ export class Watch {
   readonly opening: Opening;
   end: End | undefined;
   successor: Watch | undefined;
+  /** It continues a watch that a fault ended, so its client's backoff may have grown. */
+  followsFault = false;
   /** It has no successor, but its user has opened a watch since that shares keys with it and continues no other. */
   mayBeContinued = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
@@ -51,6 +55,11 @@ export class Watch {
   /** Its events come after this revision. */
   get start(): number {
     return this.opening.after ?? this.opening.present ?? 0;
+  }
+
+  /** How long its client may stay away after its end. */
+  get patienceMs(): number {
+    return this.followsFault ? DEAF_AFTER_BACKOFF_MS : DEAF_MS;
   }
 
   advance(revision: number, atMs: number, isEvent: boolean): void {
