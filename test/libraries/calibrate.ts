@@ -8,7 +8,7 @@ import type { Side, WatcherRecord } from "./record.js";
 import { type Finding, findDisagreements, parseFindings } from "./report.js";
 import type { Subject } from "./subjects.js";
 
-/** `run` calls a watch deaf after 30 s. The driver notices a kill later than `run` does. */
+/** `run` calls a watch that never came back deaf after this time. */
 const DEAF_MS = 30_000;
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 /** The shell holds `run` before its first fault. The driver might take too long to start. */

@@ -12,7 +12,7 @@ import { ApiWriter, storeWriter, type Writer } from "./writers.js";
 
 const STEP_MS = { store: 150, api: 500 } as const;
 /** A watcher that is still behind after this time counts as deaf. It is longer than the libraries' usual backoffs. */
-const CATCH_UP_MS_MAX = 75_000;
+const CATCH_UP_MS_MAX = 120_000;
 const START_MS_MAX = 90_000;
 const ERROR_TAIL_LENGTH = 2_000;
 

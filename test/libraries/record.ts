@@ -29,6 +29,8 @@ export interface WatcherRecord {
   readonly repeated: number;
   /** Changes that neither an event nor a read gave it, although it got later ones. */
   readonly skipped: readonly Change[];
+  /** The runs of consecutive changes among them. Each comes from one resumption. */
+  readonly holes: number;
   /** Changes after its last receipt. They might still have come. */
   readonly pending: readonly Change[];
   /** It did not catch up after the last kill. */
@@ -65,10 +67,12 @@ export function compareWithHistory(receipts: readonly Receipt[], history: readon
     if (receipt === undefined) missing.push(change);
     else longestGapMs = Math.max(longestGapMs, receipt.atMs - (change.acknowledgedMs ?? receipt.atMs));
   }
+  const skipped = new Set(missing.filter(({ revision }) => revision < last));
   return {
     received: events.length,
     repeated: events.length - firstReceipts.size,
-    skipped: missing.filter(({ revision }) => revision < last),
+    skipped: [...skipped],
+    holes: history.filter((change, i) => skipped.has(change) && !skipped.has(history[i + 1] as Change)).length,
     pending: missing.filter(({ revision }) => revision >= last),
     longestGapMs,
   };

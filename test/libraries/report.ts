@@ -3,7 +3,7 @@ import type { Subject } from "./subjects.js";
 
 const PHRASES = {
   skipped: /^skipped (\d+) /,
-  deaf: /^deaf since /,
+  deaf: /^deaf since [^(]*(?:\((\d+) watches)?/,
   "would skip": /^would have skipped /,
   "not judged": /^(\d+) not judged/,
   repeated: /^was sent (\d+) /,
@@ -14,8 +14,9 @@ type Kind = keyof typeof PHRASES;
 export interface Finding {
   readonly scope: string;
   readonly kind: Kind;
-  /** It counts events, or the resumptions that were not judged. */
+  /** It counts events, or the watches that are deaf or were not judged. */
   readonly count: number;
+  readonly resumptions: number;
   readonly firstRevision: number | undefined;
   readonly text: string;
 }
@@ -27,7 +28,15 @@ export function parseFindings(report: string): readonly Finding[] {
     if (kind === undefined) throw new Error(`unknown finding: ${text}`);
     const revision = / at revision (\d+)/.exec(text)?.[1];
     const count = Number(PHRASES[kind].exec(text)?.[1] ?? 1);
-    return { scope: (namespace ?? prefix) as string, kind, count, firstRevision: revision ? Number(revision) : undefined, text };
+    const resumptions = Number(/ in (\d+) resumption/.exec(text)?.[1] ?? count);
+    return {
+      scope: (namespace ?? prefix) as string,
+      kind,
+      count,
+      resumptions,
+      firstRevision: revision ? Number(revision) : undefined,
+      text,
+    };
   });
 }
 
@@ -44,11 +53,17 @@ function compareScope(subject: Subject, records: readonly WatcherRecord[], findi
     const isMissing = missing.some(({ revision }) => revision === firstRevision);
     return kind === "skipped" ? isMissing && count <= missing.length : kind !== "deaf" || (isMissing && isDeaf);
   };
-  const has = (...kinds: readonly Kind[]): boolean => findings.some(({ kind }) => kinds.includes(kind));
+  const countResumptions = (...kinds: readonly Kind[]): number =>
+    findings.reduce((sum, { kind, resumptions }) => sum + (kinds.includes(kind) ? resumptions : 0), 0);
   const wrong = findings.filter((finding) => !isTrue(finding)).map(({ text }) => `false report: ${text}`);
-  if (skipped.length > 0 && !has("skipped", "would skip", "not judged"))
-    wrong.push(`not reported: it skipped ${skipped.length} events, the first at revision ${skipped[0]?.revision}`);
-  if (isDeaf && !has("deaf", "not judged")) wrong.push("not reported: it did not catch up");
+  // The present state that a watch without a version gets splits one hole into several, so those cannot be counted.
+  const holes = subject.bug === "loses deletions" ? Math.min(skipped.length, 1) : records.reduce((sum, record) => sum + record.holes, 0);
+  if (holes > countResumptions("skipped", "would skip", "not judged"))
+    wrong.push(
+      `not reported in full: it skipped ${skipped.length} events in ${holes} places, the first at revision ${skipped[0]?.revision}`,
+    );
+  if (records.filter((record) => record.isDeaf).length > countResumptions("deaf", "not judged"))
+    wrong.push("not reported: it did not catch up");
   return wrong;
 }
 

@@ -1,14 +1,13 @@
 import { table } from "../../src/app/cli/style.js";
-import { MINORITY_ATTACKS } from "../../src/faults/chaos/index.js";
 import { durationText } from "../../src/faults/table/index.js";
-import { calibrate, conductFindings, type Outcome } from "./calibrate.js";
+import { type Calibration, calibrate, conductFindings, type Outcome } from "./calibrate.js";
 import { installClient } from "./install.js";
-import type { WatcherRecord } from "./record.js";
+import type { Side, WatcherRecord } from "./record.js";
 import { lostChanges } from "./report.js";
 import { LIBRARIES, SUBJECTS, type Subject } from "./subjects.js";
 
-/** Each fault comes once before any repeats, and two of them kill. */
-const KILLS_IN_ROUND = 2;
+/** About every third fault is a kill. The driver sees only those. */
+const FAULTS_PER_KILL = 3;
 const HEADER = ["CLIENT", "RECEIVED", "SKIPPED", "REPEATED", "DEAF", "GAP, ONE MASTER", "GAP, ALL MASTERS", "REPORT"];
 
 interface LibrariesOptions {
@@ -24,7 +23,9 @@ function findSubject(name: string): Subject {
   return subject;
 }
 
-function toRow({ subject, records, findings }: Outcome): readonly string[] {
+function toRow(subject: Subject, outcomes: readonly Outcome[]): readonly string[] {
+  const own = outcomes.filter((outcome) => outcome.subject === subject);
+  const [records, findings] = [own.flatMap((outcome) => outcome.records), own.flatMap((outcome) => outcome.findings)];
   const sum = (count: (record: WatcherRecord) => number): string => `${records.reduce((total, record) => total + count(record), 0)}`;
   const longestGap = (canFailOver: boolean): string =>
     durationText(Math.max(...records.filter((record) => record.canFailOver === canFailOver).map(({ longestGapMs }) => longestGapMs)));
@@ -42,6 +43,21 @@ function toRow({ subject, records, findings }: Outcome): readonly string[] {
   ];
 }
 
+/** If a seed has more kills than usual, its run ends early, and one with the next seed plays the rest. */
+async function playFaults(side: Side, all: readonly Subject[], faults: number, seed: number): Promise<readonly Calibration[]> {
+  const subjects = all.filter((subject) => subject.side === side);
+  const stopping = new AbortController();
+  process.once("exit", () => stopping.abort());
+  const calibrations: Calibration[] = [];
+  for (let left = faults; left > 0; ) {
+    const kills = Math.ceil(left / FAULTS_PER_KILL);
+    const calibration = await calibrate({ side, subjects, seed: seed + calibrations.length, kills, signal: stopping.signal });
+    calibrations.push(calibration);
+    left -= Number(/(\d+) faults? in /.exec(calibration.report)?.[1] ?? left);
+  }
+  return calibrations;
+}
+
 /** The clients of the store share one cluster, and those of the API another. */
 export async function runLibraries({ names, faults, seed, progress }: LibrariesOptions) {
   const all = names.length === 0 ? LIBRARIES : names.map(findSubject);
@@ -49,19 +65,13 @@ export async function runLibraries({ names, faults, seed, progress }: LibrariesO
     progress(`preparing ${subject.name}`);
     installClient(subject);
   }
-  const kills = KILLS_IN_ROUND * Math.ceil(faults / MINORITY_ATTACKS.length);
   progress(`playing at least ${faults} faults`);
-  const stopping = new AbortController();
-  process.once("exit", () => stopping.abort());
-  const calibrations = await Promise.all(
-    [...new Set(all.map(({ side }) => side))].map((side) =>
-      calibrate({ side, subjects: all.filter((subject) => subject.side === side), seed, kills, signal: stopping.signal }),
-    ),
-  );
+  const sides = [...new Set(all.map(({ side }) => side))];
+  const calibrations = (await Promise.all(sides.map((side) => playFaults(side, all, faults, seed)))).flat();
   const outcomes = calibrations.flatMap((calibration) => calibration.outcomes);
   const reports = calibrations.map(({ report }) => report);
   return {
-    text: [...reports, table([HEADER, ...outcomes.map(toRow)], "")].join("\n"),
+    text: [...reports, table([HEADER, ...all.map((subject) => toRow(subject, outcomes))], "")].join("\n"),
     wrong: [...outcomes.flatMap(({ disagreements }) => disagreements), ...reports.flatMap(conductFindings)],
   };
 }
