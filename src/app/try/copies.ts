@@ -1,8 +1,9 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { folderOf, type GrantedLease, LEADER_ANNOTATION, leasesIn, mayExpire } from "../../faults/search/index.js";
 import { isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId, utf8Text } from "../../lib/base/index.js";
-import { RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
+import { BACKOFF_MS, RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
 import type { GroupProcess } from "./process.js";
 import { PROGRAM, type Stage, subjectOf } from "./stage.js";
 
@@ -21,6 +22,7 @@ export class Copy {
   #firstLockEvent = 0;
   /** By the ids of its leases that were ended here, the folders of their keys. */
   readonly #expired = new Map<string, readonly string[]>();
+  #exits = 0;
   #startedMs = 0;
   #hasAsked = false;
   #requestsBefore = 0;
@@ -55,6 +57,11 @@ export class Copy {
     return this.restarts < RESTARTS_MAX;
   }
 
+  /** A kubelet restarts a container immediately after its first exit, and then waits twice as long each time. */
+  nextBackoffMs(): number {
+    return this.#exits++ === 0 ? 0 : BACKOFF_MS * 2 ** (this.#exits - 2);
+  }
+
   async start(): Promise<void> {
     this.#firstEvent = this.#stage.events.length;
     this.#startedMs = performance.now();
@@ -71,11 +78,12 @@ export class Copy {
     if (!keepsLocks) await this.#releaseLocks();
   }
   /** `between` runs while it is dead. */
-  async restart(why: string, { between = (): void => {}, keepsLocks = false } = {}): Promise<void> {
+  async restart(why: string, { between = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
     try {
       await this.stop(`${why}, and starts again`, { keepsLocks });
+      if (delayMs > 0) await sleep(delayMs, undefined, { signal: this.#stage.base.signal });
       between();
       this.#stage.injector.record(subjectOf(this.user), { kind: "restarted" });
       await this.start();

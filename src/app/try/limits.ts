@@ -35,6 +35,8 @@ export const FIRST_REST_FACTOR = 6;
 export const PAUSE_FACTOR = 1.5;
 /** Restarts of a program that ends by itself, in one run. */
 export const RESTARTS_MAX = 5;
+/** With `--as-pod`, before the second restart. A kubelet begins with 10 s, or with this under ReduceDefaultCrashLoopBackOffDecay. */
+export const BACKOFF_MS = 1_000;
 /** For a second copy to take over, on top of the patience: client-go's Leases last 15 s, others' up to a minute. */
 export const TAKEOVER_MS_MAX = 60_000;
 /** How long an old state lasts after a restart: the watch that follows a stale list is this late. */

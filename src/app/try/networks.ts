@@ -2,11 +2,12 @@ import { readFileSync } from "node:fs";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { Network } from "./network.js";
 
-/** The ports that a client's environment leads to. */
-function portsOf({ KUBECONFIG = "", ETCD_ENDPOINTS = "" }: NodeJS.ProcessEnv): readonly number[] {
-  const [, server = ""] = /server: (\S+)/.exec(readFileSync(KUBECONFIG, "utf8")) ?? [];
-  return [server, ...ETCD_ENDPOINTS.split(",")].map((url) => Number(new URL(url).port));
-}
+/** The API that a client's environment leads to. */
+export const serverOf = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
+  new URL(/server: (\S+)/.exec(readFileSync(KUBECONFIG, "utf8"))?.[1] ?? "");
+
+const portsOf = (env: NodeJS.ProcessEnv): readonly number[] =>
+  [serverOf(env), ...(env["ETCD_ENDPOINTS"] ?? "").split(",")].map((url) => Number(new URL(url).port));
 
 /** The namespaces of one run: one for the program and the steps, and one for a second copy. Each is made at its first use. */
 export class Networks {

@@ -55,6 +55,7 @@ const SCENARIO: Readonly<Record<keyof Scenario, Check>> = {
   deployment: optional(isText),
   account: optional(isText),
   isolates: optional(isFlag),
+  asPod: optional(isFlag),
 };
 const PLAN: Readonly<Record<keyof Plan, Check>> = {
   kind: (value) => isPlanKind(String(value)),

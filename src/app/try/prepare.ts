@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import {
   compileInvariants,
   type Difference,
@@ -17,7 +18,8 @@ import { isIgnoredBy, namesObject } from "./ci/ignore.js";
 import { filesAt, saveEvidence, saveLog } from "./evidence.js";
 import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
 import { missingCertificates, withAccount } from "./project/credentials.js";
-import { findInstalled } from "./project/installed.js";
+import { findInstalled, type Workload } from "./project/installed.js";
+import { whyNoMounts } from "./project/mounts.js";
 import { Run } from "./run.js";
 import { type Base, Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
@@ -167,13 +169,25 @@ async function setUp(base: Base): Promise<Prepared> {
     }
     await rest();
     const keys = account === undefined ? base.keys : withAccount(base.keys, account);
-    return new Prepared({ ...base, keys, workload, image: await stage.image() }, new Map(objects));
+    const hasMounts = workload !== undefined && (await checkWorkload(base, workload));
+    return new Prepared({ ...base, keys, workload, account, hasMounts, image: await stage.image() }, new Map(objects));
   } catch (error) {
     saveLogIfStopped(stage);
     throw error;
   } finally {
     await stage.close();
   }
+}
+
+/** Warns of what the program does not get of its pod. Returns whether its volumes can have their real paths. */
+async function checkWorkload({ scenario, temporary, warn }: Base, { container }: Workload): Promise<boolean> {
+  const [, ...words] = container.command ?? [];
+  if (scenario.asPod && words.length > 0)
+    warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${words.join(" ")}`);
+  if (!scenario.isolates) return false;
+  const why = await whyNoMounts(join(temporary, "mounts"));
+  if (why !== undefined) warn?.(`--isolate cannot mount the pod's volumes and token at their paths: ${why}`);
+  return why === undefined;
 }
 
 const FIXES: Partial<Record<Finding["kind"], string>> = {
@@ -191,7 +205,8 @@ async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
   const { kind, text } = outcome.finding;
   const fix = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
   if (kind === "died" && !run.hasStarted) throw new NoVerdict("start", `the program does not start: ${text}`, fix);
-  return failWithoutFaults(stage, text, FIXES[kind] ?? fix);
+  const ofWebhook = "see in its output why it serves no webhook. With --for and --isolate it finds its certificate where its pod does";
+  return failWithoutFaults(stage, text, stage.closedPorts.size > 0 ? ofWebhook : (FIXES[kind] ?? fix));
 }
 
 async function failWithoutFaults(stage: Stage, text: string, fix: string): Promise<never> {

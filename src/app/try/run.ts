@@ -427,11 +427,14 @@ export class Run {
     const { second, excusesExit } = this.#director;
     if (second?.hasAsked && second.process?.hasEnded) this.#fail("died", `its second copy ${second.process.endText}`, second.process);
     if (process === undefined || isRestarting || copy.isDown || !process.hasEnded || second !== undefined) return;
-    const isJob = this.#reference?.isJob ?? copy.hasAsked;
+    const { asPod = false, restarts } = this.#stage.base.scenario;
+    const isJob = !asPod && (this.#reference?.isJob ?? copy.hasAsked);
     if (process.hasSucceeded && isJob) return;
-    const isRestarted = this.#reference !== undefined && (isJob || excusesExit || this.#stage.base.scenario.restarts);
+    // A program may exit on purpose to be restarted, for example with the certificate that it has just made.
+    const isRestarted =
+      this.#reference === undefined ? asPod && (copy.hasAsked || copy.restarts > 0) : isJob || excusesExit || restarts || asPod;
     this.#director.programHasExited();
-    if (isRestarted && copy.mayRestart) return copy.restart(process.endText);
+    if (isRestarted && copy.mayRestart) return copy.restart(process.endText, { delayMs: asPod ? copy.nextBackoffMs() : 0 });
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }
 
@@ -446,7 +449,12 @@ export class Run {
     return this.#end(findingOf(kind, text, process));
   }
   #end(finding: Finding): never {
-    const text = [finding.text, ...[...this.#stage.denied].map((request) => `RBAC denied it: ${request}`)].join("\n");
+    const { denied, closedPorts } = this.#stage;
+    const text = [
+      finding.text,
+      ...[...denied].map((request) => `RBAC denied it: ${request}`),
+      ...(finding.kind === "step" ? [...closedPorts] : []).map((port) => `a webhook was called, but the program did not open port ${port}`),
+    ].join("\n");
     // Until its fault hits, a plan is one more run without faults.
     if (this.#awaitsFault && finding.kind === "state" && isAboutValues(finding))
       throw new Ended({ kind: "race", finding, step: this.#step });

@@ -37,10 +37,10 @@ import {
   POLL_MS,
   POLLS_PER_BUSY_CHECK,
 } from "./limits.js";
-import { Networks } from "./networks.js";
+import { Networks, serverOf } from "./networks.js";
 import { type Command, GroupProcess, RunLog } from "./process.js";
 import { clientNameOf } from "./project/credentials.js";
-import type { Workload } from "./project/installed.js";
+import type { Account, Workload } from "./project/installed.js";
 import { StandIn } from "./project/stand-in.js";
 import { namesEndpoints, StepShell } from "./shell.js";
 import { SteadyClock } from "./steady-clock.js";
@@ -65,6 +65,9 @@ export interface Base extends Surroundings {
   /** The store after the setup. Undefined for the run of the setup itself. */
   readonly image: Image | undefined;
   readonly workload?: Workload | undefined;
+  readonly account?: Account | undefined;
+  /** The workload's volumes can have their real paths. */
+  readonly hasMounts?: boolean;
 }
 
 /** One cluster for one run, with all that is seen in it. */
@@ -79,6 +82,8 @@ export class Stage {
   readonly events: ClientEvent[] = [];
   /** Their requests that RBAC has denied. */
   readonly denied = new Set<string>();
+  /** The ports of webhooks that a step has called, and on which the running program has not listened since. */
+  readonly closedPorts = new Set<number>();
   readonly failures = new OpenFailures();
   /** What `--for` has added to the program's environment. */
   containerEnv: NodeJS.ProcessEnv = {};
@@ -136,8 +141,8 @@ export class Stage {
     this.injector = started.injector;
     this.history = history;
     this.start = new Map(history.present);
-    this.#standIn = base.workload && new StandIn(base.workload, history);
-    this.injector.clientNameOf = clientNameOf;
+    this.#standIn = base.workload && base.account && new StandIn(base.workload, base.account, history, started.cluster);
+    this.injector.clientNameOf = (user) => this.#standIn?.tokens.copyOf(user) ?? clientNameOf(user);
     this.injector.onDenied = (user, request) => isProgram(user) && this.#noteDenial(request);
     this.#checker = invariants && new InvariantChecker(invariants, this.start);
     const world = { ...realWorld(base.keys), clock: started.clock };
@@ -229,11 +234,16 @@ export class Stage {
   }
   /** A copy of the program, with credentials and a port of the store that are its own. */
   async startCopy(user: string): Promise<GroupProcess> {
-    const { command } = this.base;
+    const { command, scenario, keys, hasMounts } = this.base;
     const env = await this.#envOf(user);
-    const container = this.#standIn?.containerOf(user, this.#ownDirectory());
+    const container = await this.#standIn?.containerOf(
+      user,
+      this.#ownDirectory(),
+      hasMounts ? { ca: keys.ca, server: serverOf(env) } : undefined,
+    );
     this.containerEnv = container?.env ?? {};
-    const copy = await this.#spawn(user, container?.redirectCommand(command) ?? command, { ...env, ...this.containerEnv });
+    const words = container?.commandOf(command, { takesArgs: scenario.asPod === true }) ?? command;
+    const copy = await this.#spawn(user, words, { ...env, ...this.containerEnv });
     this.#copies.push(copy);
     return copy;
   }
@@ -293,9 +303,12 @@ export class Stage {
   readonly #dialWebhook: Dial = async (target, signal) => {
     for (; ; await sleep(POLL_MS, undefined, { signal })) {
       try {
-        return await this.#networks.dial(target, signal);
+        const socket = await this.#networks.dial(target, signal);
+        this.closedPorts.delete(target.port);
+        return socket;
       } catch (error) {
         const mayOpen = this.#shell?.isInStep && this.#copies.some((copy) => !copy.hasEnded);
+        if (mayOpen) this.closedPorts.add(target.port);
         if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
       }
     }

@@ -40,6 +40,8 @@ export interface Scenario {
   readonly isolates?: boolean;
   /** [NAMESPACE/]NAME of the Deployment that the program stands in for. */
   readonly deployment?: string;
+  /** It also gets the container's arguments, and is restarted whenever it exits. */
+  readonly asPod?: boolean;
   /** [NAMESPACE/]NAME of its service account. Absent: the Deployment's, or it may do everything. */
   readonly account?: string;
 }
@@ -57,6 +59,7 @@ export interface Surroundings {
   readonly isParallel?: boolean;
   /** Called once in a run for each request of the program that RBAC denies. */
   readonly denied?: (request: string) => void;
+  readonly warn?: (text: string) => void;
 }
 
 /** An alarm that ended by itself, `healedMs` after the fault or the step that led to it. */

@@ -22,6 +22,12 @@ import { Journal } from "./journal.js";
 import { FAULTS_MAX, REPORTED_WATCHES_MAX, TALLY_POLL_MS } from "./limits.js";
 import { LocalTally, type Tally } from "./tally.js";
 
+interface ApiUser {
+  readonly name: string;
+  readonly groups: readonly string[];
+  readonly extra?: ReadonlyMap<string, readonly string[]>;
+}
+
 /** The fault is not valid, or there are too many. */
 export class FaultRefused extends Error {
   override readonly name = "FaultRefused";
@@ -32,7 +38,7 @@ export class Injector {
   /** False: no fault is set and observation is off. It is all that a request looks at then. */
   isActive = false;
   /** The name by which faults and events know a user of the API. An owner sets it to tell apart clients that share an account. */
-  clientNameOf = (user: { readonly name: string; readonly groups: readonly string[] }): string => user.name;
+  clientNameOf = (user: ApiUser): string => user.name;
   /** Set by an owner that wants to hear of requests which authorization denies. */
   onDenied: ((user: string, request: string) => void) | undefined;
   /** Set by an owner that counts the responses to clients. Those to masters and nodes are left out. */

@@ -45,6 +45,7 @@ function addTry(program: Command, out: Out, done: Done): void {
       "--for <deployment/name>",
       "give the program the account, environment, volumes and webhooks of a Deployment that --setup installs",
     )
+    .option("--as-pod", "with --for: append the container's arguments, and restart the program whenever it exits")
     .option("--as <account>", "run the program as this service account, NAME or NAMESPACE/NAME (default: it may do everything)")
     .option("--plan <file>", "play one plan again, with the steps and settings in its file")
     .option("--invariant <cel>", "must hold at every revision, such as 'pods.size() <= 3'; may be repeated", more)
@@ -53,7 +54,10 @@ function addTry(program: Command, out: Out, done: Done): void {
     .option("--only <faults>", "only plans with these faults, separated by commas")
     .option("--except <faults>", "no plans with these faults")
     .option("--jobs <n>", "plans side by side, or auto, if copies of the program share no port or file (default: 1)")
-    .option("--isolate", "give each run a network namespace that reaches only its cluster, so that fixed ports do not matter (Linux)")
+    .option(
+      "--isolate",
+      "give each run a network namespace that reaches only its cluster, so that fixed ports do not matter; with --for, volumes and the token have their real paths (Linux)",
+    )
     .option("--shard <i/n>", "play one of n parts of the plans, such as 1/4")
     .option("--ignore <resource:path>", "do not compare this field, such as databases:status.attempts; may be repeated", more)
     .option("--accept <file>", "alarms that do not fail the search: lines from the alarms.txt of an earlier one")

@@ -39,6 +39,7 @@ export interface TryFlags {
   readonly jobs?: string;
   readonly for?: string;
   readonly as?: string;
+  readonly asPod?: boolean;
   readonly isolate?: boolean;
   readonly shard?: string;
   readonly ignore?: readonly string[];
@@ -125,6 +126,7 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
       check: flags.check ?? saved?.check,
       ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
       isolates: flags.isolate ?? saved?.isolates,
+      asPod: flags.asPod ?? saved?.asPod,
       deployment: deploymentOf(flags.for) ?? saved?.deployment,
       account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
     }),
@@ -139,6 +141,8 @@ async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings
     throw new CliError("TE0002", `--ignore ${wrong} is not RESOURCE:PATH`, {
       fix: "--ignore databases:status.attempts   a path covers all below it, and * is only valid as the whole path",
     });
+  if (scenario.asPod && scenario.deployment === undefined)
+    throw new CliError("TE0001", "--as-pod takes the arguments of the Deployment that --for names", { fix: "add --for deployment/NAME" });
   if (scenario.isolates && process.platform !== "linux")
     throw new CliError("TE0002", "--isolate needs Linux", { fix: `leave it out, or remove "isolates" from the plan's file` });
   return scenario;

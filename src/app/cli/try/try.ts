@@ -46,7 +46,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
   const interrupted = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, () => interrupted.abort());
   const screen = new Screen(out, flags.output === "json");
-  for (const warning of request.warnings) out.complain(warn(out.errorStyle, warning));
+  for (const warning of request.warnings) screen.warn(warning);
   const cleanup = await CleanupProcess.start(out);
   try {
     const report = await search({ command, request, flags, cleanup, screen, signal: interrupted.signal });
@@ -110,6 +110,7 @@ async function search(given: Search): Promise<TryReport> {
       signal: AbortSignal.any([signal, limit.signal]),
       referenceFiles,
       isParallel: jobs > 1,
+      warn: (text) => screen.warn(text),
       denied: (what) => {
         if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
         denied.add(what);
@@ -167,6 +168,10 @@ class Screen {
   print(text: string): void {
     this.progress("");
     if (!this.#isJson) this.#out.print(text);
+  }
+  warn(text: string): void {
+    this.progress("");
+    this.#out.complain(warn(this.#out.errorStyle, text));
   }
   progress(text: string): void {
     if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);

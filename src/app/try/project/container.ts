@@ -1,12 +1,14 @@
-import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { dirname, join, posix } from "node:path";
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { ConfigMap, VolumeMount } from "../../../kube/api/index.js";
 import { type Bytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { ConfigError, type Data, environmentOf, filesOf, type NodeView } from "../../../node/kubelet/config/index.js";
+import { ConfigError, type Data, environmentOf, expand, filesOf, type NodeView } from "../../../node/kubelet/config/index.js";
 import { NoVerdict } from "../types.js";
 import type { Workload } from "./installed.js";
+import { prepareMounts } from "./mounts.js";
+import { API_AUDIENCE } from "./tokens.js";
 
 const NODE: NodeView = {
   hostIps: ["127.0.0.1"],
@@ -16,21 +18,36 @@ const NODE: NodeView = {
 /** They describe the image, or would lead to another cluster. */
 const NOT_TAKEN = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
 
+const ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+export interface ContainerOptions {
+  /** It follows the store. */
+  readonly present: Snapshot;
+  /** A folder of the run. */
+  readonly root: string;
+  /** By audience. */
+  readonly tokens: ReadonlyMap<string, string>;
+  /** Absent: the volumes cannot be mounted, so paths in variables and arguments are redirected instead. */
+  readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
+}
+
 /** The variables and volumes that a kubelet would give the container, for one copy of the program. The volumes are below a folder. */
 export class LocalContainer {
   readonly #workload: Workload;
-  readonly #present: Snapshot;
-  readonly #root: string;
+  readonly #options: ContainerOptions;
   readonly #variables: ReadonlyMap<string, string>;
   /** The mount paths that the API fills. */
   readonly #filled = new Set<string>();
+  /** The mount paths that the program sees as in its pod. */
+  readonly #mounted: readonly string[];
+  /** The words that run a command where it sees them. */
+  readonly #enter: readonly string[];
   #files = new Map<string, Bytes>();
 
-  /** `present` follows the store. Throws NoVerdict. */
-  constructor(workload: Workload, present: Snapshot, root: string) {
+  /** Throws NoVerdict. */
+  constructor(workload: Workload, options: ContainerOptions) {
     this.#workload = workload;
-    this.#present = present;
-    this.#root = root;
+    this.#options = options;
     const texts = (data: Data | undefined) => data && Object.fromEntries([...data].map(([key, bytes]) => [key, utf8Text(bytes)]));
     const sources = {
       configMap: (name: string) => texts(this.#dataOf("configmaps", name)),
@@ -44,19 +61,31 @@ export class LocalContainer {
       if (!(error instanceof ConfigError)) throw error;
       throw new NoVerdict("input", `--for: its pod could not start: ${error.message}`, "create what is missing in --setup, or use --as");
     }
-    for (const path of ["/tmp", ...this.#mounts.map(({ mountPath }) => mountPath)].map((one) => this.#localPath(one)))
+    const paths = [...this.#mounts.map(({ mountPath }) => mountPath), ...(this.#hasAccountFiles ? [ACCOUNT_PATH] : [])];
+    for (const path of ["/tmp", ...paths].map((one) => this.#localPath(one)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
+    // An emptyDir at /tmp must not hide a script on this machine.
+    const isWanted = (path: string): boolean => path === ACCOUNT_PATH || this.#filled.has(path) || !existsSync(path);
+    this.#mounted = options.pod === undefined ? [] : paths.filter(isWanted);
+    const mounts = this.#mounted.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
+    this.#enter = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
 
   /** controller-runtime looks for its certificate below TMPDIR. */
   get env(): NodeJS.ProcessEnv {
     const paths = this.#mounts.map(({ mountPath }) => mountPath);
     const taken = [...this.#variables].filter(([name]) => !NOT_TAKEN.includes(name));
-    return { TMPDIR: this.#localPath("/tmp"), ...Object.fromEntries(taken.map(([name, value]) => [name, this.#redirect(value, paths)])) };
+    const server = this.#files.has(this.#localPath(`${ACCOUNT_PATH}/token`)) ? this.#options.pod?.server : undefined;
+    return {
+      TMPDIR: this.#localPath("/tmp"),
+      ...(server && { KUBERNETES_SERVICE_HOST: server.hostname, KUBERNETES_SERVICE_PORT: server.port }),
+      ...Object.fromEntries(taken.map(([name, value]) => [name, this.#redirect(value, paths)])),
+    };
   }
-  /** Other volumes do not count here: an emptyDir at /tmp must not hide a script on this machine. */
-  redirectCommand([program = "", ...args]: readonly string[]): readonly string[] {
-    return [program, ...args.map((arg) => this.#redirect(arg, [...this.#filled]))];
+  /** The command stands for the container's `command`. Other volumes than filled ones do not count: they must not hide a script on this machine. */
+  commandOf([program = "", ...given]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
+    const own = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
+    return [...this.#enter, program, ...[...given, ...own].map((arg) => this.#redirect(arg, [...this.#filled]))];
   }
   /** A program that makes its own certificate stores it in a Secret, and waits for the file. As with a kubelet, files outlast their source. */
   refresh(): void {
@@ -70,17 +99,34 @@ export class LocalContainer {
   get #mounts(): readonly VolumeMount[] {
     return this.#workload.container.volumeMounts ?? [];
   }
+  /** Admission adds them to a pod, unless it opts out or mounts something else there. */
+  get #hasAccountFiles(): boolean {
+    const { pod, mountsToken } = this.#workload;
+    const isTaken = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === ACCOUNT_PATH);
+    return this.#options.pod !== undefined && (pod.spec.automountServiceAccountToken ?? mountsToken ?? true) && !isTaken;
+  }
+  #accountFiles(): readonly (readonly [string, Bytes])[] {
+    const texts = {
+      namespace: this.#workload.pod.metadata.namespace,
+      "ca.crt": this.#options.pod?.ca,
+      token: this.#options.tokens.get(API_AUDIENCE),
+    };
+    return Object.entries(this.#hasAccountFiles ? texts : {}).flatMap(([name, text]) =>
+      typeof text === "string" ? [[this.#localPath(`${ACCOUNT_PATH}/${name}`), utf8(text)] as const] : [],
+    );
+  }
   #localPath(path: string): string {
-    return join(this.#root, posix.resolve("/", path));
+    return join(this.#options.root, posix.resolve("/", path));
   }
   /** PATH or --flag=PATH. */
   #redirect(text: string, mountPaths: readonly string[]): string {
     const at = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
-    const isMounted = mountPaths.some((path) => `${text.slice(at)}/`.startsWith(posix.join(path, "/")));
-    return isMounted ? `${text.slice(0, at)}${this.#root}${text.slice(at)}` : text;
+    const isBelow = (path: string): boolean => `${text.slice(at)}/`.startsWith(posix.join(path, "/"));
+    const isElsewhere = mountPaths.some(isBelow) && !this.#mounted.some(isBelow);
+    return isElsewhere ? `${text.slice(0, at)}${this.#options.root}${text.slice(at)}` : text;
   }
   #dataOf(resource: "secrets" | "configmaps", name: string): Data | undefined {
-    const item = this.#present.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
+    const item = this.#options.present.get(`${resource}/${this.#workload.pod.metadata.namespace}/${name}`);
     if (item === undefined) return undefined;
     const { data = {}, binaryData = {} } = JSON.parse(item.text) as ConfigMap;
     const isEncoded = (key: string): boolean => resource === "secrets" || Object.hasOwn(binaryData, key);
@@ -94,8 +140,7 @@ export class LocalContainer {
     const sources = {
       configMap: (source: string) => this.#dataOf("configmaps", source),
       secret: (source: string) => this.#dataOf("secrets", source),
-      // The program's credentials are in its kubeconfig.
-      token: () => utf8(""),
+      token: (audience: string | undefined) => utf8(this.#options.tokens.get(audience ?? API_AUDIENCE) ?? ""),
       node: NODE,
     };
     const files = volume && filesOf(pod, volume, sources);
@@ -105,14 +150,14 @@ export class LocalContainer {
       .map(({ path, bytes }) => [this.#localPath(posix.join(mountPath, path.slice(subPath.length))), bytes]);
   }
   #writeFiles(): void {
-    const files = new Map(this.#mounts.flatMap((mount) => this.#filesAt(mount)));
+    const files = new Map([...this.#mounts.flatMap((mount) => this.#filesAt(mount)), ...this.#accountFiles()]);
     for (const path of this.#files.keys()) if (!files.has(path)) rmSync(path, { force: true });
     for (const [path, bytes] of files) {
       const existing = this.#files.get(path);
       if (existing !== undefined && Buffer.compare(existing, bytes) === 0) continue;
       mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(`${this.#root}.new`, bytes);
-      renameSync(`${this.#root}.new`, path);
+      writeFileSync(`${this.#options.root}.new`, bytes);
+      renameSync(`${this.#options.root}.new`, path);
     }
     this.#files = files;
   }

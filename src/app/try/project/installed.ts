@@ -12,6 +12,8 @@ export interface Account {
 export interface Workload {
   readonly pod: Pod;
   readonly container: Container;
+  /** The account's own `automountServiceAccountToken`. */
+  readonly mountsToken?: boolean | undefined;
 }
 export interface Installed {
   readonly account?: Account | undefined;
@@ -60,8 +62,9 @@ export function findInstalled({ deployment, account }: Pick<Scenario, "deploymen
   if (place === undefined) return {};
   // Without controllers, no default account is made.
   if (place.endsWith("/default")) return { workload, account: { namespace: place.slice(0, place.indexOf("/")), name: "default" } };
-  const { namespace = "", name } = findOne(snapshot, "serviceaccounts", place, account === undefined ? "--for" : "--as").metadata;
-  return { workload, account: { namespace, name } };
+  const found = findOne<ServiceAccount>(snapshot, "serviceaccounts", place, account === undefined ? "--for" : "--as");
+  const { namespace = "", name } = found.metadata;
+  return { workload: workload && { ...workload, mountsToken: found.automountServiceAccountToken }, account: { namespace, name } };
 }
 
 export const servicesOf = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>

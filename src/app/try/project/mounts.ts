@@ -1,0 +1,74 @@
+// A view of the file system for one process, in which some folders have the paths that they have in its pod.
+import { type Dirent, existsSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { tryProgram } from "../../../lib/host/programs/index.js";
+
+export interface Mount {
+  /** A folder or a file of the run. */
+  readonly source: string;
+  readonly target: string;
+}
+
+/** `mount` reads all mounts from one table, because a process for each would slow every start of the program. */
+const ENTER = 'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
+
+const isBelow = (path: string, folder: string): boolean => path.startsWith(join(folder, "/"));
+/** `/var/run` is a link on most machines, and the mount belongs where it leads. */
+const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path)));
+const escapeField = (path: string): string => path.replace(/[\s\\#]/g, (c) => `\\${c.charCodeAt(0).toString(8).padStart(3, "0")}`);
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    // The folder does not exist on this machine, or the program could not read it either.
+    return [];
+  }
+}
+
+/**
+ * Builds a new root in `directory`. Each folder above a target is made again there, and its other entries are bound to the machine's own. So a target
+ * needs no mount point on the machine, and the mounts exist only in the namespace of the process. Returns the words that run a command in it.
+ */
+export function prepareMounts(directory: string, wanted: readonly Mount[]): readonly string[] {
+  const resolved = wanted.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
+  const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
+  const root = join(directory, "root");
+  const lines: string[] = [];
+  const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
+    if (isFolder) mkdirSync(join(root, target));
+    else writeFileSync(join(root, target), "");
+    lines.push(`${escapeField(source)} ${escapeField(join(root, target))} none ${options} 0 0`);
+  };
+  const mirror = (folder: string): void => {
+    mkdirSync(join(root, folder), { recursive: true });
+    const next = (target: string): string => join(folder, target.slice(join(folder, "/").length).split("/")[0] ?? "");
+    const replaced = new Set(mounts.filter(({ target }) => isBelow(target, folder)).map(({ target }) => next(target)));
+    for (const entry of entriesOf(folder)) {
+      const path = join(folder, entry.name);
+      if (replaced.has(path)) continue;
+      // An entry of a folder such as /tmp may be gone by the time of the mount.
+      if (!entry.isSymbolicLink()) bind(path, path, entry.isDirectory(), "rbind,nofail");
+      else if (existsSync(path)) symlinkSync(readlinkSync(path), join(root, path));
+    }
+    for (const path of replaced) {
+      const source = mounts.find(({ target }) => target === path)?.source;
+      if (source === undefined) mirror(path);
+      else bind(source, path, statSync(source).isDirectory(), "bind");
+    }
+  };
+  mirror("/");
+  writeFileSync(join(directory, "fstab"), `${lines.join("\n")}\n`);
+  return ["unshare", "--mount", "--propagation", "private", "sh", "-c", ENTER, "sh", directory];
+}
+
+/** Why this machine cannot give a process such a view. Undefined if it can. */
+export async function whyNoMounts(directory: string): Promise<string | undefined> {
+  const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
+  const [, ...args] = prepareMounts(directory, []);
+  const { exitCode, stderr } = await tryProgram("unshare", [...user, ...args, "true"]).catch((error: Error) => ({
+    exitCode: 1,
+    stderr: error.message,
+  }));
+  return exitCode === 0 ? undefined : (stderr.trim().split("\n")[0] ?? "");
+}
