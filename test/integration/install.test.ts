@@ -120,6 +120,27 @@ describe("the packed package", () => {
     });
   });
 
+  describe("the commands of examples/README.md", () => {
+    const commands = readFileSync(join(ROOT, "examples/README.md"), "utf8").match(/^npx trimast .*/gm) ?? [];
+    const OUTPUTS = [
+      [1, /watch of jobs\/\*: skipped [1-9]/],
+      [0, /watches: faults ended \d+; \d+ resumed without a skip\n.*no broken rule/],
+      [1, /with the fault +rolebindings.*shop\/deployer +\(absent\)/],
+      [0, /2 of 2 plans passed/],
+    ] as const;
+
+    test("are those of the README", () => {
+      const shown = readFileSync(join(ROOT, "README.md"), "utf8").match(/npx trimast .*examples\/.*/g);
+      expect([commands.length, shown]).toEqual([OUTPUTS.length, commands.filter((command) => !command.endsWith("--fixed"))]);
+    });
+    test.for([...OUTPUTS.entries()])("command %i finds the bug, or passes its fix", async ([i, [exit, words]], { skip }) => {
+      if (!isThere) skip("no registry can be reached");
+      const [program = "", ...args] = commands[i]?.replaceAll("examples/", "node_modules/trimast/examples/").split(" ") ?? [];
+      const ended: { code?: number; stdout: string; stderr: string } = await exec(program, args, { cwd: app }).catch((error) => error);
+      expect([ended.code ?? 0, ended.stdout + ended.stderr]).toEqual([exit, expect.stringMatching(words)]);
+    });
+  });
+
   test("its command starts a cluster", async ({ skip }) => {
     if (!isThere) skip("no registry can be reached");
     const small = ["--masters", "1", "--roles", "store,apiserver", "--ports", "auto", "--detach"];
