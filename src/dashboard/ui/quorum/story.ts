@@ -19,7 +19,9 @@ export function happened(before: QuorumFrame, now: QuorumFrame): readonly Happen
   for (const m of now.members) {
     const was = before.members.find((x) => x.name === m.name);
     const state = shownState(m);
-    if (was !== undefined && shownState(was) !== state)
+    // A new process does not respond until its store is open.
+    if (was?.state === "down" && state === "unreachable") say(`${m.name} is starting`, `${m.name} starting`, "warn");
+    else if (was !== undefined && shownState(was) !== state)
       say(`${m.name} is ${state}`, `${m.name} ${state}`, state === "running" || state === "connected" ? "good" : "bad");
   }
   if (now.leader !== before.leader) {
