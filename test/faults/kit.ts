@@ -2,7 +2,7 @@ import { onTestFinished } from "vitest";
 import { type ClusterOptions, startCluster, type VirtualCluster } from "../../src/app/testing/index.js";
 import { FAULT_KINDS, type FaultKind, rowOf, type Side } from "../../src/faults/table/index.js";
 
-export async function virtualCluster(options: ClusterOptions = {}): Promise<VirtualCluster<FaultKind>> {
+export async function virtualCluster(options: ClusterOptions = {}): Promise<VirtualCluster> {
   const cluster = await startCluster({ time: "virtual", ...options });
   onTestFinished(() => cluster.stop());
   return cluster;

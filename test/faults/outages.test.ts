@@ -18,7 +18,7 @@ async function open(url: string): Promise<ClientHttp2Session> {
 const closeOf = (session: ClientHttp2Session) => new Promise((resolve) => session.once("close", resolve));
 
 async function scene(store: boolean, endpoints = 1) {
-  const cluster = await startCluster<FaultKind>();
+  const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const urlOf = async (name: string) =>
     store ? cluster.grpc({ user: name, outages: true, endpoints }) : (await cluster.https({ user: name, outages: true })).server;

@@ -22,7 +22,7 @@ const putOf = (name: string, value = "1") => putRequest({ key: utf8(`k/${name}`)
 const soon = <T>(probe: () => T) => expect.poll(probe, { timeout: 30_000, interval: 5 });
 
 async function scene(masters = 1) {
-  const cluster = await startCluster<FaultKind>({ masters });
+  const cluster = await startCluster({ masters });
   const clients: RemoteEtcd[] = [];
   onTestFinished(async () => {
     for (const client of clients) client.close();

@@ -54,10 +54,14 @@ function reachable(root: string, entries: readonly string[]): Declarations {
   return files;
 }
 
+/** A new kind of fault is no break. That none goes away is held by the recorded surface and by the programs that name them. */
+const FAULT_KINDS = /^((?:export )?type (?:Released)?FaultKind = )[^;]*;/gm;
+
 /** Private members and unique symbols make equal declarations different: neither is anything that a program can rely on. */
 const comparable = (text: string): string =>
   text
     .replace(/^\s*(?:#private;|private .*;)\n/gm, "")
+    .replace(FAULT_KINDS, "$1string;")
     .replace("declare const brand: unique symbol;", 'import type { brand } from "brand";');
 
 /**

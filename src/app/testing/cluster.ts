@@ -1,7 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
 import { Injector } from "../../faults/injector/index.js";
-import type { FaultKind } from "../../faults/table/index.js";
 import { type LoopbackUser, loopbackTransport, loopbackUser, RestClient, type Transport } from "../../kube/client/index.js";
 import { type Disposers, startOrUnwind } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
@@ -32,14 +31,14 @@ export interface Image {
 }
 /** A cluster, and what its maker may need besides. */
 export interface Started {
-  readonly cluster: Omit<TestCluster<FaultKind>, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
+  readonly cluster: Omit<TestCluster, "clone" | "until" | "eventually" | typeof Symbol.asyncDispose>;
   readonly masters: Masters;
   readonly injector: Injector;
   image(): Promise<Image>;
 }
 
 /** In the machine's time. */
-export async function startReal(options: ClusterOptions, keys = temporaryPki(), from?: Image): Promise<TestCluster<FaultKind>> {
+export async function startReal(options: ClusterOptions, keys = temporaryPki(), from?: Image): Promise<TestCluster> {
   checkOptions(options);
   const world = realWorld(keys);
   const { cluster, image } = await startIn(world, options, from);
@@ -114,7 +113,7 @@ const faultMethods = ({ during }: World, masters: Masters, injector: Injector, p
       return during(masters.heal());
     },
     clients: () => viewOfClients(injector, masters.serving?.name ?? ""),
-  }) satisfies Partial<TestCluster<FaultKind>>;
+  }) satisfies Partial<TestCluster>;
 
 async function imageOf(masters: Masters): Promise<Image> {
   const source = masters.leader ?? masters.serving;

@@ -1,20 +1,12 @@
 import { type Armed, FaultRefused, type Injector } from "../../faults/injector/index.js";
-import {
-  type ClientFault,
-  type FaultKind,
-  isFaultKind,
-  killsClient,
-  type ReleasedFaultKind,
-  rowOf,
-  targetsPath,
-} from "../../faults/table/index.js";
+import { type ClientFault, type FaultKind, isFaultKind, killsClient, rowOf, targetsPath } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
 import type { Masters } from "./masters.js";
 import type { Ports } from "./ports.js";
 import { type Duration, millisecondsOf } from "./world.js";
 
-/** A fault for one client. The fields are the arguments and flags of `trimast fault`. Name a kind that came after 0.4.0: `FaultOptions<"read-error">`. */
-export interface FaultOptions<Kind extends FaultKind = ReleasedFaultKind>
+/** A fault for one client. The fields are the arguments and flags of `trimast fault`. */
+export interface FaultOptions<Kind extends FaultKind = FaultKind>
   extends Pick<ClientFault, "user" | "target" | "verb" | "subresource" | "skip" | "times" | "revision"> {
   readonly kind: Kind;
   /** At its calls of the store's gRPC. Default: of the API, if the fault exists there. */
@@ -34,7 +26,7 @@ export interface FaultHandle {
 
 const FIELDS = ["kind", "user", "target", "verb", "subresource", "skip", "times", "revision", "store", "object", "delay", "for", "kill"];
 
-export async function setFault(options: FaultOptions<FaultKind>, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
+export async function setFault(options: FaultOptions, injector: Injector, masters: Masters, ports: Ports): Promise<FaultHandle> {
   const unknown = Object.keys(options).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) throw new TypeError(`a fault has no field "${unknown}": its fields are ${FIELDS.join(", ")}`);
   const { store, object: name, delay, for: lasts, kill, ...rest } = options;

@@ -1,12 +1,11 @@
 // `trimast/testing`: a cluster for a test file.
 
-export type { Misconduct } from "../../faults/conduct/index.js";
+export type { ClientsView, ClientView, Misconduct } from "../../faults/conduct/index.js";
 export { FaultRefused } from "../../faults/injector/index.js";
-export type { ReleasedFaultKind as FaultKind } from "../../faults/table/index.js";
+export type { FaultKind } from "../../faults/table/index.js";
 export { RESOURCES } from "../../kube/api/index.js";
 export { parseStages, type Stage } from "../../node/kubelet/index.js";
 export * from "../client/index.js";
-export type { ClientsView, ClientView } from "./clients.js";
 export type { FaultHandle, FaultOptions } from "./faults.js";
 export type { Credentials } from "./ports.js";
 export { type Recordings, startCluster, withCluster } from "./start.js";

@@ -4,12 +4,10 @@ import { recordFailure } from "./recording.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtual.js";
 
-/** Starts an empty cluster with the objects that every one has. `Later`: the kinds of fault to use besides those of release 0.4.0. */
-export function startCluster<Later extends FaultKind = never>(options: VirtualOptions): Promise<VirtualCluster<Later>>;
-export function startCluster<Later extends FaultKind = never>(options?: ClusterOptions): Promise<TestCluster<Later>>;
-// `ReturnType` and `Parameters` read the last signature, and would put every kind in place of `Later`.
-export function startCluster(options?: ClusterOptions): Promise<TestCluster>;
-export function startCluster(options: ClusterOptions | VirtualOptions = {}): Promise<TestCluster<FaultKind>> {
+/** Starts an empty cluster with the objects that every one has. The type argument has no effect, and is kept for programs that pass one. */
+export function startCluster<_Kind extends FaultKind = never>(options: VirtualOptions): Promise<VirtualCluster>;
+export function startCluster<_Kind extends FaultKind = never>(options?: ClusterOptions): Promise<TestCluster>;
+export function startCluster(options: ClusterOptions | VirtualOptions = {}): Promise<TestCluster> {
   return "time" in options && options.time !== undefined ? startVirtual(options) : startReal(options);
 }
 
@@ -19,21 +17,20 @@ export interface Recordings {
 }
 
 /** Gives a test a cluster of its own, and stops it. If the test fails, its error names a recording of what happened. */
-export function withCluster<T, Later extends FaultKind = never>(
+export function withCluster<T, _Kind extends FaultKind = never>(
   options: VirtualOptions & Recordings,
-  test: (cluster: VirtualCluster<Later>) => Promise<T>,
+  test: (cluster: VirtualCluster) => Promise<T>,
 ): Promise<T>;
-export function withCluster<T, Later extends FaultKind = never>(
+export function withCluster<T, _Kind extends FaultKind = never>(
   options: ClusterOptions & Recordings,
-  test: (cluster: TestCluster<Later>) => Promise<T>,
+  test: (cluster: TestCluster) => Promise<T>,
 ): Promise<T>;
-export function withCluster<T>(options: ClusterOptions & Recordings, test: (cluster: TestCluster) => Promise<T>): Promise<T>;
 export async function withCluster<T>(
   { recordings = process.env["TRIMAST_RECORDINGS"], ...options }: (ClusterOptions | VirtualOptions) & Recordings,
-  test: (cluster: VirtualCluster<FaultKind>) => Promise<T>,
+  test: (cluster: VirtualCluster) => Promise<T>,
 ): Promise<T> {
   // The overloads see to it that only tests in virtual time use its methods.
-  const cluster = (await startCluster<FaultKind>(options)) as VirtualCluster<FaultKind>;
+  const cluster = (await startCluster(options)) as VirtualCluster;
   try {
     return await test(cluster);
   } catch (error) {

@@ -1,9 +1,9 @@
-import type { FaultKind, ReleasedFaultKind } from "../../faults/table/index.js";
+import type { ClientsView } from "../../faults/conduct/index.js";
+import type { FaultKind } from "../../faults/table/index.js";
 import type { RestClient } from "../../kube/client/index.js";
 import type { Stage } from "../../node/kubelet/index.js";
 import type { EtcdApi } from "../../store/etcd/api/index.js";
 import type { Loop } from "../cluster/index.js";
-import type { ClientsView } from "./clients.js";
 import type { FaultHandle, FaultOptions } from "./faults.js";
 import type { Credentials } from "./ports.js";
 import type { Duration } from "./world.js";
@@ -23,9 +23,9 @@ export interface ClusterOptions {
 
 /**
  * A whole cluster in this process: the real apiserver on the real store, in memory. Nothing is left behind.
- * `Later`: kinds of fault that it takes besides those of release 0.4.0.
+ * The type argument has no effect, and is kept for programs that pass one.
  */
-export interface TestCluster<Later extends FaultKind = never> {
+export interface TestCluster<_Kind extends FaultKind = never> {
   /** As an administrator, without a socket. */
   readonly client: RestClient;
   /** As another user, with the permissions that RBAC gives. */
@@ -48,7 +48,7 @@ export interface TestCluster<Later extends FaultKind = never> {
   /** Cuts a master off from the others, until `heal` or for a time. Resolves to its name. */
   partition(master: string, lasts?: Duration): Promise<string>;
   /** Aims a fault at one client. */
-  fault(options: FaultOptions<ReleasedFaultKind | Later>): Promise<FaultHandle>;
+  fault(options: FaultOptions): Promise<FaultHandle>;
   /** Ends all partitions and all faults of clients. */
   heal(): Promise<void>;
   /** Watches, lag and conduct of each client, from the first call or the first fault on. */
@@ -62,7 +62,7 @@ export interface TestCluster<Later extends FaultKind = never> {
   /** Writes what the store remembers into a file that `trimast replay` reads. Values of Secrets are left out. */
   record(file: string): Promise<void>;
   /** Another cluster with everything that is stored in this one, with its own life from now on. */
-  clone(options?: ClusterOptions): Promise<TestCluster<Later>>;
+  clone(options?: ClusterOptions): Promise<TestCluster>;
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -21,14 +21,14 @@ export interface VirtualOptions extends ClusterOptions {
 }
 
 /** A cluster whose time is the test's: an hour passes as fast as its work can be done. */
-export interface VirtualCluster<Later extends FaultKind = never> extends TestCluster<Later> {
+export interface VirtualCluster<_Kind extends FaultKind = never> extends TestCluster {
   readonly seed: number;
   now(): Date;
   /** Lets so much time pass, with all work that falls due in it. */
   advance(time: Duration): Promise<void>;
   /** A hash over each change that the store made so far, in order. */
   trace(): string;
-  clone(options?: ClusterOptions): Promise<VirtualCluster<Later>>;
+  clone(options?: ClusterOptions): Promise<VirtualCluster>;
 }
 
 const STARTS_AT = Date.UTC(2026, 0, 1);
@@ -45,7 +45,7 @@ const sharedKeys = (): World["keys"] => {
   return keys;
 };
 
-export async function startVirtual({ time, seed = 1, startsAt, ...options }: VirtualOptions): Promise<VirtualCluster<FaultKind>> {
+export async function startVirtual({ time, seed = 1, startsAt, ...options }: VirtualOptions): Promise<VirtualCluster> {
   if (time !== "virtual") throw new RangeError(`time is "virtual", or left out for the machine's, not ${JSON.stringify(time)}`);
   if (Number.isNaN(startsAt?.getTime())) throw new RangeError("startsAt is an invalid Date");
   return startAt({ seed, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
@@ -56,7 +56,7 @@ interface Beginning {
   readonly startMs: number;
   readonly from: Image | undefined;
 }
-async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster<FaultKind>> {
+async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
   checkOptions(options);
   const time = new VirtualTime(startMs);
   const random = seededRandom(seed);

@@ -1,4 +1,4 @@
 export * from "./events.js";
 export * from "./fault.js";
 export * from "./kinds.js";
-export type { Released, ReleasedFaultKind } from "./released.js";
+export type { Released } from "./released.js";

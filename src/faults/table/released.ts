@@ -3,10 +3,9 @@ import type { FaultKind } from "./kinds.js";
 type Among<Kinds extends FaultKind> = Kinds;
 
 /**
- * The kinds of release 0.4.0. Its programs may handle every member of this union, so the types that the package returns keep it.
- * Later kinds are accepted as input.
+ * The kinds of release 0.4.0. `MasterFaults` keeps the form in which that release exported it, so its types have only these.
  */
-export type ReleasedFaultKind = Among<
+type ReleasedFaultKind = Among<
   | "kill"
   | "kill-leader"
   | "write-timeout"

@@ -56,6 +56,8 @@ export interface TypedResourceClient<T extends ApiObject> extends ResourceClient
   in(namespace: string): TypedResourceClient<T>;
   create(object: NewObject<T>, options?: WriteOptions): Promise<T>;
   create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
+  /** The very signature of `update`, so that a program can choose between the two methods at run time. */
+  create<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
   /** A type argument admits another shape, such as fields of a later Kubernetes. */
   create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
   update<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;

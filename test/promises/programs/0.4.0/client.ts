@@ -91,3 +91,6 @@ await pods.update({ metadata, spec: { nodeName: 1 } });
 await pods.update({ metadata: {}, spec: {} });
 // @ts-expect-error: a custom resource has its type too
 await client.resource(boats).create({ metadata, spec: { hull: 1 } });
+
+export const upsert = (exists: boolean) =>
+  client.resource(RESOURCES.configMaps, "default")[exists ? "update" : "create"]({ metadata: { name: "a" }, data: { a: "b" } });

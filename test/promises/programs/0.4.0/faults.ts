@@ -2,6 +2,7 @@
 import { MasterFaults } from "trimast";
 import { type ClientView, type FaultKind, type FaultOptions, startCluster, type TestCluster, withCluster } from "trimast/testing";
 
+// 0.6.0 wins: the kinds of fault are a set that grows, so a table of all of them needs new rows. The rest of this file still compiles.
 const IS_OF_WATCHES: Record<FaultKind, boolean> = {
   kill: false,
   "kill-leader": false,
