@@ -168,6 +168,11 @@ test.each([
   expect([races.map(({ path }) => path), masked.length]).toEqual([isRace ? ["status.phase"] : [], 1]);
 });
 
+test("a field below a random name is no race", () => {
+  const owned = (n: number) => [phase([object("pods", "a", {}, { ownerReferences: [{ name: `set-79bbd58f7${n}`, kind: "Set" }] })])];
+  expect(referenceOf(owned).races).toEqual([]);
+});
+
 test.each([
   ["a short lease", 10, false, ["lease-end", "quick restart"]],
   ["a long one that it renews", 600, true, ["lease-end"]],

@@ -19,6 +19,6 @@ export function racesIn(found: readonly (readonly Difference[])[]): readonly Rac
     const all = [expected, ...found.map((run) => run.find((one) => one.object === object && one.path === path)?.actual ?? expected)];
     const values = [...new Set(all)].sort();
     const isDrawn = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
-    return isDrawn || [path.split(/[.[]/).at(-1) ?? "", ...values].some(looksRandom) ? [] : [{ object, path, values }];
+    return isDrawn || [...path.split(/[.[\]]/), ...values].some(looksRandom) ? [] : [{ object, path, values }];
   });
 }
