@@ -9,6 +9,7 @@ import {
   type Invariants,
   type Item,
   idOf,
+  isSecondHolder,
   learnReference,
   omissionsOf,
   type Phase,
@@ -65,6 +66,12 @@ describe("states", () => {
       ),
     ];
     expect(compare(() => pod("2026-01-01T00:00:00Z", 1, ["A", "B"]), pod("2027-02-02T01:01:01.5+02:00", 2, ["B", "A"]))).toEqual([]);
+  });
+
+  test("do not differ in the order of keys of JSON in a string", () => {
+    const annotated = (last: string) => [object("secrets", "a", {}, { annotations: { last } })];
+    expect(compare(() => annotated('{"a":1,"b":{"c":2,"d":3}}'), annotated('{"b":{"d":3,"c":2},"a":1}'))).toEqual([]);
+    expect(compare(() => annotated('{"a":1}'), annotated('{"a":2}'))).toHaveLength(1);
   });
 
   test("do not differ in the order of named elements", () => {
@@ -126,23 +133,56 @@ test("more deletions than without faults are an alarm, and fewer are none", () =
 });
 
 describe("one more deletion", () => {
-  const [put, deletion] = [false, true].map((isGone) =>
-    wrote("txn", "lock", { side: "store", changed: [{ name: "lock", revision: 1, ...(isGone && { isGone }) }] }),
-  ) as [ClientEvent, ClientEvent];
-  const gone = (item: Item) => [{ revision: 1, item, isGone: true }];
-  const [lock, plain] = [key("lock", "", true), key("lock", "")];
-  const of = (resource: string) => [wrote("delete", "default/a", { resource })];
+  const lock = key("lock", "", true);
+  /** The item is made at each odd revision and deleted at the next. The program makes the changes at `own`. */
+  const lifeOf = (item: Item, own: readonly number[]) => ({
+    changes: [1, 2, 3, 4].map((revision) => ({ revision, item, isGone: revision % 2 === 0 })),
+    events: own.map((revision) => {
+      const changed = [{ name: item.name, revision, ...(revision % 2 === 0 && { isGone: true }) }];
+      return wrote(revision % 2 === 0 ? "delete" : "create", item.name, {
+        side: item.resource ? "api" : "store",
+        resource: item.resource,
+        changed,
+      });
+    }),
+  });
   test.each([
-    ["of its own leased key is a trace", lock, true, [put, deletion], "trace"],
-    ["of a leased key that it never put is wrong", lock, true, [deletion], "alarm"],
-    ["of a key without a lease that is there at rest is wrong", plain, true, [put, deletion], "alarm"],
-    ["of an object that is never there at rest is a trace", object("secrets", "a"), false, of("secrets"), "trace"],
-    ["of a Job is wrong, because it has run twice", object("jobs.batch", "a"), false, of("jobs.batch"), "alarm"],
-  ])("%s", (_, item, isAtRest, events, expected) => {
-    const reference = referenceOf(() => [phase(isAtRest ? [item] : [], { events, changes: gone(item) })]);
-    const { alarm, trace } = surplusDeletions(reference, [...events, ...events], gone(item));
+    ["of its own leased key is a trace", lock, [1, 2, 3, 4], "trace"],
+    ["of a leased key that another client put last is wrong", lock, [1, 2, 4], "alarm"],
+    ["of a key without a lease is wrong", key("payment", ""), [1, 2, 3, 4], "alarm"],
+    ["of a Secret that is never there at rest is a trace", object("secrets", "a"), [1, 2, 3, 4], "trace"],
+    ["of a Job is wrong, because it has run twice", object("jobs.batch", "a"), [1, 2, 3, 4], "alarm"],
+    ["of a custom resource is wrong too", object("backups.example.com", "a"), [1, 2, 3, 4], "alarm"],
+  ])("%s", (_, item, own, expected) => {
+    const reference = referenceOf(() => [phase([], lifeOf(item, [1, 2]))]);
+    const { events, changes } = lifeOf(item, own);
+    const { alarm, trace } = surplusDeletions(reference, events, changes);
     expect([alarm !== undefined, trace.length]).toEqual(expected === "alarm" ? [true, 0] : [false, 1]);
   });
+});
+
+test("a field that races between two words may not end as a third", () => {
+  const site = (phase: string) => [object("sites", "a", { status: { phase } })];
+  const racing = (n: number) => site(n === 2 ? "Pending" : "Running");
+  expect([compare(racing, site("Pending")), compare(racing, site("Failed"))]).toEqual([
+    [],
+    ["sites/default/a status.phase: Running -> Failed"],
+  ]);
+});
+
+test("a further leased key is a second holder only beside one that should be there", () => {
+  const { lens } = referenceOf(() => [phase([])]);
+  const holders = (count: number) => snapshot(...["a", "b"].slice(0, count).map((name) => key(`leader/${name}`, "", true)));
+  const cases = [
+    [1, 2],
+    [0, 1],
+    [2, 1],
+  ] as const;
+  expect(cases.map(([expected, actual]) => differences(holders(expected), holders(actual), lens).some(isSecondHolder))).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });
 
 test("one more rollout is only a trace, unless its ReplicaSet still has pods or no Deployment", () => {
@@ -162,6 +202,7 @@ test.each([
   [["true", undefined, "true"], true],
   [["secretone", "secrettwo", "secretsix"], false],
   [["1767225600", "1767225601", "1767225601"], false],
+  [["33147", "40137", "41889"], false],
   [["db-xkqzt", "db-xkqzt", "db-bcdfg"], false],
 ])("a field that ends as %j without faults is a race: %s", (values, isRace) => {
   const { races, masked } = referenceOf((n) => [phase([object("sites", "a", { status: { phase: values[n - 1] } })])]);

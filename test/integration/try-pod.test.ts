@@ -50,6 +50,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 const read = (path) => readFileSync(path, "utf8");
 const [namespace, token, ca] = ["namespace", "token", "ca.crt"].map((name) => read("/var/run/secrets/kubernetes.io/serviceaccount/" + name));
 const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
+// The folder of its own root must not lead back into the machine, or emptying /tmp would empty /usr.
+if (existsSync(process.env.TMPDIR + "/../../program.mounts/root/usr/bin") || !existsSync(process.env.TMPDIR + "/../../program.mounts/root/usr")) process.exit(7);
 const headers = { authorization: "Bearer " + token, "content-type": "application/json" };
 const create = (name) => new Promise((done) =>
   request({ host, port, ca, headers, method: "POST", path: "/api/v1/namespaces/" + namespace + "/configmaps" }, (response) =>

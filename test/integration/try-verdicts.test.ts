@@ -56,13 +56,35 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("trimast try", () => {
     expect([code, stdout]).toEqual([0, expect.stringMatching(/: another trace\n.*only its history differs\n.*lock +deleted once/)]);
   });
 
-  test.concurrent.for([3_600, 50])("does not miss a result with a TTL of %i s that is never renewed", async (ttl, { expect }) => {
-    const program = `await loop(async (value) => {
+  test.concurrent.for([3_600, 50])(
+    "does not blame a program for a result with a TTL of %i s that is never renewed",
+    async (ttl, { expect }) => {
+      const program = `await loop(async (value) => {
       await put("cache/result", value, await grant(${ttl}));
       await put("out", value);
     });`;
-    const { code, stdout } = await search(`ttl-${ttl}`, program, [...DEADLINE, "--only", "kill,lease-end"]);
-    expect([code, stdout]).toEqual([0, expect.stringContaining(ttl > 60 ? "2 of 2 plans passed" : "3 of 3 plans passed")]);
+      const { code, stdout } = await search(`ttl-${ttl}`, program, [...DEADLINE, "--only", "kill,lease-end"]);
+      expect([code, stdout]).toEqual([
+        0,
+        expect.stringContaining(ttl > 60 ? "2 of 2 plans passed" : "1 of 3 plans passed (2 inconclusive)"),
+      ]);
+    },
+  );
+
+  test.concurrent("finds a registration that a restart loses, although it was killed before its first renewal", async ({ expect }) => {
+    const program = `const ID = await grant(10);
+      setInterval(() => call("lease/keepalive", { ID }), 300);
+      const success = [["installed"], ["members/me", ID]].map(([key, lease]) => ({ request_put: { key: btoa(key), lease } }));
+      if (!(await get("installed"))) await call("kv/txn", { success });`;
+    const { code, stdout } = await search("registration", program, [...DEADLINE, "--only", "kill"]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/with the fault +members\/\* with a lease +\(absent\)/)]);
+  });
+
+  test.concurrent("does not blame a program for the long lease of its dead process", async ({ expect }) => {
+    const program = `await put("members/" + process.pid, "", await grant(120));
+      await loop((value) => put("out", value));`;
+    const { code, stdout } = await search("long-lease", program, [...DEADLINE, "--only", "kill"]);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("2 of 2 plans passed")]);
   });
 
   test.concurrent("finds a program that trips over its own old key", async ({ expect }) => {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { folderOf, type GrantedLease, LEADER_ANNOTATION, leasesIn, mayExpire } from "../../faults/search/index.js";
-import { isRequest, LEASES } from "../../faults/table/index.js";
+import { folderOf, type GrantedLease, LEADER_ANNOTATION, leasedKeysIn, leasesIn, mayExpire } from "../../faults/search/index.js";
+import { type ClientEvent, isRequest, LEASES } from "../../faults/table/index.js";
 import { RESOURCES } from "../../kube/api/index.js";
 import { leaseId, utf8Text } from "../../lib/base/index.js";
 import { BACKOFF_MS, RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.js";
@@ -20,15 +20,19 @@ export class Copy {
   #firstEvent = 0;
   /** Where the events begin whose locks have not been released. */
   #firstLockEvent = 0;
-  /** By the ids of its leases that were ended here, the folders of their keys. */
+  /** By the ids of its leases that were ended here, the names under which their keys are counted. */
   readonly #expired = new Map<string, readonly string[]>();
+  /** The long leases of its dead processes, which were left to run. */
+  #lingering: GrantedLease[] = [];
+  readonly #eventsWithoutFaults: readonly ClientEvent[];
   #exits = 0;
   #startedMs = 0;
   #hasAsked = false;
   #requestsBefore = 0;
   #heardMs: number | undefined;
 
-  constructor(stage: Stage, user = PROGRAM) {
+  constructor(stage: Stage, user = PROGRAM, eventsWithoutFaults: readonly ClientEvent[] = []) {
+    this.#eventsWithoutFaults = eventsWithoutFaults;
     this.#stage = stage;
     this.user = user;
   }
@@ -99,15 +103,25 @@ export class Copy {
     try {
       const { keys } = await etcd.leaseTimeToLive({}, { id, keys: true });
       await etcd.leaseRevoke({}, id);
-      this.#expired.set(hex, keys.map(utf8Text).map(folderOf));
+      this.#expired.set(hex, keys.map(utf8Text).map(folderOf).map(leasedKeysIn));
       return true;
     } catch {
       return false;
     }
   }
-  /** The folders of keys whose lease was ended here, and that the program never tried to renew. They would expire without a fault too. */
-  get transientFolders(): readonly string[] {
-    return leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#expired.get(id) ?? [])));
+  /** The keys whose lease was ended here, and of which the program has renewed none like it. They may be meant to expire. */
+  get unrenewedKeys(): readonly string[] {
+    return this.#leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#expired.get(id) ?? [])));
+  }
+  /** Ends the leases that its dead processes have left, as a longer wait would. Undefined if there are none. */
+  expireLingering(): Promise<unknown> | undefined {
+    const leases = this.#lingering.splice(0);
+    if (leases.length === 0) return undefined;
+    this.#stage.disturb(`the leases of ${this.user}'s earlier processes expire`);
+    return Promise.all(leases.map((lease) => this.expire(lease)));
+  }
+  #leasesIn(events: readonly ClientEvent[]): readonly GrantedLease[] {
+    return leasesIn(events, [...this.#eventsWithoutFaults, ...this.#stage.events]);
   }
 
   /** The events of its present process. */
@@ -132,6 +146,9 @@ export class Copy {
       const lock = cluster.client.resource(resource === "configmaps" ? RESOURCES.configMaps : RESOURCES.endpoints, namespace);
       await lock.patch(name, "merge", { metadata: { annotations: { [LEADER_ANNOTATION]: "{}" } } });
     }
-    for (const lease of leasesIn(events).filter(mayExpire)) await this.expire(lease);
+    for (const lease of this.#leasesIn(events)) {
+      if (mayExpire(lease)) await this.expire(lease);
+      else this.#lingering.push(lease);
+    }
   }
 }

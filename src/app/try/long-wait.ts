@@ -26,8 +26,9 @@ export class LongWait {
     return this.#open === undefined ? 0 : LONG_WAIT_MS;
   }
 
-  /** Returns whether the run goes on waiting. From an alarm on, the time limit no longer stops the run. */
-  excuses(finding: Finding): boolean {
+  /** Begins the wait for a new alarm, if that is worth it, and from then on the time limit no longer stops the run. Returns whether it still waits. */
+  beginOrGoOn(finding: Finding): boolean {
+    if (this.#open !== undefined && !this.isRunning) this.#stage.lastingAlarm = this.#open.finding;
     if (this.#open !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
     this.#open = { finding, untilMs: this.#stage.nowMs + LONG_WAIT_MS };
     this.grantedMs += LONG_WAIT_MS;
@@ -35,10 +36,12 @@ export class LongWait {
     this.#stage.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
     return true;
   }
-  /** Call it when a wait has ended well. `sinceMs` is on the machine's clock, which the program's own timers follow. */
-  noteHealed(step: number, sinceMs: number): void {
+  /** Call it when a wait has ended well. `sinceMs` is on the machine's clock, which the program's own timers follow. Undefined: it does not count. */
+  noteHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#open === undefined) return;
-    this.late ??= { kind: "late", finding: this.#open.finding, step, healedMs: Math.round(performance.now() - sinceMs) };
+    const { finding } = this.#open;
+    if (delay !== undefined)
+      this.late ??= { kind: "late", finding, step: delay.step, healedMs: Math.round(performance.now() - delay.sinceMs) };
     this.#open = undefined;
     this.#stage.log.add("alarm", "it has healed");
   }

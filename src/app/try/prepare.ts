@@ -205,8 +205,8 @@ async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
   const { kind, text } = outcome.finding;
   const fix = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
   if (kind === "died" && !run.hasStarted) throw new NoVerdict("start", `the program does not start: ${text}`, fix);
-  const ofWebhook = "see in its output why it serves no webhook. With --for and --isolate it finds its certificate where its pod does";
-  return failWithoutFaults(stage, text, stage.closedPorts.size > 0 ? ofWebhook : (FIXES[kind] ?? fix));
+  const webhookFix = "see in its output why it serves no webhook. With --for and --isolate it finds its certificate where its pod does";
+  return failWithoutFaults(stage, text, stage.closedPorts.size > 0 ? webhookFix : (FIXES[kind] ?? fix));
 }
 
 async function failWithoutFaults(stage: Stage, text: string, fix: string): Promise<never> {

@@ -9,6 +9,7 @@ import {
   type FindingKind,
   isAboutValues,
   isSameWatch,
+  isSecondHolder,
   isUnrepaired,
   omissionsOf,
   type Phase,
@@ -35,7 +36,7 @@ import {
 } from "./limits.js";
 import { LongWait } from "./long-wait.js";
 import type { Command } from "./process.js";
-import type { Stage } from "./stage.js";
+import { PROGRAM, type Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import type { Outcome } from "./types.js";
 
@@ -77,8 +78,6 @@ export class Run {
   readonly #longWait: LongWait;
   /** The first differences that were only in the history. */
   #trace: Outcome | undefined;
-  /** The folders of leased keys that are no longer expected. */
-  #transientFolders: readonly string[] = [];
   #restMs: number;
   #step = 0;
   /** Where the present phase begins. */
@@ -94,8 +93,12 @@ export class Run {
     this.#reference = trial?.reference;
     this.#restMs = "restMs" in purpose ? purpose.restMs : stage.base.scenario.quietMs;
     this.#isOmission = trial === undefined ? () => false : omissionsOf(trial.reference, trial.plan);
-    this.#longWait = new LongWait(stage, (finding) => !this.#awaitsFault && trial?.isWorthWaiting?.(finding) === true);
-    this.#copy = new Copy(stage);
+    this.#longWait = new LongWait(stage, (finding) => trial?.isWorthWaiting?.(finding) === true);
+    this.#copy = new Copy(
+      stage,
+      PROGRAM,
+      trial?.reference.runs.flat().flatMap(({ events }) => events),
+    );
     this.#director = new Director(stage, this.#copy, trial?.plan);
   }
 
@@ -299,8 +302,6 @@ export class Run {
         return false;
       }
       if (!isOver || this.#longWait.isRunning) return false;
-      // Only now, because the program may have been about to renew their lease.
-      this.#transientFolders = this.#copy.transientFolders;
       // A heartbeat may come at this very moment: that is no alarm if the program has rested lately and the state is right.
       if (hasRested && this.#differences().length === 0) return true;
       this.#raise(this.#findingAtRest(hasRested));
@@ -359,17 +360,16 @@ export class Run {
     return found.filter((one) => this.#counts(one));
   }
   #counts(difference: Difference): boolean {
-    const hasExpired = difference.isMissing && this.#transientFolders.some((folder) => difference.object === `${folder}* with a lease`);
-    return !hasExpired && !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
+    return !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
   }
   /** No later step would show that a watch stays away. */
   async #expectWatches(): Promise<void> {
     const stage = this.#stage;
-    const untilMs = stage.nowMs + this.#patienceMs;
+    const sinceMs = stage.nowMs;
     await this.#waitUntil(() => {
       const owed = this.#reference === undefined ? [] : watchesOwed(this.#reference, (this.#director.second ?? this.#copy).events);
       const away = owed.find((watch) => !stage.watches.some((open) => isSameWatch(watch, open)));
-      if (away !== undefined && stage.nowMs > untilMs)
+      if (away !== undefined && stage.nowMs > Math.max(sinceMs, stage.disturbedMs ?? 0) + this.#patienceMs)
         this.#raise(findingOf("deaf", `it is deaf: its watch of ${away.resource} stays away after the last step`, undefined));
       return away === undefined;
     });
@@ -440,10 +440,19 @@ export class Run {
 
   /** For an alarm that could heal. It returns if the run goes on waiting. */
   #raise(finding: Finding): void {
-    if (!this.#longWait.excuses(finding)) this.#end(finding);
+    // A lock of a dead process may be all that is wrong, and its end renews the patience.
+    if (this.#copy.expireLingering() !== undefined) return;
+    const { unrenewedKeys } = this.#copy;
+    const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
+    if (differences.length === 0 && finding.differences.length > 0)
+      throw new Ended({ kind: "inconclusive", why: `only keys are missing whose lease it was never seen to renew: ${unrenewedKeys[0]}` });
+    const alarm = { ...finding, differences };
+    if (differences.some(isSecondHolder) || !this.#longWait.beginOrGoOn(alarm)) this.#end(alarm);
   }
   #noteHealed(): void {
-    this.#longWait.noteHealed(this.#step, Math.max(this.#from.realMs, this.#stage.disturbedRealMs));
+    // Before the fault has hit, a slow run says nothing about the plan.
+    const sinceMs = Math.max(this.#from.realMs, this.#stage.disturbedRealMs);
+    this.#longWait.noteHealed(this.#awaitsFault ? undefined : { step: this.#step, sinceMs });
   }
   #fail(kind: FindingKind, text: string, process: Command | undefined): never {
     return this.#end(findingOf(kind, text, process));

@@ -1,5 +1,13 @@
 import { writeFileSync } from "node:fs";
-import { compileInvariants, type Finding, isAboutFields, isAboutValues, type Plan, type Reference } from "../../faults/search/index.js";
+import {
+  compileInvariants,
+  type Difference,
+  type Finding,
+  isAboutFields,
+  isAboutValues,
+  type Plan,
+  type Reference,
+} from "../../faults/search/index.js";
 import { type AcceptedAlarms, causeOf, symptomsOf } from "./ci/alarms.js";
 import { fingerprintOf, packReference, unpackReference } from "./ci/carried.js";
 import { callOf, cluesOf, type Evidence } from "./ci/causes.js";
@@ -75,7 +83,7 @@ async function playFirst(
   const outcome = await playOnce(setting, plan, {
     ...waits,
     ended: async (stage, end) => {
-      evidence = { failedCall: stage.failedCall, log: stage.log.text };
+      evidence = { failedCall: stage.failedCall, log: stage.log.text, lastingAlarm: stage.lastingAlarm };
       if (end.kind !== "failed" && end.kind !== "late") return;
       if (!counts(stage, end)) judged = { verdict: "unconfirmed" };
       else if (accepted.accept(plan, end.finding)) judged = { verdict: "accepted" };
@@ -92,6 +100,8 @@ async function playFirst(
   return { result: { number, plan, outcome, verdict: outcome.kind, tookMs: Math.round(performance.now() - beganMs), ...judged }, evidence };
 }
 
+const valueKeyOf = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
+
 /** Gives the plans of one search their verdicts, with what the earlier ones have shown. */
 class Judge {
   readonly #prepared: Prepared;
@@ -100,7 +110,7 @@ class Judge {
   readonly #confirmed = new Map<string, Promise<boolean>>();
   /** The causes, each with its failed call, that have outlasted the long wait. The same symptom after another call may only be late. */
   readonly #lasting = new Set<string>();
-  /** Fields that have differed in a plan before its fault hit. */
+  /** The values that fields have had in a plan before its fault hit. */
   readonly #racing = new Set<string>();
   /** By verdict and clue: the number of the plan whose report stands for it. */
   readonly #reported = new Map<string, number>();
@@ -110,7 +120,7 @@ class Judge {
     this.#options = options;
   }
 
-  /** No new plan competes with them for the CPU. */
+  /** Resolves when the confirmations under way have ended. A job waits for that before its next plan, so that they get the CPU. */
   async confirmations(): Promise<void> {
     await Promise.allSettled(this.#confirmed.values());
   }
@@ -119,25 +129,21 @@ class Judge {
     const { plan } = numbered;
     const { hasDeadline, accepted, stop } = this.#options;
     const lastingKeyOf = (finding: Finding, failedCall: string | undefined): string => `${callOf(plan, failedCall)}\n${causeOf(finding)}`;
-    let firstAlarm: string | undefined;
-    const isWorthWaiting = ({ failedCall }: Stage, finding: Finding): boolean => {
-      firstAlarm = lastingKeyOf(finding, failedCall);
-      return !hasDeadline && !this.#lasting.has(firstAlarm) && !this.#isRace(finding) && !accepted.accept(plan, finding);
-    };
+    const isWorthWaiting = ({ failedCall }: Stage, finding: Finding): boolean =>
+      !hasDeadline && !this.#lasting.has(lastingKeyOf(finding, failedCall)) && !this.#isRace(finding) && !accepted.accept(plan, finding);
     const { result: first, evidence } = await playFirst(this.#prepared, numbered, this.#options, { stop, isWorthWaiting });
     const { outcome } = first;
     if (!("finding" in outcome) || first.verdict === "accepted") return first;
-    if (outcome.kind === "race") for (const { object, path } of outcome.finding.differences) this.#racing.add(`${object} ${path}`);
+    if (outcome.kind === "race") for (const difference of outcome.finding.differences) this.#racing.add(valueKeyOf(difference));
     const result = outcome.kind === "failed" ? await this.#confirm(first, outcome.finding) : first;
-    if (result.verdict === "failed" && firstAlarm !== undefined) this.#lasting.add(firstAlarm);
+    if (result.verdict === "failed" && evidence.lastingAlarm) this.#lasting.add(lastingKeyOf(evidence.lastingAlarm, evidence.failedCall));
     this.#savePlan(result, outcome);
     return this.#withEarlierReport(result, cluesOf(plan, result.verdict === "race" ? { ...outcome, kind: "race" } : outcome, evidence));
   }
 
   #isRace(finding: Finding): boolean {
     const { lens } = this.#prepared.reference;
-    const isRacing = ({ object, path }: Finding["differences"][number]) =>
-      lens.isMasked(object, path) || this.#racing.has(`${object} ${path}`);
+    const isRacing = (one: Difference): boolean => lens.isMasked(one.object, one.path, one.actual) || this.#racing.has(valueKeyOf(one));
     return isAboutValues(finding) && finding.differences.every(isRacing);
   }
 
@@ -159,7 +165,9 @@ class Judge {
   async #failsAgain(plan: Plan, finding: Finding): Promise<boolean> {
     if (isAboutFields(finding)) await this.#prepared.recheck();
     for (let plays = 0; plays < CONFIRMATIONS_MAX && !this.#isRace(finding); plays++) {
-      const again = await playOnce(this.#prepared, plan);
+      // Another alarm may come first and heal, as it did in the first play.
+      const isWorthWaiting = (_: Stage, alarm: Finding): boolean => !this.#options.hasDeadline && !isSameAlarm(finding, alarm);
+      const again = await playOnce(this.#prepared, plan, { isWorthWaiting });
       if (again.kind === "failed" && isSameAlarm(finding, again.finding)) return true;
     }
     return false;

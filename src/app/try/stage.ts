@@ -97,9 +97,11 @@ export class Stage {
   disturbedMs: number | undefined;
   /** The same on the machine's clock. */
   disturbedRealMs = 0;
-  /** Ends the run at its next look, as long as it `isStoppable`. */
+  /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
   stop: AbortSignal | undefined;
   isStoppable = true;
+  /** The alarm that has outlasted the long wait, as it was when the wait began. */
+  lastingAlarm: Finding | undefined;
   /** The program's request that a fault hit first: its verb and resource. */
   failedCall: string | undefined;
   longestPauseMs = 0;

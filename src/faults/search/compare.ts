@@ -6,10 +6,18 @@ import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 export interface Lens {
   /** Ids that are the same in every run. Other items are matched by resource, namespace, generateName and owner. */
   readonly isFixed: (id: string) => boolean;
-  readonly isMasked: (object: string, path: string) => boolean;
+  /** A field that races between a few words is masked only for those values. */
+  readonly isMasked: (object: string, path: string, value?: string) => boolean;
 }
 
 export const ABSENT = "(absent)";
+const LEASED = " with a lease";
+
+/** The name under which the leased keys of a folder are counted. */
+export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED}`;
+/** A folder has more leased keys than it should, beside those that it has without faults. */
+export const isSecondHolder = ({ object, path, expected, isMissing }: Difference): boolean =>
+  object.endsWith(LEASED) && path === "" && expected !== ABSENT && !isMissing;
 
 interface Meta {
   readonly uid?: string;
@@ -67,7 +75,7 @@ class Named {
     // It is made of its owner's name, if that is random too.
     const start = owner !== undefined && !this.#lens.isFixed(idOf(owner)) ? "" : generateName;
     const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${start}*`;
-    return `${idOf({ resource: item.resource, name })}${item.isLeased ? " with a lease" : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
+    return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
   }
   #uidText(uid: string): string {
     const item = this.#withUid(uid);
@@ -102,7 +110,10 @@ export function allDifferences(expected: Snapshot, actual: Snapshot, lens: Lens)
     if (left.length !== right.length) return [countDifference(object, want.countOf(object), have.countOf(object))];
     const [one, other] = [want.fieldsOf(left), have.fieldsOf(right)];
     const paths = [...new Set([...one.keys(), ...other.keys()])].filter(
-      (path) => one.get(path) !== other.get(path) && !lens.isMasked(object, path) && !isLooseGeneration(path, one.get(path)),
+      (path) =>
+        one.get(path) !== other.get(path) &&
+        !lens.isMasked(object, path, other.get(path) ?? ABSENT) &&
+        !isLooseGeneration(path, one.get(path)),
     );
     return paths.map((path) => ({ object, path, expected: one.get(path) ?? ABSENT, actual: other.get(path) ?? ABSENT }));
   });

@@ -2,8 +2,8 @@ import type { ClientEvent } from "../table/index.js";
 import { type Reference, workOf, writtenId } from "./reference.js";
 import type { Change, Difference, Finding } from "./types.js";
 
-/** Each of these does work or holds data, however short its life is. */
-const NEVER_SCRATCH = ["pods", "jobs.batch", "persistentvolumeclaims"];
+/** Only these are known to do nothing by existing. Any other object or key may start work, which is then done twice. */
+const SCRATCH_RESOURCES = ["configmaps", "secrets"];
 
 function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
@@ -17,18 +17,19 @@ function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>)
 
 const timesText = (count: number): string => (count === 0 ? "never deleted" : count === 1 ? "deleted once" : `deleted ${count} times`);
 
-/** The program has put the key, and it had a lease whenever it was deleted: the store would have dropped it by itself. */
+/** Whenever the program deleted the key, it had a lease and the program had put it last: the store would have dropped it by itself. */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
-  const deletions = changes.filter(({ item, isGone }) => isGone && item.resource === "" && item.name === id);
-  const isPut = workOf(events, new Set()).some(
-    ({ side, changed }) => side === "store" && changed.some(({ name, isGone }) => name === id && !isGone),
+  const own = new Set(
+    workOf(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
   );
-  return isPut && deletions.length > 0 && deletions.every(({ item }) => item.isLeased);
+  const ofKey = changes.filter(({ item }) => item.resource === "" && item.name === id);
+  const replaced = ofKey.flatMap(({ isGone, revision }, i) => (isGone && own.has(revision) ? [ofKey[i - 1]] : []));
+  return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && own.has(put.revision));
 }
 
 /** Without faults it never outlasts the piece of work that made it. */
 const isScratch = (id: string, { runs }: Reference): boolean =>
-  !NEVER_SCRATCH.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
+  SCRATCH_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
 
 /**
  * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:

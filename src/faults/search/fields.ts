@@ -46,6 +46,14 @@ export function parsed({ text }: Pick<Item, "text">): unknown {
   }
 }
 
+/** Frameworks keep JSON in annotations. The order of its keys is that of a map or of a response. */
+function withSortedKeys(text: string): string {
+  const value = text.startsWith("{") ? parsed({ text }) : undefined;
+  const sorted = (_: string, inner: unknown) =>
+    isRecord(inner) ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1))) : inner;
+  return isRecord(value) ? JSON.stringify(value, sorted) : text;
+}
+
 const OBSERVED = "observedGeneration";
 const CURRENT = "equal to metadata.generation";
 /** Only a generation that is current without faults must be so with one. */
@@ -65,7 +73,7 @@ export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): Readon
       if (isOwn && generation !== undefined && OBSERVED in value)
         fields.set(`${path}.${OBSERVED}`, value[OBSERVED] === generation ? CURRENT : "behind metadata.generation");
       for (const [key, inner] of Object.entries(value)) if (!ASSIGNED.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
-    } else fields.set(path || "value", String(value).replace(TIME, "<time>").replace(UUID, nameOfUid));
+    } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
   };
   // Which of several candidates holds a leased key is open after any fault.
   if (!item.isLeased && !COUNTED.has(item.resource)) visit(body, "");

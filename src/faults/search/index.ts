@@ -1,5 +1,5 @@
 export { bodyOf, earlyReadiness, isUnrepaired, podsOf } from "./children.js";
-export { ABSENT, allDifferences, differences, type Lens } from "./compare.js";
+export { ABSENT, allDifferences, differences, isSecondHolder, type Lens, leasedKeysIn } from "./compare.js";
 export { surplusDeletions } from "./deletions.js";
 export { acceptedFailures, OpenFailures } from "./failures.js";
 export { isBookkeeping, LEADER_ANNOTATION } from "./fields.js";

@@ -1,7 +1,8 @@
 import { LEASES } from "../table/index.js";
+import { parsed } from "./fields.js";
 import { leasesIn } from "./leases.js";
 import type { Reference } from "./reference.js";
-import { DOWNTIME_SECONDS, type Phase, type Plan } from "./types.js";
+import { DOWNTIME_SECONDS, type Item, type Phase, type Plan } from "./types.js";
 import { cancellingPairs, faultOf, stepsHeard, watchesOf } from "./watch-plans.js";
 import { type Aim, aimsOf } from "./write-plans.js";
 
@@ -39,14 +40,20 @@ function pauses(reference: Reference): readonly Plan[] {
     }));
 }
 
+const durationSecondsOf = (lease: Item): number =>
+  (parsed(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
+
 /** Other plans let its locks expire while it is down. Here it meets them, and has to wait for them, so one plan stands for all. */
 function quickRestart({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
     (leasesIn(events).length > 0 && [...snapshot.values()].some(({ isLeased }) => isLeased));
   const step = run.findIndex(holdsLock);
-  const isBrief = leasesIn(run.flatMap(({ events }) => events)).every(({ ttlSeconds }) => ttlSeconds <= DOWNTIME_SECONDS);
-  if (step < 0 || !isBrief) return [];
+  const events = run.flatMap((phase) => phase.events);
+  const written = events.flatMap((event) => (event.kind === "write" && event.resource === LEASES ? event.changed : []));
+  const items = [...new Set(written.map(({ name }) => name))].flatMap((name) => run.at(-1)?.snapshot.get(`${LEASES}/${name}`) ?? []);
+  const lives = [...leasesIn(events).map(({ ttlSeconds }) => ttlSeconds), ...items.map(durationSecondsOf)];
+  if (step < 0 || lives.some((seconds) => seconds > DOWNTIME_SECONDS)) return [];
   const next = checkpoints.findIndex(({ hasReacted }, i) => hasReacted && i > step);
   const actions = [{ before: next < 0 ? step + 1 : next, do: "restart", keepsLocks: true }] as const;
   return [{ kind: "restart", text: "it is restarted while its old locks still exist", actions, graceMs: DOWNTIME_SECONDS * 1_000 }];

@@ -7,10 +7,11 @@ export interface Race {
   readonly values: readonly string[];
 }
 
-/** Shorter values with a digit are small numbers or sizes. */
+/** Shorter values with a digit are small numbers or sizes, unless they have as many digits as a port or a process ID. */
 const RANDOM_CHARS_MIN = 6;
 const GENERATED_SUFFIX = /-[bcdfghj-np-tv-z2-9]{5}\b/;
-const looksRandom = (text: string): boolean => GENERATED_SUFFIX.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));
+const looksRandom = (text: string): boolean =>
+  GENERATED_SUFFIX.test(text) || /^\d{4}/.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));
 
 /** `found`: for each run but the first, how it differs from the first. Long values that never repeat are random, however they look. */
 export function racesIn(found: readonly (readonly Difference[])[]): readonly Race[] {
@@ -19,6 +20,11 @@ export function racesIn(found: readonly (readonly Difference[])[]): readonly Rac
     const all = [expected, ...found.map((run) => run.find((one) => one.object === object && one.path === path)?.actual ?? expected)];
     const values = [...new Set(all)].sort();
     const isDrawn = values.length === all.length && values.every((value) => value.length >= RANDOM_CHARS_MIN);
-    return isDrawn || [...path.split(/[.[\]]/), ...values].some(looksRandom) ? [] : [{ object, path, values }];
+    // The cluster numbers its writes, and programs copy those numbers.
+    const isRevision = /version|revision/i.test(path) && values.every((value) => /^\d+$/.test(value));
+    return isDrawn || isRevision || [...path.split(/[.[\]]/), ...values].some(looksRandom) ? [] : [{ object, path, values }];
   });
 }
+
+/** The next run may have yet another number or list, but a further word is a state that only the fault has led to. */
+export const isBetweenWords = ({ values }: Race): boolean => values.every((value) => /^[A-Za-z]+$/.test(value));

@@ -1,7 +1,7 @@
 import { type ClientEvent, isHousekeeping, isSameResource } from "../table/index.js";
 import { ABSENT, differences, type Lens } from "./compare.js";
 import { isBookkeeping } from "./fields.js";
-import { type Race, racesIn } from "./races.js";
+import { isBetweenWords, type Race, racesIn } from "./races.js";
 import { learnRelations, type Relations } from "./relations.js";
 import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "./types.js";
 
@@ -53,12 +53,13 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
     new Set(run.flatMap(({ snapshot, changes }) => [...snapshot.keys(), ...changes.map(({ item }) => idOf(item))]));
   const ids = runs.map(idsOf);
   const masks = new Map<string, Set<string>>();
+  const races = new Map<string, Race>();
   const lens: Lens = {
     isFixed: (id) => ids.every((own) => own.has(id)),
-    isMasked: (object, path) =>
+    isMasked: (object, path, value) =>
+      races.get(`${object} ${path}`)?.values.some((seen) => seen === (value ?? seen)) ||
       [...(masks.get(object) ?? [])].some((mask) => path === mask || path.startsWith(`${mask}.`) || path.startsWith(`${mask}[`)),
   };
-  const races: Race[] = [];
   for (const [phase, { snapshot }] of first.entries()) {
     const byRun = runs
       .slice(1)
@@ -66,8 +67,13 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
     const found = byRun.flat();
     const objects = found.filter(({ path }) => path === "");
     if (objects.length > 0) return { kind: "differ", phase, differences: objects };
-    races.push(...racesIn(byRun));
-    for (const difference of found)
+    const racing = racesIn(byRun);
+    for (const { object, path, values } of racing) {
+      const earlier = races.get(`${object} ${path}`)?.values ?? [];
+      races.set(`${object} ${path}`, { object, path, values: [...new Set([...earlier, ...values])].sort() });
+    }
+    const words = new Set(racing.filter(isBetweenWords).map(({ object, path }) => `${object} ${path}`));
+    for (const difference of found.filter(({ object, path }) => !words.has(`${object} ${path}`)))
       masks.set(difference.object, (masks.get(difference.object) ?? new Set<string>()).add(maskOf(difference)));
   }
   const locks = new Set(
@@ -80,11 +86,22 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
       locks,
     ),
   );
-  const masked = [...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`));
+  const ofWords = [...races].filter(([, race]) => isBetweenWords(race)).map(([place]) => place);
+  const masked = [...new Set([...[...masks].flatMap(([object, paths]) => [...paths].map((path) => `${object} ${path}`)), ...ofWords])];
   const isJob = runs.some((run) => run.at(-1)?.hasExited);
   return {
     kind: "agreed",
-    reference: { runs, checkpoints, lens, isIgnored, masked, races, relations: learnRelations(runs, isIgnored), locks, isJob },
+    reference: {
+      runs,
+      checkpoints,
+      lens,
+      isIgnored,
+      masked,
+      races: [...races.values()],
+      relations: learnRelations(runs, isIgnored),
+      locks,
+      isJob,
+    },
   };
 }
 

@@ -325,6 +325,18 @@ describe("an alarm that could heal", () => {
     const outcome = await playWaiting(creating(ms), await referenceOf(creating(0)), waits);
     expect(outcome).toMatchObject({ kind, step: 1, finding: { text: expect.stringContaining(` ${words}`) } });
   });
+  test("is no longer stopped by the time limit, and is noted if it lasts", async () => {
+    const reference = await referenceOf(creating(0));
+    const healingAfter = (ms: number | undefined) =>
+      onStage(creating(ms), async (opened) => {
+        await new Run(opened, { plan: { kind: "restart", text: "", actions }, reference, isWorthWaiting: () => true }).play();
+        return [opened.isStoppable, opened.lastingAlarm !== undefined];
+      });
+    expect([await healingAfter(2 * PATIENCE_MS), await healingAfter(undefined)]).toEqual([
+      [false, false],
+      [false, true],
+    ]);
+  });
   test("is also a step that waits for the program beyond its default limit", async () => {
     const script = (scenario = {}): Script => ({ scenario, step: ({ at, endStep }) => at(STEP_LIMIT_MS + 5_000, endStep) });
     expect((await playWaiting(script(), idle)).kind).toBe("late");

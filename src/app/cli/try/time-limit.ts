@@ -1,11 +1,11 @@
 import { NoVerdict } from "../../try/index.js";
-import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS } from "../limits.js";
+import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
 
 /** `--time-limit`, counted from its construction. */
 export class TimeLimit {
   readonly #overdue = new AbortController();
   readonly #over = new AbortController();
-  /** Ends the setup and the first runs without faults, and nothing later: a confirmation outlasts the limit. */
+  /** Ends all that still runs when the grace after the limit is over. */
   readonly signal: AbortSignal = this.#overdue.signal;
   /** Ends the plans. */
   readonly stop: AbortSignal = this.#over.signal;
@@ -21,7 +21,7 @@ export class TimeLimit {
     return this.#untilMs - performance.now();
   }
   duringPlans<T>(work: () => Promise<T>): Promise<T> {
-    return this.#abortIfOver(this.#over, work, 0);
+    return this.#abortIfOver(this.#overdue, () => this.#abortIfOver(this.#over, work, 0), TRY_VERDICT_GRACE_MS);
   }
   #abortIfOver<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
     const check = (): void => void (this.leftMs + graceMs <= 0 && controller.abort());

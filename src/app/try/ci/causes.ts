@@ -7,6 +7,8 @@ export interface Evidence {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
   readonly log: string;
+  /** The alarm that has outlasted the long wait. */
+  readonly lastingAlarm?: Finding | undefined;
 }
 
 /** Each injected error of the API has these words, so a line with them is the program's own report of the failed call. */
@@ -15,8 +17,10 @@ const INJECTED = "injected by the fault";
 const TIMER_STEP_MS = 15_000;
 
 /** Empty if the plan hit no request. */
-export const callOf = ({ kind }: Plan, failedCall: string | undefined): string =>
-  failedCall === undefined ? "" : `${PLAN_KINDS[kind].family} ${failedCall}`;
+export function callOf({ kind, actions }: Plan, failedCall: string | undefined): string {
+  const fault = actions.findLast((action) => "fault" in action)?.fault.kind ?? kind;
+  return failedCall === undefined ? "" : `${PLAN_KINDS[fault].family} ${failedCall}`;
+}
 
 function loggedErrorOf(log: string): string {
   const line = log.split("\n").find((one) => one.includes(INJECTED) && /^ *[\d.]+ program/.test(one));

@@ -65,8 +65,8 @@ export class LocalContainer {
     for (const path of ["/tmp", ...paths].map((one) => this.#localPath(one)))
       if (!this.#files.has(path)) mkdirSync(path, { recursive: true });
     // An emptyDir at /tmp must not hide a script on this machine.
-    const isWanted = (path: string): boolean => path === ACCOUNT_PATH || this.#filled.has(path) || !existsSync(path);
-    this.#mounted = options.pod === undefined ? [] : paths.filter(isWanted);
+    const getsRealPath = (path: string): boolean => path === ACCOUNT_PATH || this.#filled.has(path) || !existsSync(path);
+    this.#mounted = options.pod === undefined ? [] : paths.filter(getsRealPath);
     const mounts = this.#mounted.map((path) => ({ source: this.#localPath(path), target: posix.resolve("/", path) }));
     this.#enter = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
@@ -83,9 +83,9 @@ export class LocalContainer {
     };
   }
   /** The command stands for the container's `command`. Other volumes than filled ones do not count: they must not hide a script on this machine. */
-  commandOf([program = "", ...given]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
-    const own = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
-    return [...this.#enter, program, ...[...given, ...own].map((arg) => this.#redirect(arg, [...this.#filled]))];
+  commandOf([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
+    const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
+    return [...this.#enter, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#filled]))];
   }
   /** A program that makes its own certificate stores it in a Secret, and waits for the file. As with a kubelet, files outlast their source. */
   refresh(): void {

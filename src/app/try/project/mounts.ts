@@ -34,7 +34,9 @@ export function prepareMounts(directory: string, wanted: readonly Mount[]): read
   const resolved = wanted.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
   const root = join(directory, "root");
-  const lines: string[] = [];
+  // The new root lies in a folder that is bound below it. Without this line that folder would contain the whole machine, and a program that
+  // empties /tmp would go on into /usr.
+  const lines = [`${escapeField(root)} ${escapeField(root)} none bind,unbindable 0 0`];
   const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
     if (isFolder) mkdirSync(join(root, target));
     else writeFileSync(join(root, target), "");
