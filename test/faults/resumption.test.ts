@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { EventCounter, type FaultSpan, WatchLedger } from "../../src/faults/resumption/index.js";
+import { EventCounter, EventCounters, type FaultSpan, WatchLedger } from "../../src/faults/resumption/index.js";
 import { type ClientEvent, type Scope, singleKeyScope } from "../../src/faults/table/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 
@@ -73,6 +73,8 @@ describe("after its master was killed, a client", () => {
     ["watches first, and then reads an older state", [open(12, "m2", {}), read(12.1, 14)], "skipped 1 from 15"],
     ["watches, and reads only at the end of the run", [open(12, "m2", {}), read(50, 15)], "skipped 3 from 13"],
     ["reads other keys", [read(12, 15, { scope: singleKeyScope("x") }), open(12, "m2", { after: 15 })], "skipped 3 from 13"],
+    ["reads with another selector", [read(12, 15, { scope: { ...SCOPE, labels: "a=b" } }), open(12, "m2", { after: 15 })], "not judged"],
+    ["is not continued by another program of its user", [open(12, "m2", { initial: "marked", client: "kubectl" })], "not judged"],
     ["reads a part of its keys", [read(12, 15, { isPartial: true }), open(12, "m2", { after: 15 })], "not judged"],
     ["gets initial events with their bookmark", [open(12, "m2", { initial: "marked" })], "fine"],
     ["gets the state without an end mark", [open(12, "m2", { initial: "unmarked" })], "skipped 1 from 14"],
@@ -110,6 +112,12 @@ describe("after its master was killed, a client", () => {
     const [first, ...sent] = BEFORE as [Step, ...Step[]];
     const steps = [first, read(4, 5), read(7, 5), ...sent, kill(10, "m1"), open(12, "m2", {}), read(13, 15)];
     expect(judge(steps).verdicts).toEqual(["not judged"]);
+    const atItsRevision = [...steps.slice(0, -2), read(11.9, 15), open(12, "m2", { after: 15 })];
+    expect(judge(atItsRevision).verdicts).toEqual(["not judged"]);
+  });
+  test("is not judged if its user has also ended an equal watch, which the new one may continue", () => {
+    const steps = [open(1, "m3", { present: 4 }), ...KILLED, end(11.8, "m3", "by the client"), open(12, "m2", {})];
+    expect(judge(steps).verdicts).toEqual(["not judged", "not judged"]);
   });
   test("has its equal watches matched by count", () => {
     const second = [open(1, "m1", { present: 4 }, 2), send(2, "m1", 10, 2)];
@@ -139,6 +147,16 @@ describe("a watch that its client ends", () => {
     expect(judge([...BEFORE, end(9.5, "m1", "by the client"), open(9.6, "m2", {})]).verdicts).toEqual([]);
     expect(judge([...BEFORE, end(11, "m1", "by the client"), open(30, "m2", {})]).verdicts).toEqual([]);
   });
+  test("is no fault's doing at its own timeout, or if it began during the fault", () => {
+    expect(
+      judge([...BEFORE, commit(11, 13), at(12, "m1", { kind: "watch ended", watch: 1, how: "cleanly", isTimeout: true })]).verdicts,
+    ).toEqual([]);
+    expect(judge([open(11, "m1", { present: 10 }), end(12, "m1", "by the client"), open(12.5, "m2", {})]).verdicts).toEqual([]);
+  });
+  test("is not judged if the client has many short watches", () => {
+    const steps = [...BEFORE, end(11, "m1", "by the client"), open(12, "m2", {}), end(13, "m2", "by the client"), open(13.5, "m3", {})];
+    expect(judge(steps).verdicts).toEqual(["not judged"]);
+  });
   test("is judged if it is opened again during a fault", () => {
     expect(judge([...BEFORE, end(11, "m1", "by the client"), open(12, "m2", {})]).verdicts).toEqual(["skipped 3 from 13"]);
   });
@@ -162,6 +180,17 @@ test("a round between two faults returns only what later events cannot change", 
   const ledger = new WatchLedger(() => [FAULT]);
   for (const step of [...KILLED, open(12, "m2", { after: 10 })]) step(ledger);
   expect([ledger.settle(16_000), ledger.settle(30_000), ledger.finish(60_000)].map(({ length }) => length)).toEqual([0, 1, 0]);
+});
+
+test("one pass over the history counts for each query only its own keys and revisions", () => {
+  const scopes = [SCOPE, singleKeyScope("k/a"), singleKeyScope("k/b")];
+  const counters = new EventCounters([
+    ...scopes.map((scope) => ({ scope, after: 5, through: 13 })),
+    { scope: SCOPE, after: 13, through: 99 },
+  ]);
+  for (const modRevision of REVISIONS)
+    counters.add({ type: "put", kv: { key: utf8("k/a"), value: utf8(""), modRevision, version: 2 }, prevKv: undefined });
+  expect(counters.all.map(({ counter }) => counter.result.all.count)).toEqual([3, 3, 0, 2]);
 });
 
 describe("the events of a watch with selectors", () => {

@@ -64,7 +64,7 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
       if (!stopping.signal.aborted) await tally.judgeWatches(readMs);
     },
   });
-  const tally: ClientTally = new ClientTally(nemesis.done, (query) => masters.matchingEvents(query));
+  const tally: ClientTally = new ClientTally(nemesis.done, (queries) => masters.matchingEvents(queries));
   const troubles: string[] = [];
   readJournals(startMs);
   const reading = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);

@@ -28,6 +28,8 @@ export interface ClientSummary {
   readonly writes: number;
   /** For each fault, the longest time between two responses that were no server errors. It is missing if none came before or none after. */
   readonly requestGaps: ReadonlyMap<FaultRecord, Gap>;
+  /** When it last got a response or an event. */
+  readonly lastServedMs: number;
   readonly watches: WatchSummary;
   readonly conduct: ReturnType<typeof latestCases>;
 }
@@ -40,7 +42,7 @@ export class ClientTally {
   readonly #judge = new ConductJudge();
   readonly #watches: WatchTally;
   readonly #misconduct: Misconduct[] = [];
-  readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0 };
+  readonly #counts = { requests: 0, serverErrors: 0, failedWrites: 0, writes: 0, lastServedMs: 0 };
   readonly #requestGaps = new Map<FaultRecord, Gap>();
   #respondedMs: number | undefined;
 
@@ -64,6 +66,7 @@ export class ClientTally {
     if (entry.kind === "write") ledger.noteCommit(entry.changed.at(-1)?.revision ?? 0, entry.atMs);
     if (entry.isOwn) return;
     if (entry.kind === "write") this.#counts.writes += entry.changed.length;
+    if (entry.kind === "sent") this.#counts.lastServedMs = entry.atMs;
     this.#judgeConduct(entry);
     ledger.add(entry, entry.source);
   }
@@ -81,6 +84,7 @@ export class ClientTally {
   }
   #addResponse({ isError, isWrite, atMs }: Response & { readonly atMs: number }): void {
     this.#counts.requests++;
+    this.#counts.lastServedMs = atMs;
     if (isError) this.#counts.serverErrors++;
     if (isError && isWrite) this.#counts.failedWrites++;
     if (isError) return;

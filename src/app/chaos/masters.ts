@@ -57,8 +57,8 @@ export class ClusterMasters implements Masters {
     return this.#post(name, "/changes", range);
   }
   /** Any master will do, because each first catches up with the leader. */
-  async matchingEvents(query: EventsQuery): Promise<MatchingEvents> {
-    return this.#post(livingMasters(this.#readFile())[0]?.name ?? "every master", "/matching-events", query);
+  async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
+    return this.#post(livingMasters(this.#readFile())[0]?.name ?? "every master", "/matching-events", { queries });
   }
 
   async heal(): Promise<void> {

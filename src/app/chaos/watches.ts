@@ -9,7 +9,7 @@ import {
   WatchLedger,
 } from "../../faults/resumption/index.js";
 
-export type CountEvents = (query: EventsQuery) => Promise<MatchingEvents>;
+export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
 
 /** The resumptions with one user, watch and verdict. */
 export interface WatchFinding {
@@ -39,8 +39,12 @@ export interface WatchSummary {
   readonly isComplete: boolean;
 }
 
-/** Further findings are only counted. */
+/** Further findings of one verdict are only counted. */
 const FINDINGS_MAX = 1_000;
+/** Queries that a master answers in one pass over its history. */
+const QUERIES_MAX = 200;
+/** After this time, the remaining cases of a round are not judged. */
+const ROUND_MS_MAX = 30_000;
 
 const spanOf = (fault: FaultRecord): FaultSpan => ({
   startMs: fault.startMs,
@@ -75,19 +79,22 @@ export class WatchTally {
   }
 
   async judge(casesOf: (ledger: WatchLedger) => readonly Case[]): Promise<void> {
+    const cases = casesOf(this.ledger);
     // Equal watchers that a kill ends together have the same query.
-    const responses = new Map<string, MatchingEvents>();
-    let failure: MatchingEvents | undefined;
-    for (const { query, conclude } of casesOf(this.ledger)) {
-      const key = JSON.stringify(query);
-      try {
-        if (query !== undefined && !responses.has(key)) responses.set(key, failure ?? (await this.#countEvents(query)));
-      } catch (error) {
-        failure = { all: { count: 0 }, deletions: { count: 0 }, unknown: `the history could not be read: ${(error as Error).message}` };
-        responses.set(key, failure);
+    const queries = [...new Map(cases.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
+    const responses = new Map<string, MatchingEvents | undefined>();
+    const untilMs = performance.now() + ROUND_MS_MAX;
+    let unknown = "there was no time to read its history";
+    try {
+      while (queries.length > 0 && performance.now() < untilMs) {
+        const batch = queries.splice(0, QUERIES_MAX);
+        for (const [i, events] of (await this.#countEvents(batch)).entries()) responses.set(JSON.stringify(batch[i]), events);
       }
-      this.#add(conclude(responses.get(key)));
+    } catch (error) {
+      unknown = `the history could not be read: ${(error as Error).message}`;
     }
+    const unread: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 }, unknown };
+    for (const { query, conclude } of cases) this.#add(conclude(query && (responses.get(JSON.stringify(query)) ?? unread)));
   }
   async finish(endMs: number): Promise<void> {
     await this.judge((ledger) => ledger.finish(endMs));
@@ -106,7 +113,7 @@ export class WatchTally {
       });
     }
     const key = JSON.stringify([watch.user, watch.side, watch.resource, watch.selection, verdict.kind, "why" in verdict && verdict.why]);
-    if (verdict.kind === "fine" || (!this.#findings.has(key) && this.#findings.size >= FINDINGS_MAX)) return;
+    if (verdict.kind === "fine" || (!this.#findings.has(key) && this.#verdicts[verdict.kind] > FINDINGS_MAX)) return;
     const { first = resumption, times = 0, events = 0 } = this.#findings.get(key) ?? {};
     this.#findings.set(key, { first, times: times + 1, events: events + ("count" in verdict ? verdict.count : 0) });
   }

@@ -69,7 +69,8 @@ export async function openControl(options: ControlOptions): Promise<ControlServe
     },
     "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
     "POST /changes": (body) => changedKeys(options.member, body as RevisionRange),
-    "POST /matching-events": (body) => matchingEvents(options.member, body as Parameters<typeof matchingEvents>[1]),
+    "POST /matching-events": (body) =>
+      matchingEvents(options.member, (body as { readonly queries: Parameters<typeof matchingEvents>[1] }).queries),
     "POST /peer-address": (body) => {
       const { id, url } = body as PeerAddressRequest;
       if (!URL.canParse(url)) throw new Error(`${url} is no URL`);

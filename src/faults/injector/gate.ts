@@ -99,7 +99,7 @@ export class WatchGate {
   }
 
   /** The watch is over: what is held is dropped. */
-  close(how: WatchEnd): void {
+  close(how: WatchEnd, { isTimeout = false } = {}): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#timer?.cancel();
@@ -108,7 +108,13 @@ export class WatchGate {
     [this.#held, this.#holders] = [undefined, undefined];
     this.#host.closed(this);
     const { selection } = this.subject;
-    this.#host.record(this.subject, { kind: "watch ended", watch: this.id, selection, how, ...filled({ sent: this.#sent, unsent }) });
+    this.#host.record(this.subject, {
+      kind: "watch ended",
+      watch: this.id,
+      selection,
+      how,
+      ...filled({ sent: this.#sent, unsent, isTimeout: isTimeout || undefined }),
+    });
   }
 
   view(): WatchView {

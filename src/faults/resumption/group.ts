@@ -1,6 +1,6 @@
 import type { Coverage } from "../table/index.js";
-import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, RIVAL_MS } from "./limits.js";
-import { type EndedWatch, isCutOff, type Opening, type Watch } from "./watch.js";
+import { READ_AFTER_OPEN_MS, RECENT_MAX, REOPEN_MS, SUCCESSOR_DOUBT_MS } from "./limits.js";
+import { type EndedWatch, isEndedByFault, type Opening, type Watch } from "./watch.js";
 
 export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
   readonly atMs: number;
@@ -14,11 +14,22 @@ export interface Pair {
   isAmbiguous: boolean;
 }
 
+const OTHER_CLIENT_RANK = 6;
 /** Lower is better: the watch that ended at the very revision, then one that a later start would not harm. */
-function rankOf(ended: EndedWatch, { opening: { after, atMs } }: Watch): number {
+function rankOf(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
+  if (ended.opening.client !== client) return OTHER_CLIENT_RANK;
   const { sent, position } = ended.progressAt(atMs);
   const fit = after === undefined || after > position ? 2 : after === sent || after === position ? 0 : 1;
   return 2 * fit + Number(ended.end.atMs > atMs);
+}
+/** Of equally good ones, the one that ended last. */
+function bestOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
+  let best: { readonly watch: EndedWatch; readonly rank: number } | undefined;
+  for (const watch of candidates) {
+    const rank = rankOf(watch, next);
+    if (best === undefined || rank < best.rank || (rank === best.rank && watch.end.atMs > best.watch.end.atMs)) best = { watch, rank };
+  }
+  return best?.watch;
 }
 const isIdentified = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
 
@@ -33,15 +44,17 @@ export class Group {
   /** Reads up to this time were dropped. */
   forgottenMs = Number.NEGATIVE_INFINITY;
   /** When a watch last began that continues none. */
-  lastNewMs = Number.NEGATIVE_INFINITY;
+  unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
   /** The latest read that came long after the last opening while a watch was open, as those of a poller do. */
   polledMs = Number.NEGATIVE_INFINITY;
+  /** Its user has ended a watch and opened the next without any fault, so an end during a fault need not be that fault's doing. */
+  hasShortWatches = false;
   #unmatched: Watch[] = [];
   #pairs: Pair[] = [];
   #openCount = 0;
   #openedMs = 0;
   /** A read is only known to be a poll when no watch is opened right after it. */
-  #unexplainedMs: number | undefined;
+  #possiblePollMs: number | undefined;
 
   constructor(subject: Opening) {
     this.subject = subject;
@@ -54,7 +67,7 @@ export class Group {
   open(watch: Watch): void {
     const { atMs } = watch.opening;
     this.#notePoll(atMs);
-    this.#unexplainedMs = undefined;
+    this.#possiblePollMs = undefined;
     this.#openCount++;
     this.#openedMs = atMs;
     this.#unmatched.push(watch);
@@ -65,7 +78,7 @@ export class Group {
   }
   read(read: Read): void {
     this.#notePoll(read.atMs);
-    if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#unexplainedMs ??= read.atMs;
+    if (this.#openCount > 0 && read.atMs - this.#openedMs > READ_AFTER_OPEN_MS) this.#possiblePollMs ??= read.atMs;
     this.reads.push(read);
     if (this.reads.length > RECENT_MAX) this.forgottenMs = this.reads.splice(0, RECENT_MAX / 2).at(-1)?.atMs ?? read.atMs;
   }
@@ -74,36 +87,38 @@ export class Group {
   settle(nowMs: number): readonly Pair[] {
     for (const watch of this.#unmatched.splice(0)) this.#match(watch);
     this.#dropAbandoned(nowMs);
-    const settled = this.#pairs.filter(({ next }) => next.opening.atMs + RIVAL_MS < nowMs);
+    const settled = this.#pairs.filter(({ next }) => next.opening.atMs + SUCCESSOR_DOUBT_MS < nowMs);
     this.#pairs = this.#pairs.slice(settled.length);
     return settled;
   }
 
   #notePoll(atMs: number): void {
-    if (this.#unexplainedMs === undefined || atMs - this.#unexplainedMs <= READ_AFTER_OPEN_MS) return;
-    this.polledMs = this.#unexplainedMs;
-    this.#unexplainedMs = undefined;
+    if (this.#possiblePollMs === undefined || atMs - this.#possiblePollMs <= READ_AFTER_OPEN_MS) return;
+    this.polledMs = this.#possiblePollMs;
+    this.#possiblePollMs = undefined;
   }
   #dropAbandoned(nowMs: number): void {
-    this.waiting = this.waiting.filter((watch) => isCutOff(watch) || watch.end.atMs + REOPEN_MS >= nowMs);
+    this.waiting = this.waiting.filter((watch) => isEndedByFault(watch) || watch.end.atMs + REOPEN_MS >= nowMs);
   }
 
   #match(next: Watch): void {
     const { atMs } = next.opening;
     this.#dropAbandoned(atMs);
     const candidates = this.waiting.filter((watch) => watch !== next && watch.end.fromMs <= atMs && watch.opening.atMs <= atMs);
-    const [ended] = candidates.toSorted((a, b) => rankOf(a, next) - rankOf(b, next) || b.end.atMs - a.end.atMs);
+    const ended = bestOf(candidates, next);
     if (ended === undefined) {
-      this.lastNewMs = atMs;
+      this.unrelatedOpeningMs = atMs;
       for (const pair of this.#pairs)
-        pair.isAmbiguous ||= pair.next.opening.atMs + RIVAL_MS >= atMs && !isIdentified(pair.ended, pair.next);
+        pair.isAmbiguous ||= pair.next.opening.atMs + SUCCESSOR_DOUBT_MS >= atMs && !isIdentified(pair.ended, pair.next);
       return;
     }
-    const isMixed = candidates.some((other) => other.end.atMs < atMs && isCutOff(other) !== isCutOff(ended));
-    if (isMixed) this.lastNewMs = atMs;
+    const hasOtherCandidate = candidates.some((other) => other.end.atMs < atMs && isEndedByFault(other) !== isEndedByFault(ended));
+    if (hasOtherCandidate) this.unrelatedOpeningMs = atMs;
+    this.hasShortWatches ||= ended.end.how === "by the client" && ended.end.fault === undefined;
     ended.successor = next;
-    next.followsFault = isCutOff(ended);
+    next.followsFault = isEndedByFault(ended);
     this.waiting.splice(this.waiting.indexOf(ended), 1);
-    this.#pairs.push({ ended, next, isAmbiguous: (isMixed || atMs - ended.end.atMs > ended.patienceMs) && !isIdentified(ended, next) });
+    const isDoubtful = hasOtherCandidate || atMs - ended.end.atMs > ended.patienceMs || ended.opening.client !== next.opening.client;
+    this.#pairs.push({ ended, next, isAmbiguous: isDoubtful && !isIdentified(ended, next) });
   }
 }

@@ -3,9 +3,9 @@ import { CommitTimes } from "./commit-times.js";
 import { Group, type Pair } from "./group.js";
 import { AFTERMATH_MS, CLOSE_DELAY_MS, GROUPS_MAX } from "./limits.js";
 import type { EventsQuery, MatchingEvents } from "./matching.js";
-import { judgeAbsence, judgeResumption, notJudged, type Question, readsOf, type Verdict } from "./rules.js";
+import { judgeAbsence, judgeResumption, notJudged, type PendingVerdict, readsOf, type Verdict } from "./rules.js";
 import { covers, isSingleKey, overlaps } from "./scope.js";
-import { type End, type EndedWatch, type FaultSpan, isCutOff, type Opening, Watch } from "./watch.js";
+import { type End, type EndedWatch, type FaultSpan, isEndedByFault, type Opening, Watch } from "./watch.js";
 
 /** What became of one watch that a fault ended. */
 export interface Resumption {
@@ -39,12 +39,12 @@ class UserGroups {
       this.#bySingleKey.set(scope.start, [...(this.#bySingleKey.get(scope.start) ?? []), group]);
   }
   /** A watch that stays away may be continued by one with other keys or selectors. */
-  noteNewWatches(): void {
+  noteUnrelatedWatches(): void {
     const groups = [...this.all.values()];
     for (const watch of groups.flatMap(({ waiting }) => waiting)) {
       const { scope } = watch.opening;
-      const mayContinue = ({ lastNewMs, subject }: Group): boolean =>
-        lastNewMs >= watch.end.fromMs && scope !== undefined && subject.scope !== undefined && overlaps(subject.scope, scope);
+      const mayContinue = ({ unrelatedOpeningMs, subject }: Group): boolean =>
+        unrelatedOpeningMs >= watch.end.fromMs && scope !== undefined && subject.scope !== undefined && overlaps(subject.scope, scope);
       watch.mayBeContinued ||= groups.some(mayContinue);
     }
   }
@@ -54,7 +54,7 @@ class UserGroups {
     this.#bySingleKey.clear();
     for (const [key, group] of kept) this.add(key, group);
   }
-  near(scope: Scope): Iterable<Group> {
+  touchedBy(scope: Scope): Iterable<Group> {
     return isSingleKey(scope) ? (this.#bySingleKey.get(scope.start) ?? []) : this.all.values();
   }
 }
@@ -117,7 +117,7 @@ export class WatchLedger {
     const unfollowed = this.#unfollowed.splice(0).map((watch) => caseOf(watch, { after: 0, through: 0, decide: () => tooMany }));
     for (const watch of this.#ended.splice(0)) this.#countGaps(watch);
     for (const groups of this.#users.values()) {
-      groups.noteNewWatches();
+      groups.noteUnrelatedWatches();
       groups.dropIdle();
     }
     return [...cases, ...unfollowed];
@@ -151,7 +151,7 @@ export class WatchLedger {
     this.count++;
   }
   #addRead(event: ClientEvent, { scope, revision, isPartial }: Coverage): void {
-    for (const group of this.#users.get(userKeyOf(event))?.near(scope) ?? []) {
+    for (const group of this.#users.get(userKeyOf(event))?.touchedBy(scope) ?? []) {
       const watched = group.subject.scope;
       if (watched === undefined || !overlaps(scope, watched)) continue;
       // The last page of a read of the store begins at a later key than the first.
@@ -168,8 +168,16 @@ export class WatchLedger {
     // A new watch may ask for old events. The gap of one that continues another is measured with its case.
     this.#noteGap(watch.gapsMs, Math.max(this.#commits.msOf(first), watch.opening.atMs), atMs);
   }
-  #close(watch: Watch, group: Group | undefined, { how, atMs }: Pick<End, "how" | "atMs">, noticedMs = atMs): void {
-    const [fault] = this.#faultsDuring(atMs, noticedMs).slice(-1);
+  #close(
+    watch: Watch,
+    group: Group | undefined,
+    { how, atMs, isTimeout }: Pick<End, "how" | "atMs"> & { readonly isTimeout?: true },
+    noticedMs = atMs,
+  ): void {
+    const [during] = this.#faultsDuring(atMs, noticedMs).slice(-1);
+    // A client that ends a watch which it opened during the same fault has short watches, and was not driven away.
+    const isShort = how === "by the client" && watch.opening.atMs > (this.#faults()[during ?? -1]?.startMs ?? 0);
+    const fault = isTimeout || isShort ? undefined : during;
     const span = this.#faults()[fault ?? -1];
     const { startMs = 0, isPause = false } = span ?? {};
     const endMs = Math.max(atMs, startMs);
@@ -177,7 +185,7 @@ export class WatchLedger {
     const ended = Object.assign(watch, { end: { how, fault, span, fromMs, atMs: endMs } });
     this.#ended.push(ended);
     if (group !== undefined) group.close(ended);
-    else if (isCutOff(ended)) this.#unfollowed.push(ended);
+    else if (isEndedByFault(ended)) this.#unfollowed.push(ended);
   }
 
   #noteGap(gapsMs: Map<number, number>, fromMs: number, toMs: number): void {
@@ -193,11 +201,11 @@ export class WatchLedger {
   #caseOfPair(group: Group, pair: Pair): Case | undefined {
     const { ended, next } = pair;
     const { position } = ended.progressAt(next.opening.atMs);
-    const question = judgeResumption(group, pair);
+    const pending = judgeResumption(group, pair);
     const reads = readsOf(group, pair).filter(({ isPartial }) => !isPartial);
-    if (!pair.isAmbiguous) next.inherited = Math.max(position, ...reads.map(({ revision }) => revision));
+    if (!pair.isAmbiguous) next.priorPosition = Math.max(position, ...reads.map(({ revision }) => revision));
     if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
-    return caseOf(ended, question, ({ all: { first } }) => {
+    return caseOf(ended, pending, ({ all: { first } }) => {
       if (pair.isAmbiguous) return;
       // After a new read or a skip, the watch is up to date from its opening. Otherwise its first delivery has what it had missed.
       const missed = next.start > position ? first && { ...first, atMs: next.opening.atMs } : next.firstEvent;
@@ -209,7 +217,7 @@ export class WatchLedger {
   }
 }
 
-function caseOf(ended: EndedWatch, { after, through, decide }: Question, measure: (events: MatchingEvents) => void = () => {}): Case {
+function caseOf(ended: EndedWatch, { after, through, decide }: PendingVerdict, measure: (events: MatchingEvents) => void = () => {}): Case {
   const { opening: watch, end, successor } = ended;
   const { scope } = watch;
   return {

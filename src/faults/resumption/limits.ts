@@ -7,7 +7,7 @@ export const CLOSE_DELAY_MS = 200;
 /** Links and clients notice a fault's end a little after the masters take writes again. It is shorter than the calm between two faults. */
 export const AFTERMATH_MS = 500;
 /** A further watch of the same keys within this time of a resumption could be the real successor. */
-export const RIVAL_MS = 10_000;
+export const SUCCESSOR_DOUBT_MS = 10_000;
 /** A watch that stays away this long is deaf. client-go and gRPC libraries return within seconds after a single failure. */
 export const DEAF_MS = 30_000;
 /** The same for a watch that continues one that a fault ended. After several failures, client-go waits up to 60 s between two attempts. */

@@ -1,7 +1,7 @@
 import { type FieldSelector, type LabelSelector, matchesLabels, parseFieldSelector, parseLabelSelector } from "../../kube/meta/index.js";
 import { type Bytes, isRecord, latin1, utf8Text } from "../../lib/base/index.js";
 import { KEY_BYTES_MAX, type Scope } from "../table/index.js";
-import { hasKey } from "./scope.js";
+import { hasKey, isSingleKey } from "./scope.js";
 
 /** The events of a scope after one revision, up to and including another. */
 export interface EventsQuery {
@@ -79,6 +79,32 @@ export class EventCounter {
       return typeof actual === "string" ? (actual === wanted) === equal : undefined;
     });
     return terms.includes(false) ? false : terms.includes(undefined) ? undefined : true;
+  }
+}
+
+interface Counting {
+  readonly query: EventsQuery;
+  readonly counter: EventCounter;
+}
+
+/** Counts for many queries in one pass over the history. Most scopes of a client with many watches are single keys. */
+export class EventCounters {
+  /** In the order of the queries. */
+  readonly all: readonly Counting[];
+  readonly #ofRanges: readonly Counting[];
+  readonly #byKey = new Map<string, readonly Counting[]>();
+
+  constructor(queries: readonly EventsQuery[]) {
+    this.all = queries.map((query) => ({ query, counter: new EventCounter(query.scope) }));
+    this.#ofRanges = this.all.filter(({ query }) => !isSingleKey(query.scope));
+    for (const one of this.all.filter(({ query }) => isSingleKey(query.scope)))
+      this.#byKey.set(one.query.scope.start, [...(this.#byKey.get(one.query.scope.start) ?? []), one]);
+  }
+
+  add(event: StoredEvent): void {
+    const { key, modRevision } = event.kv;
+    for (const { query, counter } of [...this.#ofRanges, ...(this.#byKey.get(latin1(key.subarray(0, COMPARED_BYTES_MAX))) ?? [])])
+      if (modRevision > query.after && modRevision <= query.through) counter.add(event);
   }
 }
 

@@ -10,7 +10,7 @@ export type Verdict =
   | { readonly kind: "not judged"; readonly why: string };
 
 /** A verdict that depends on the matching events after one revision, up to and including another. */
-export interface Question {
+export interface PendingVerdict {
   readonly after: number;
   readonly through: number;
   readonly decide: (events: MatchingEvents) => Verdict;
@@ -34,22 +34,25 @@ export function readsOf({ reads }: Group, { ended, next }: Pair): readonly Read[
 }
 
 /** The rules for a watch that has a successor, in the order of their strength. */
-export function judgeResumption(group: Group, pair: Pair): Question {
+export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
   const { sent, position } = ended.progressAt(atMs);
-  const always = (verdict: Verdict): Question => ({ after: position, through: next.start, decide: () => verdict });
+  const regardless = (verdict: Verdict): PendingVerdict => ({ after: position, through: next.start, decide: () => verdict });
   const reads = readsOf(group, pair);
   const whole = reads.filter(({ isPartial }) => !isPartial);
-  if (pair.isAmbiguous) return always(OTHER_CLIENT);
-  if (initial === "marked" || whole.some(({ revision }) => revision === after)) return always(FINE);
+  if (pair.isAmbiguous) return regardless(OTHER_CLIENT);
+  if (initial === "marked") return regardless(FINE);
+  const isFromRead = whole.some(({ revision }) => revision === after);
   if (after !== undefined && after <= position)
-    return { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
-  if (group.forgottenMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs)) return always(OTHER_CLIENT);
+    return isFromRead ? regardless(FINE) : { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
+  if (group.forgottenMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs)) return regardless(OTHER_CLIENT);
   // Without a revision, only a read that comes after the opening closes the hole for certain.
   const closesHole = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
-  if (whole.some(closesHole)) return always(FINE);
-  if (reads.length > whole.length) return always(notJudged("it read only a part of its keys again"));
+  if (whole.some(closesHole)) return regardless(FINE);
+  if (reads.length > whole.length) return regardless(notJudged("it read only a part of its keys again"));
+  if (ended.end.how === "by the client" && group.hasShortWatches)
+    return regardless(notJudged("it also ends its watches without any fault"));
   const known = Math.max(position, ...whole.map(({ revision }) => revision));
   const otherwise: Verdict = after === undefined ? { kind: "would skip" } : FINE;
   return {
@@ -66,15 +69,15 @@ interface Absence {
 }
 
 /** The rules for a watch that the server ended, and that has no successor when the command ends. */
-export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence): Question {
+export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence): PendingVerdict {
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);
-  const always = (verdict: Verdict): Question => ({ after: position, through: position, decide: () => verdict });
+  const regardless = (verdict: Verdict): PendingVerdict => ({ after: position, through: position, decide: () => verdict });
   const hasRead = group.forgottenMs >= fromMs || group.reads.some((read) => read.atMs >= fromMs && read.atMs < atMs + ended.patienceMs);
-  if (ended.mayBeContinued) return always(OTHER_CLIENT);
-  if (absence.endMs - atMs < ended.patienceMs) return always(notJudged("the command ended before it came back"));
-  if (hasRead) return always(notJudged("it read again, and opened no new watch"));
-  if (ended.end.span?.isPause) return always(notJudged("it did not come back, but may have left while its master was paused"));
+  if (ended.mayBeContinued) return regardless(OTHER_CLIENT);
+  if (absence.endMs - atMs < ended.patienceMs) return regardless(notJudged("the command ended before it came back"));
+  if (hasRead) return regardless(notJudged("it read again, and opened no new watch"));
+  if (ended.end.span?.isPause) return regardless(notJudged("it did not come back, but may have left while its master was paused"));
   const otherwise = notJudged("it did not come back, but no event has happened since");
   return { after: position, through: absence.revision, decide: (events) => verdictOf("deaf", events.all, events, otherwise) };
 }

@@ -14,7 +14,7 @@ export interface FaultSpan {
 export interface End {
   readonly atMs: number;
   readonly how: WatchEnd | "killed";
-  /** The index of the fault during which it ended. */
+  /** The index of the fault that may have ended it. */
   readonly fault: number | undefined;
   /** A watch that is opened from then on may be its successor. A client can leave long before a paused master notices. */
   readonly fromMs: number;
@@ -38,8 +38,8 @@ export class Watch {
   /** It has no successor, but its user has opened a watch since that shares keys with it and continues no other. */
   mayBeContinued = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
-  /** What its predecessors and the client's reads have shown, which a master that lags may not have reached. */
-  inherited = 0;
+  /** The revision up to which the client had everything before this watch. A master that lags may begin the watch earlier. */
+  priorPosition = 0;
   /** By the index of a fault, the longest time from an event's commit to its delivery. */
   readonly gapsMs = new Map<number, number>();
   #progress: Progress;
@@ -73,12 +73,12 @@ export class Watch {
   /** A paused master goes on sending to a client that has left. Those events do not count for a successor that was opened before. */
   progressAt(atMs: number): Progress {
     const { sent, position } = this.#silences.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
-    return { sent, position: Math.max(position, this.inherited) };
+    return { sent, position: Math.max(position, this.priorPosition) };
   }
 }
 
 export type EndedWatch = Watch & { readonly end: End };
 
 /** The server ended it because of a fault, so the client has to come back. */
-export const isCutOff = ({ end: { how, fault } }: EndedWatch): boolean =>
+export const isEndedByFault = ({ end: { how, fault } }: EndedWatch): boolean =>
   how === "killed" || (fault !== undefined && how !== "by the client");

@@ -42,6 +42,8 @@ export interface Coverage {
 export interface WatchStart {
   /** Absent: a key is longer than a journal keeps. */
   readonly scope?: Scope;
+  /** What the request's headers say about its program. Requests that differ in it come from different clients, even of one user. */
+  readonly client?: string;
   /** The master's revision at that moment. */
   readonly present?: number;
   /** The watch first sends the present state, with or without a bookmark that marks its end. */
@@ -109,6 +111,8 @@ export type Happening =
       readonly how: WatchEnd;
       readonly sent?: number;
       readonly unsent?: number;
+      /** It has lasted as long as the client had asked for. */
+      readonly isTimeout?: true;
     }
   | { readonly kind: "fault"; readonly fault: string }
   /** Its process starts again, and knows nothing of what it was sent. */

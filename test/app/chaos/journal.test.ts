@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { ClientTally } from "../../../src/app/chaos/client.js";
 import { JournalReader, keepJournalFile } from "../../../src/app/chaos/journal/index.js";
 import { PLAIN } from "../../../src/app/cli/style.js";
-import { chaosText } from "../../../src/app/cli/try/chaos-report.js";
+import { chaosText, hasBrokenRule } from "../../../src/app/cli/try/chaos-report.js";
 import type { FaultRecord } from "../../../src/faults/chaos/index.js";
 import { Injector } from "../../../src/faults/injector/index.js";
 import { singleKeyScope } from "../../../src/faults/table/index.js";
@@ -69,7 +69,8 @@ test("a server error ends no gap, the command's last sleep is none, and miscondu
   tally.add(response(4_000));
   const text = await reportOf(tally, faults);
   expect(text).toMatch(/cut +m1 +2.8 s +200 ms +3 s +- +-\n.* kill .* - +- +-\n/);
-  expect(text).toMatch(/23 requests, 21 answered with a server error \(20 writes\)\n.*conduct: app repeated "put a" 20 times/);
+  expect(text).toContain("no response and no event after +4 s, so 1 fault did not test it");
+  expect(text).toMatch(/23 requests, 21 answered with a server error \(20 writes\)\n.*\n.*conduct: app repeated "put a" 20 times/);
 });
 
 test("a resumption whose history cannot be read is counted, and gets no tick", async () => {
@@ -82,6 +83,16 @@ test("a resumption whose history cannot be read is counted, and gets no tick", a
   const text = await reportOf(tally, [CUT]);
   expect(text).toMatch(/1 of 1 after 800 ms.*! watches: faults ended 1; 1 not judged\n.*could not be read: no master/s);
   expect(text).not.toContain("no broken rule");
+});
+
+test("a watch that never comes back is a broken rule", async () => {
+  const missed = { count: 1, first: { key: "a", revision: 4 } };
+  const tally = new ClientTally([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
+  tally.add({ ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" }, present: 3, atMs: 1_000, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
+  await tally.judgeLastWatches(60_000);
+  expect(hasBrokenRule({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
 });
 
 test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {
@@ -98,7 +109,7 @@ test("the cluster's own writes reach the audit but are not the command's, and an
 });
 
 test("many harmless repetitions do not hide a watch that was not judged", async () => {
-  const tally = new ClientTally([CUT], async () => ({ all: { count: 1 }, deletions: { count: 0 } }));
+  const tally = new ClientTally([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
   const watches = Array.from({ length: 40 }, (_, watch) => ({
     ...SUBJECT,
     watch,

@@ -16,7 +16,7 @@ test.each([
 });
 
 test("a kill keeps its label among the marks that follow it", () => {
-  const marks = ["m2 down", "no leader", "m1 sick", "term 5", "m3 elected"].map((text, i) => ({ x: 200 + i, text }));
+  const marks = ["m2 down", "no leader", "m1 sick", "term 5", "m3 elected"].map((text, i) => ({ x: 200 + i, text, isKill: i === 0 }));
   expect(placeLabels(marks).map((place) => place?.row)).toEqual([0, undefined, undefined, 2, 1]);
 });
 

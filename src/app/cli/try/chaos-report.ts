@@ -62,10 +62,18 @@ function clientLines(style: Style, report: ChaosReport): readonly string[] {
   const isClean = !hasBrokenRule(report) && watches.isComplete && watches.verdicts["not judged"] === 0;
   return [
     (serverErrors < requests ? ok : warn)(style, `${countText(requests, "request")}, ${errors}`),
+    ...silenceLines(style, report),
     ...watchLines(style, report),
     ...conduct.map(({ user, text, count }) => bad(style, `conduct: ${user} ${text}${count > 1 ? ` (${count} times)` : ""}`)),
     ...(isClean ? [ok(style, "conduct: no broken rule was seen")] : []),
   ];
+}
+
+/** A command that hangs makes no more requests, just as one that sleeps. The last fault may have begun while the command was ending. */
+function silenceLines(style: Style, { client: { lastServedMs }, faults, startMs, endMs }: ChaosReport): readonly string[] {
+  const untested = faults.filter((fault) => fault.startMs > lastServedMs && fault.healedMs < endMs).length;
+  const text = `the command got no response and no event after +${spanText(startMs, lastServedMs)}, so ${countText(untested, "fault")} did not test it`;
+  return untested === 0 ? [] : [warn(style, text)];
 }
 
 function watchLines(style: Style, report: ChaosReport): readonly string[] {
@@ -76,9 +84,9 @@ function watchLines(style: Style, report: ChaosReport): readonly string[] {
   if (ended === 0) return isComplete ? [warn(style, "watches: no fault ended one, so no resumption was judged")] : interrupted;
   const parts = [
     [verdicts.fine + verdicts.repeated, "resumed without a skip"],
-    [verdicts.skipped, "skipped events"],
+    [verdicts.skipped, "resumed with skipped events"],
     [verdicts.deaf, "never came back"],
-    [verdicts["would skip"], "could have skipped events"],
+    [verdicts["would skip"], "resumed in a way that can skip events"],
     [verdicts["not judged"], "not judged"],
   ] as const;
   const counts = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);

@@ -1,5 +1,5 @@
 import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../../faults/chaos/index.js";
-import { EventCounter, type EventsQuery, type MatchingEvents } from "../../../faults/resumption/index.js";
+import { EventCounters, type EventsQuery, type MatchingEvents } from "../../../faults/resumption/index.js";
 import { type Bytes, utf8Text } from "../../../lib/base/index.js";
 import type { StoreMember } from "../../../store/etcd/member/index.js";
 
@@ -25,19 +25,19 @@ export async function changedKeys(member: StoreMember, { from, to }: RevisionRan
   });
 }
 
-/** The events that a watch with this scope would have had. */
-export async function matchingEvents(member: StoreMember, { scope, after, through }: EventsQuery): Promise<MatchingEvents> {
+/** For each query, the events that a watch with its scope would have had. */
+export async function matchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
-  const to = Math.min(through, member.mvcc.revision());
-  const from = Math.max(after, member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
-  const counter = new EventCounter(scope);
-  const range = { from, to, prevKv: counter.needsValues, signal: AbortSignal.timeout(READ_MS_MAX) };
+  const to = Math.min(Math.max(0, ...queries.map(({ through }) => through)), member.mvcc.revision());
+  const from = Math.max(Math.min(...queries.map(({ after }) => after)), member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
+  const counters = new EventCounters(queries);
+  const range = { from, to, prevKv: counters.all.some(({ counter }) => counter.needsValues), signal: AbortSignal.timeout(READ_MS_MAX) };
   const compacted = await visitHistory(
     (sink) => member.openWatch(sink, {}),
     range,
-    (event) => counter.add(event),
+    (event) => counters.add(event),
   );
-  return from > after + 1 || compacted !== undefined
-    ? { ...counter.result, unknown: "the history was compacted, or is too long" }
-    : counter.result;
+  return counters.all.map(({ query, counter: { result } }) =>
+    from > query.after + 1 || compacted !== undefined ? { ...result, unknown: "the history was compacted, or is too long" } : result,
+  );
 }

@@ -53,9 +53,14 @@ export function scopeOf({ found: { row }, info: { namespace, name, query } }: Ex
   return { ...keys, ...(labels && { labels }), ...(fields && !isImplied && { fields }) };
 }
 
+const CLIENT_CHARS_MAX = 200;
+/** kubectl names each of its processes in a header. */
+const clientOf = ({ request }: Exchange): string =>
+  [request.header("kubectl-session"), request.header("user-agent")].filter(Boolean).join(" ").slice(0, CLIENT_CHARS_MAX);
+
 export function watchStartOf(x: Exchange): WatchStart {
   const { query } = x.info;
-  const start = { present: x.api.cacher.revision, ...(x.found.row.stored !== undefined && { scope: scopeOf(x) }) };
+  const start = { client: clientOf(x), present: x.api.cacher.revision, ...(x.found.row.stored !== undefined && { scope: scopeOf(x) }) };
   if (query.has("sendInitialEvents")) return query.get("sendInitialEvents") === "true" ? { ...start, initial: "marked" } : start;
   return Number(query.get("resourceVersion")) > 0 ? start : { ...start, initial: "unmarked" };
 }

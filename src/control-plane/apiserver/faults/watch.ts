@@ -18,6 +18,7 @@ export class GatedSink implements WatchOutlet {
   /** The events in the next write. */
   #shown: Shown[] = [];
   #isInitial = false;
+  #isTimeout = false;
   #progress: number | undefined;
 
   constructor(injector: Injector, x: Exchange, { sink, stop, errorFrame }: InterceptedWatch) {
@@ -58,12 +59,15 @@ export class GatedSink implements WatchOutlet {
   announceBookmark(revision: number): void {
     if (this.#injector.isActive) this.#progress = revision;
   }
+  announceTimeout(): void {
+    this.#isTimeout = true;
+  }
   write(bytes: Bytes): boolean {
     return this.#injector.isActive ? this.#pass(bytes.length, () => this.#sink.write(bytes)) : this.#sink.write(bytes);
   }
   end(): void {
     const send = (): void => {
-      this.#gate.close("cleanly");
+      this.#gate.close("cleanly", { isTimeout: this.#isTimeout });
       this.#sink.end();
     };
     this.#gate.pass({ shown: [], isInitial: false, bytes: 0, send });

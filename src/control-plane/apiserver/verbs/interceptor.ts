@@ -36,6 +36,8 @@ export interface WatchOutlet extends ByteSink {
   announce(key: string, revision: number, type: string, isInitial: boolean): void;
   /** The next write has a bookmark of this revision. */
   announceBookmark(revision: number): void;
+  /** The end that follows is at the time that the client has asked for. */
+  announceTimeout(): void;
   /** The client is gone, or a gate has ended the watch. */
   closed(): void;
 }

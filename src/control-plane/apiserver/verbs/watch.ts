@@ -144,7 +144,7 @@ class Watch {
     const shown = cacher.revision;
     this.#unsubscribe.push(cacher.subscribe(prefix, this, filter.term));
     const seconds = options.timeoutSeconds || WATCH_SECONDS_MIN * (1 + this.#x.api.registry.ids.below(1_000) / 1_000);
-    this.#timers.push(clock.after(seconds * 1_000, () => this.#end()));
+    this.#timers.push(clock.after(seconds * 1_000, () => this.#timeOut()));
     if (options.bookmarks && seconds > LAST_BOOKMARK_SECONDS) {
       this.#timers.push(clock.after((seconds - LAST_BOOKMARK_SECONDS) * 1_000, () => this.#bookmark({})));
     }
@@ -217,6 +217,10 @@ class Watch {
         this.#bookmarkLater();
       }),
     );
+  }
+  #timeOut(): void {
+    this.#outlet?.announceTimeout();
+    this.#end();
   }
   #end(): void {
     if (this.#over) return;

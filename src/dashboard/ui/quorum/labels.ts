@@ -9,17 +9,16 @@ export interface LabelPlace {
   readonly to: number;
 }
 
-/** A master that was killed from a terminal is only seen to be down. */
-const isKill = (text: string): boolean => text.endsWith(" killed") || text.endsWith(" down");
-
 /**
  * Places the labels of marks, given oldest first, so that none covers another. Kills win, because the other marks are their consequences, and
  * then newer ones. One without room gets `undefined`.
  */
-export function placeLabels(marks: readonly { readonly x: number; readonly text: string }[]): readonly (LabelPlace | undefined)[] {
+export function placeLabels(
+  marks: readonly { readonly x: number; readonly text: string; readonly isKill?: boolean }[],
+): readonly (LabelPlace | undefined)[] {
   const places = marks.map((): LabelPlace | undefined => undefined);
   const rows = Array.from({ length: LABEL_ROWS }, (_, row) => row);
-  const byRank = [...marks.entries()].reverse().sort(([, a], [, b]) => Number(isKill(b.text)) - Number(isKill(a.text)));
+  const byRank = [...marks.entries()].reverse().sort(([, a], [, b]) => Number(b.isKill ?? false) - Number(a.isKill ?? false));
   for (const [i, { x, text }] of byRank) {
     const width = text.length * LABEL_PX.character + 2 * LABEL_PX.gap;
     const from = x >= width ? x - width : x;

@@ -27,7 +27,7 @@ export function Latency() {
   const xOf = (atMs: number): number => Math.max(MARGIN.left, right - ((right - MARGIN.left) * (nowMs - atMs)) / spanMs);
   const points = shown.flatMap(({ atMs, ms }) => (ms === undefined ? [] : [`${xOf(atMs).toFixed(1)} ${yOf(ms).toFixed(1)}`]));
   const happened = marks.value.filter(({ atMs }) => atMs > nowMs - spanMs);
-  const places = placeLabels(happened.map(({ atMs, text }) => ({ x: xOf(atMs), text })));
+  const places = placeLabels(happened.map((mark) => ({ ...mark, x: xOf(mark.atMs) })));
   return (
     <section aria-label="Writes as this page feels them">
       <header>

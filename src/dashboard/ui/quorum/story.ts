@@ -37,7 +37,7 @@ export function tell(before: QuorumFrame, now: QuorumFrame): void {
 }
 
 /** A happening in the chart. Its time is the browser's, like that of the writes: a master's clock may have been moved. */
-export type Mark = Omit<Happening, "label">;
+export type Mark = Omit<Happening, "label"> & { readonly isKill: boolean };
 export const marks = signal<readonly Mark[]>([]);
 /** A kill and the frame that shows its master down are one mark if they are so close. */
 const SAME_MS = 5_000;
@@ -48,6 +48,10 @@ function addMark(text: string, tone: Mark["tone"], atMs: number): void {
   const isRecent = last !== undefined && Math.abs(atMs - last.atMs) < SAME_MS;
   if (isRecent && text === `${name} down` && last.text === `${name} killed`) return;
   const replaced = isRecent && text === `${name} killed` && last.text === `${name} down` ? last : undefined;
-  marks.value = [...marks.value.filter((mark) => mark !== replaced), { atMs, text, tone }].sort((a, b) => a.atMs - b.atMs).slice(-KEPT);
+  // A master that was killed from a terminal is only seen to be down.
+  const isKill = text === `${name} killed` || text === `${name} down`;
+  marks.value = [...marks.value.filter((mark) => mark !== replaced), { atMs, text, tone, isKill }]
+    .sort((a, b) => a.atMs - b.atMs)
+    .slice(-KEPT);
 }
 export const markKill = (name: string, atMs: number): void => addMark(`${name} killed`, "bad", atMs);
