@@ -198,7 +198,8 @@ export class Nemesis {
     this.#stage.world.note(`${node.name}: ${what}`);
     begin();
     if (what.startsWith("reads") && this.#random.chance(1, 2)) this.#crash(node);
-    this.#stage.later(300 + this.#random.below(1_500), () => healDisk(node));
+    // When the faults have ended, every disk is healed already, and this one may have been given a limit by the closing accident.
+    this.#stage.later(300 + this.#random.below(1_500), () => void (this.#stage.isQuiet || healDisk(node)));
   }
 
   // ---------------------------------------------------------------- damage
