@@ -58,6 +58,7 @@ jobs:
           - npm run chaos -- lost-node
           - npm run chaos -- clients
           - npm run chaos -- planted
+          - npm run chaos -- libraries
           - npm run chaos -- upgrade
           - npm run chaos -- year
           - npm run soak
@@ -83,5 +84,10 @@ jobs:
           sudo apt-get install -y debootstrap debian-archive-keyring qemu-system-x86
           docker pull busybox:latest
           docker save busybox:latest --output busybox.tar
+      - name: protoc, for the Rust client
+        if: endsWith(matrix.command, 'libraries')
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y protobuf-compiler
       - name: ${{ matrix.command }}
-        run: sudo env "PATH=$PATH" "TRIMAST_SEED=$TRIMAST_SEED" bash -c "source .ci/install && npm ci && $COMMAND"
+        run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" "TRIMAST_SEED=$TRIMAST_SEED" bash -c "source .ci/install && npm ci && $COMMAND"
