@@ -78,9 +78,15 @@ async function expectToTalk(api: TestApi): Promise<void> {
 
 /** Signals a node's process, and waits for its end. Without root, a node is the second of two processes. */
 async function endProcess(data: string, name: string, ...signals: readonly NodeJS.Signals[]): Promise<void> {
-  const lines = execFileSync("ps", ["ax", "-o", "pid,args"], { encoding: "utf8" }).split("\n");
-  const pids = lines.filter((line) => line.includes(`${data}/run/${name}.json`)).map((line) => Number.parseInt(line, 10));
-  for (const signal of signals) process.kill(Math.max(...pids), signal);
+  const rows = execFileSync("ps", ["ax", "-ww", "-o", "pid=,ppid=,nlwp=,args="], { encoding: "utf8" })
+    .split("\n")
+    .filter((line) => line.includes(`${data}/run/${name}.json`))
+    .map((line) => line.trim().split(/\s+/, 3).map(Number));
+  const pids = rows.map(([pid]) => pid);
+  // A child that the node has just forked has the node's command line until it calls exec, but only one thread.
+  const threaded = rows.filter(([, , threads]) => threads !== 1);
+  const [node] = threaded.find(([pid]) => !threaded.some(([, parent]) => parent === pid)) ?? [];
+  for (const signal of signals) process.kill(node as number, signal);
   await until("it has ended", () => pids.every((pid) => !existsSync(`/proc/${pid}/cwd`)));
 }
 

@@ -6,7 +6,7 @@ import { NodeCluster } from "../../kit/node-cluster.js";
 import { until } from "../../kit/until.js";
 import { violation, withFindings } from "../../kit/violation.js";
 import { wait } from "../clients.js";
-import { MARK, podProcesses } from "./processes.js";
+import { describeDoubles, type ListedProcess, MARK, podProcesses } from "./processes.js";
 
 export interface NodesChaosOptions {
   readonly seed: number;
@@ -93,10 +93,9 @@ class PodWatch {
     this.#directory = directory;
   }
   #look(): void {
-    for (const [uid, pids] of podProcesses(this.#directory).containers) {
-      this.seen.add(uid);
-      if (pids.length > 1) this.doubles.add(`pod ${uid} had ${pids.length} containers at once`);
-    }
+    const { containers } = podProcesses(this.#directory);
+    for (const uid of containers.keys()) this.seen.add(uid);
+    for (const double of describeDoubles(containers)) this.doubles.add(double);
   }
   stop(): void {
     clearInterval(this.#timer);
@@ -107,8 +106,8 @@ type Fault = (cluster: NodeCluster, random: Random) => Promise<void>;
 const kill = (pid: number | undefined): void => {
   if (pid !== undefined) process.kill(pid, "SIGKILL");
 };
-const anyOf = (processes: ReadonlyMap<string, readonly number[]>, random: Random): number | undefined =>
-  [...processes.values()][random.below(Math.max(1, processes.size))]?.[0];
+const anyOf = (processes: ReadonlyMap<string, readonly ListedProcess[]>, random: Random): number | undefined =>
+  [...processes.values()][random.below(Math.max(1, processes.size))]?.[0]?.pid;
 
 const FAULTS: Readonly<Record<string, Fault>> = {
   "kill the node": async (cluster, random) => {
