@@ -14,10 +14,10 @@ export const FILE_LOCK_RETRY_MS = 5;
  *  A port is bound some time after it is chosen, and is free while its master is down: no other process must get it meanwhile. */
 export const FREE_PORTS_FROM = 20_000;
 export const FREE_PORTS = 10_000;
-/** Ports that a process takes one after another, and how many times as many it then leaves to others. Without a common factor with the number
- *  of lanes, so that all are come by. */
-export const LANE_PORTS = 16;
-export const LANES_APART = 311;
+/** Ports are reserved in blocks of this size, which divides `FREE_PORTS`. One block is enough for five masters and the dashboard. */
+export const PORT_BLOCK_SIZE = 20;
+/** A process that starts clusters for hours releases its oldest blocks, whose ports were bound long ago. It would otherwise use up the range. */
+export const PORT_BLOCKS_HELD_MAX = 16;
 /**
  * Masters that do not stop by themselves in this time are killed: the log is durable, nothing is lost. But a backend that was not closed is read whole
  * at the next start.

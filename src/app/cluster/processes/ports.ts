@@ -1,8 +1,8 @@
 import { connect, createServer, type Server } from "node:net";
 import { endpointOf, isSecure, type TlsSide } from "../../../lib/host/index.js";
-import { FREE_PORTS, FREE_PORTS_FROM, LANE_PORTS, LANES_APART } from "../limits.js";
 import { isLoopback } from "../loopback.js";
 import type { ClusterSpec, MasterSpec } from "../spec.js";
+import { reservePortBlock } from "./port-blocks.js";
 
 export interface PortTaken {
   readonly url: string;
@@ -101,22 +101,17 @@ export async function withoutTakenPorts(cluster: ClusterSpec): Promise<ClusterSp
   return { ...cluster, ...(cluster.front === undefined ? {} : { front: moved(cluster.front) }), masters };
 }
 
-let chosen = 0;
-/** A few ports that are this process's own, then those of others that are far away: processes that start together have neighbouring numbers. */
-function nextPort(): number {
-  const lane = process.pid + Math.floor(chosen / LANE_PORTS) * LANES_APART;
-  return FREE_PORTS_FROM + ((lane * LANE_PORTS + (chosen++ % LANE_PORTS)) % FREE_PORTS);
-}
-/** Ports without a listener, outside the range from which the system assigns ports. */
+/** Ports of this process's blocks that it has not handed out yet. */
+const reservedPorts: number[] = [];
+const isFree = async (port: number): Promise<boolean> => (await tryAddress(`http://127.0.0.1:${port}`)) === undefined;
+
+/** Ports without a listener, outside the range from which the system assigns ports. No other Trimast chooses them while this process runs. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const ports: number[] = [];
-  for (let tried = 0; ports.length < count; tried++) {
-    if (tried === FREE_PORTS) throw new Error(`no ${count} free ports from ${FREE_PORTS_FROM} on`);
-    const port = nextPort();
-    const server = await listen("127.0.0.1", port);
-    if (typeof server === "string") continue;
-    await close(server);
-    ports.push(port);
+  while (ports.length < count) {
+    const port = reservedPorts.shift();
+    if (port === undefined) reservedPorts.push(...(await reservePortBlock(isFree)));
+    else if (await isFree(port)) ports.push(port);
   }
   return ports;
 }
