@@ -4,7 +4,7 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Duplex, Readable, Writable } from "node:stream";
 import { type Bytes, concatBytes, utf8Text } from "../../lib/base/index.js";
-import type { Clock } from "../../lib/host/index.js";
+import type { Clock, Timer } from "../../lib/host/index.js";
 import { identify, signal } from "../../lib/host/process/index.js";
 import { type Child, signalChild, startProgram } from "../../lib/host/programs/index.js";
 import { CriError, type ExecResult, type ProcessStreams } from "../cri/api/index.js";
@@ -31,6 +31,10 @@ const SYNC_OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const randomName = (): string => randomBytes(8).toString("hex");
 const SIGNAL_CODE = 128;
 const SIGKILL = 9;
+/** The runtime program reports the start of a command only by writing its pid file, which is checked at this interval. */
+const START_POLL_MS = 50;
+/** The time that the runtime program gets to start a command. Source: kubelet's default `runtimeRequestTimeout`. */
+const START_MS_MAX = 120_000;
 
 /** Processes that run beside the first one of a container, and connections into pods. */
 export class Processes {
@@ -49,9 +53,8 @@ export class Processes {
       isLate = true;
       running.kill();
     };
-    const timer = timeoutSeconds > 0 ? this.#parts.clock.after(timeoutSeconds * 1000, expire) : undefined;
-    const exitCode = await running.ended;
-    timer?.cancel();
+    const timer = timeoutSeconds > 0 ? afterStart(this.#parts.clock, running.hasStarted, timeoutSeconds * 1000, expire) : undefined;
+    const exitCode = await running.ended.finally(() => timer?.cancel());
     if (isLate)
       throw new CriError("deadline", `command timed out: ${JSON.stringify(command.join(" "))} timed out after ${timeoutSeconds}s`);
     // The exit code would be that of the runtime program, and not say anything of the container.
@@ -147,7 +150,7 @@ export class Processes {
       hasStarted = existsSync(pidFile);
       return removeFiles();
     });
-    return { child, kill: () => killInside(child, pidFile), ended, hasStarted: () => hasStarted };
+    return { child, kill: () => killInside(child, pidFile), ended, hasStarted: () => hasStarted || existsSync(pidFile) };
   }
 }
 
@@ -156,6 +159,21 @@ interface RunningProcess {
   /** Resolves with the exit code, after all output. */
   readonly ended: Promise<number>;
   kill(): void;
+}
+
+/**
+ * Calls `expire` when a command has run for `timeoutMs`. As in containerd, the time that the runtime program needs to start it does not count:
+ * on a busy node that alone can exceed a probe's default timeout of one second.
+ */
+function afterStart(clock: Clock, hasStarted: () => boolean, timeoutMs: number, expire: () => void): Pick<Timer, "cancel"> {
+  const startDeadlineMs = clock.monotonicMs() + START_MS_MAX;
+  let timer: Timer;
+  const poll = (): void => {
+    const isStarting = !hasStarted() && clock.monotonicMs() < startDeadlineMs;
+    timer = isStarting ? clock.after(START_POLL_MS, poll) : clock.after(timeoutMs, expire);
+  };
+  poll();
+  return { cancel: () => timer.cancel() };
 }
 
 /** The runtime program cannot pass SIGKILL on, so the process in the container gets it, and the program ends with it. */

@@ -52,12 +52,15 @@ export class TestMachine {
   #own: ContainerRuntime | undefined;
   #remote: { readonly server: CriServer; readonly client: RemoteCri } | undefined;
   readonly #overSocket: boolean;
-  private constructor(overSocket: boolean) {
+  readonly #program: string | undefined;
+  private constructor(overSocket: boolean, program: string | undefined) {
     this.#overSocket = overSocket;
+    this.#program = program;
   }
 
-  static async start({ overSocket = false } = {}): Promise<TestMachine> {
-    const machine = new TestMachine(overSocket);
+  /** `program` is the path of a program that replaces `runc`. */
+  static async start({ overSocket = false, program }: { overSocket?: boolean; program?: string } = {}): Promise<TestMachine> {
+    const machine = new TestMachine(overSocket, program);
     writeFileSync(machine.network, "");
     execFileSync("unshare", [`--net=${machine.network}`, "ip", "link", "set", "lo", "up"]);
     await machine.open();
@@ -73,6 +76,7 @@ export class TestMachine {
       clock: createNodeClock(),
       nodeNetwork: this.network,
       cdiFolders: [join(this.base, "cdi")],
+      ...(this.#program === undefined ? {} : { program: this.#program }),
     });
     this.runtime = this.#own;
     if (this.#overSocket) {
