@@ -54,7 +54,7 @@ export const LISTENERS: Readonly<Record<string, Listener>> = {
     admits: [],
   },
   Locks: {
-    where: "Abstract sockets",
+    where: "Abstract sockets; for `--ports auto`, a UDP port on loopback between 20000 and 29999 while the command runs",
     guard: "None. They carry no data, but a local user who takes a name first blocks a start.",
     admits: LOCAL,
   },
