@@ -58,10 +58,16 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "store/etcd/auth",
       "store/etcd/codec",
       "store/etcd/database",
+      "store/etcd/decision",
       "store/etcd/peer",
     ],
   },
   // The store's interface with checked arguments, for trimast/kv.
+  // Whether a member may start or go on, as a function of evidence.
+  "store/etcd/decision": { may: ["lib/base", "store/raft", "store/etcd/api"], pure: true },
+  "store/etcd/guard": {
+    may: ["lib/base", "lib/host", "lib/wire", "store/disposal", "store/wal", "store/etcd/api", "store/etcd/decision", "store/etcd/member"],
+  },
   "store/etcd/checked": { may: ["lib/base", "store/etcd/api"], node: true },
   "store/etcd/peer": { may: ["lib/base", "lib/host", "store/raft", "lib/wire"] },
   "store/etcd/rpc": { may: ["lib/base", "lib/host", "lib/wire", "lib/wire/socket", "store/etcd/api", "store/etcd/codec"], node: true },
@@ -691,6 +697,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/process",
       "lib/host/programs",
       "lib/host/text",
+      "store/etcd/decision",
       "store/etcd/member",
       "faults/table",
       "lib/base/ip",
@@ -931,6 +938,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "store/etcd/api",
       "store/etcd/checked",
       "store/etcd/database",
+      "store/etcd/decision",
+      "store/etcd/guard",
       "store/etcd/member",
       "store/etcd/peer",
       "store/etcd/rpc",

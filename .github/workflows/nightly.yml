@@ -40,6 +40,7 @@ jobs:
       matrix:
         command:
           - npm run sim -- --seeds 10000
+          - npm run sim -- starts --seeds 5000
           - npm run sim -- liveness --seeds 1000
           - npm run sim -- kubernetes --seeds 100
           - npm run sim -- writes --seeds 1000

@@ -52,7 +52,7 @@ async function tornEverywhere(scene: Scene): Promise<void> {
 }
 
 async function logsNotMounted(scene: Scene): Promise<void> {
-  const { stage, random, withLogDisk } = scene;
+  const { stage, random } = scene;
   const { nodes } = stage;
   takeDown(scene, nodes, "power");
   const copies = new Map(
@@ -61,7 +61,7 @@ async function logsNotMounted(scene: Scene): Promise<void> {
       .map((node) => [node, damage.copyOf(node)]),
   );
   for (const node of copies.keys()) {
-    withLogDisk.add(node);
+    node.hasLogDisk = true;
     node.disk.place("wal", undefined);
   }
   await bringUp(scene, nodes);

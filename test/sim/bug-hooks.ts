@@ -1,5 +1,6 @@
 import type { Random } from "../../src/lib/base/index.js";
 import type { Backend, MemoryStore } from "../../src/store/backend/index.js";
+import type { GuardParts } from "../../src/store/etcd/guard/index.js";
 import type { MemberConfig, MemberParts, StoreMember } from "../../src/store/etcd/member/index.js";
 import type { MvccOptions } from "../../src/store/mvcc/index.js";
 import type { Raft, RaftConfig, RaftStart } from "../../src/store/raft/index.js";
@@ -15,11 +16,12 @@ export interface BugHooks {
   /** A seed that catches it. Tests try it first, and then all from 1. */
   readonly seed: number;
   /** Whose seeds catch it. Default: safety. */
-  readonly scenario?: "liveness" | "kubernetes" | "writes";
+  readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes";
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Raft;
   parts?(parts: MemberParts, node: Node, world: World): MemberParts;
+  guard?(parts: GuardParts, node: Node): GuardParts;
   backend?(backend: Backend, store: MemoryStore): Backend;
   mvcc?(options: MvccOptions, node: number): MvccOptions;
   config?(node: number): Partial<MemberConfig>;

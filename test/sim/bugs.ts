@@ -2,6 +2,7 @@ import { Later } from "../../src/store/etcd/api/index.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
 import { LIVENESS_BUGS } from "./liveness-bugs.js";
 import { RECOVERY_BUGS } from "./recovery-bugs.js";
+import { STARTS_BUGS } from "./starts/bugs.js";
 import { WRITES_BUGS } from "./writes/bugs.js";
 
 const TABLE = {
@@ -105,6 +106,7 @@ const TABLE = {
     },
   },
   ...RECOVERY_BUGS,
+  ...STARTS_BUGS,
   ...LIVENESS_BUGS,
   ...WRITES_BUGS,
 } as const satisfies Record<string, BugHooks>;

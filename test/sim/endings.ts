@@ -6,6 +6,9 @@ import type { Node } from "./world.js";
 
 const WAIT_MS_MAX = 10_000;
 
+export const isReplaced = ({ member, disk }: Node): boolean =>
+  member === undefined && disk.paths().some((path) => path.startsWith("replaced-"));
+
 /** All holders of a write lose the end of their logs. Unless a state has it, nobody may be elected, and every member must say why. */
 async function damagedMajority(scene: Scene): Promise<void> {
   const { stage, clients, random, leader, majority, minority } = scene;
@@ -65,7 +68,7 @@ async function forceLeftInUnit(scene: Scene): Promise<void> {
   // Without a state it may be a new member that its peer has not heard of yet: it serves nothing, waits, and passes no verdict.
   if (old.member?.state.appliedIndex === 0)
     demand(!isLinked() && old.member.outOfService !== undefined, `${old.name} serves without a state`);
-  else demand(old.member?.incarnation.successor?.member === survivor.id, `${old.name} does not know that it was replaced`);
+  else demand(await stage.waitFor(WAIT_MS_MAX, () => isReplaced(old)), `${old.name} does not know that it was replaced`);
 }
 
 export const ENDINGS = { damagedMajority, forcedNewCluster, forceLeftInUnit };

@@ -23,6 +23,8 @@ export class Operator {
   onStart: (node: Node) => void = () => {};
   readonly #stage: Stage;
   readonly #random: Random;
+  /** Nodes whose removal was asked for. */
+  readonly #leaving = new Set<Node>();
   #joiners = 0;
   /** The number of voters before the last promotion, and an index at or after its entry. */
   #promotion: { readonly votersBefore: number; upTo: number } | undefined;
@@ -45,28 +47,40 @@ export class Operator {
   }
 
   /** As a master does after each start. */
-  async publish({ member, name, id, life }: Node): Promise<void> {
-    const publish = { id, name, clientUrls: [], speaks: PUBLISHED_SPEAKS };
-    const node = this.#stage.world.nodes.find((each) => each.id === id);
-    while (
-      node?.life === life &&
-      (await this.#stage.ask(node, async () => member?.propose({ kind: "publish", publish }, {}))) === undefined
-    )
+  async publish(node: Node): Promise<void> {
+    const { member, name, life } = node;
+    if (member === undefined) return;
+    const publish = { id: member.id, name, clientUrls: [`http://${name}:2379`], speaks: PUBLISHED_SPEAKS };
+    while (node.life === life && (await this.#stage.ask(node, async () => member.propose({ kind: "publish", publish }, {}))) === undefined)
       await this.#stage.sleep(100);
   }
 
   /** Returns false for a refusal that the node's faults do not explain. */
-  refused(node: Node, error: Error & { readonly refusal?: string }): boolean {
+  refused(node: Node, error: Error & { readonly refusal?: unknown }): boolean {
     // The last release cannot start after some crashes, and does not take part in an upgraded cluster.
     if (node.release !== TODAY && error.name === "Bug") {
       node.release = TODAY;
       return true;
     }
-    if (error.message.includes("mount its disk")) return !node.disk.paths().some((path) => path.endsWith(".wal"));
-    if (error.refusal !== "oldCopy" || !this.forgetful.has(node)) return false;
+    const hasLog = node.disk.paths().some((path) => path.endsWith(".wal"));
+    if (error.message.includes("the log is missing")) return !hasLog;
+    if (error.name === "MemberRemoved" || error.message.includes("would found a second one")) return this.#leaving.has(node);
+    // Its peers may all be down or cut off, or they have not applied its addition.
+    if (/cannot join|do not agree on a new member/.test(error.message)) return !hasLog;
+    if (/went on without/.test(error.message)) return this.#leaving.has(node) || this.#stage.gone.has(node);
+    const isForgetful = error.refusal === "oldCopy" || /has already been bootstrapped|began with an empty directory/.test(error.message);
+    if (!isForgetful || !this.forgetful.has(node)) return false;
     this.#stage.gone.add(node);
-    this.#stage.spawn(() => this.#remove(node));
+    this.#stage.spawn(() => this.remove(node));
     return true;
+  }
+
+  /** A service manager does not start a member again that has ended in order. */
+  removed(node: Node): void {
+    const { world, gone } = this.#stage;
+    if (!this.#leaving.has(node) && !gone.has(node)) world.fail(new Violation(`${node.name} stops as removed, and was not`));
+    gone.add(node);
+    world.crash(node, "kill");
   }
 
   /** A member that has forgotten its promises must not get a single entry. */
@@ -97,9 +111,9 @@ export class Operator {
     const shrinks = learner === undefined && voters.length > VOTERS_MIN && this.#random.chance(2, 3);
     const demotes = shrinks && this.#stage.leader?.member?.versions?.cluster === 2 && this.#random.chance(1, 2);
     this.isChanging = true;
-    if (learner !== undefined) await (this.#random.chance(1, 4) ? this.#remove(learner) : this.#promote(learner));
+    if (learner !== undefined) await (this.#random.chance(1, 4) ? this.remove(learner) : this.#promote(learner));
     else if (demotes) await this.demote(pick(this.#random, voters));
-    else if (shrinks) await this.#remove(pick(this.#random, voters));
+    else if (shrinks) await this.remove(pick(this.#random, voters));
     else if (this.#joiners < JOINERS_MAX) await this.#add();
     this.isChanging = false;
     return demotes ? "demotion" : "other";
@@ -110,7 +124,7 @@ export class Operator {
   }
 
   /** Repeats a call until the log shows its effect. A member that lags may show what was so before an earlier change. */
-  async #insist(
+  async insist(
     isDone: (members: NonNullable<Node["member"]>["state"]["members"]) => boolean,
     call: Parameters<Stage["ask"]>[1],
   ): Promise<void> {
@@ -131,7 +145,7 @@ export class Operator {
     const found: { id?: Node["id"] | undefined } = {};
     this.#joiners++;
 
-    await this.#insist(
+    await this.insist(
       (members) => {
         found.id = members.list().find((m) => m.peerUrls.includes(url))?.id;
         return found.id !== undefined;
@@ -147,7 +161,7 @@ export class Operator {
   async #promote(node: Node): Promise<void> {
     const promotion = { votersBefore: this.votersAfterRestart, upTo: Number.POSITIVE_INFINITY };
     this.#promotion = promotion;
-    await this.#insist(
+    await this.insist(
       (members) => members.get(node.id)?.isLearner === false,
       (api) => api.memberPromote(AS_ROOT, node.id),
     );
@@ -157,16 +171,17 @@ export class Operator {
 
   async demote({ id, name }: Node): Promise<void> {
     const memberOf = (api: Node["api"]) => this.#stage.nodes.find((node) => node.api === api)?.member as NonNullable<Node["member"]>;
-    await this.#insist(
+    await this.insist(
       (members) => members.get(id)?.isLearner === true,
       (api) => changeMembers(memberOf(api), AS_ROOT, { kind: "demote", id }),
     );
     this.#stage.world.note(`${name} is demoted`);
   }
 
-  async #remove(node: Node): Promise<void> {
+  async remove(node: Node): Promise<void> {
     const stage = this.#stage;
-    await this.#insist(
+    this.#leaving.add(node);
+    await this.insist(
       (members) => members.wasRemoved(node.id),
       (api) => api.memberRemove(AS_ROOT, node.id),
     );

@@ -1,12 +1,13 @@
 import { Bug, type Bytes } from "../../src/lib/base/index.js";
-import type { Link } from "../../src/lib/host/index.js";
-import { Frame } from "../../src/lib/wire/gen/trimast-peer.js";
 import { BackendDamaged } from "../../src/store/backend/index.js";
+import { decideStart } from "../../src/store/etcd/decision/index.js";
 import type { MemberParts } from "../../src/store/etcd/member/index.js";
 import { ownLimits } from "../../src/store/etcd/member/membership/cluster-version.js";
 import { createCore } from "../../src/store/raft/core.js";
 import { createRaft, type Raft, type RaftEvent } from "../../src/store/raft/index.js";
+import { FLOOR_CONTEXT_MIN } from "../../src/store/raft/limits.js";
 import { type BugHooks, delegate } from "./bug-hooks.js";
+import { rewritingHellos } from "./starts/bugs.js";
 import type { Node } from "./world.js";
 
 const LOST_WRITES = /lacks committed entry|two different entries|is lost|has another entry/;
@@ -255,18 +256,11 @@ export const RECOVERY_BUGS = {
     says: "a member whose directory was emptied or put back from a copy is admitted under its old id",
     seed: 42,
     caughtAs: /takes part, though its directory was replaced/,
-    parts: (parts) => {
-      const { net } = parts.host;
-      const withoutStart = (link: Link): Link =>
-        delegate(link, {
-          send: (bytes) => {
-            const { hello } = Frame.from(bytes);
-            return link.send(hello === undefined ? bytes : Frame.bytes({ hello: { ...hello, start: undefined } }));
-          },
-        });
-      const dial: typeof net.dial = (url, handlers) => withoutStart(net.dial(url, handlers));
-      return { ...parts, host: { ...parts.host, net: { ...net, dial } } };
-    },
+    guard: (parts) => ({
+      ...parts,
+      calls: { ...parts.calls, ask: (url, call) => parts.calls.ask(parts.flags.initialState === "new" ? "" : url, call) },
+    }),
+    parts: (parts) => rewritingHellos(parts, { start: undefined, denied: undefined }),
   },
   lossesUnlimited: {
     says: "the votes of all voters win, however many of them have lost entries",
@@ -285,6 +279,16 @@ export const RECOVERY_BUGS = {
     seed: 27,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { revealedLossIgnored: true }),
+  },
+  floorKeepsNoIndex: {
+    says: "a floor whose index is unknown waits for another term",
+    seed: 1,
+    caughtAs: NOT_WHOLE,
+    raft: (config, start) =>
+      ignoring(
+        createRaft(config, start),
+        (event) => event.kind === "receive" && event.message.kind === "readIndexAnswer" && event.message.context >= FLOOR_CONTEXT_MIN,
+      ),
   },
   anyCandidateHasWholeTerm: {
     says: "a candidate that did not lead its last term is trusted to have all of it",
@@ -309,7 +313,10 @@ export const RECOVERY_BUGS = {
     says: "a log whose disk is not mounted is begun again",
     seed: 19,
     caughtAs: /did not settle after the accident/,
-    parts: (parts) => ({ ...parts, mayReplaceLog: async () => true }),
+    guard: (parts) => ({
+      ...parts,
+      decide: (evidence) => decideStart({ ...evidence, directory: { ...evidence.directory, hasLog: evidence.directory.hasData } }),
+    }),
   },
   alarmWaitsForItsMember: {
     says: "only the member that raised an alarm for disk room ends it",

@@ -7,13 +7,10 @@ import { expectClean } from "./clean.js";
 const SEEDS_MAX = 300;
 /** A seed in which each rule decides. */
 const PINNED: Readonly<Record<Rule, number>> = {
-  absentLogRefused: 19,
-  absentLogReplaced: 1,
   failedRepairRemoved: 58,
   floorAtStart: 1,
   floorLowered: 1,
   floorReached: 1,
-  forceNotRepeated: 3,
   forced: 2,
   formerLeaderTrusted: 9,
   incarnationAdopted: 3,
@@ -23,7 +20,6 @@ const PINNED: Readonly<Record<Rule, number>> = {
   objectionInDoubt: 9,
   objectionSpendsVote: 7,
   objectionWithoutState: 18,
-  oldCopyRefused: 42,
   otherIncarnationRefused: 3,
   repairDelayed: 58,
   repairVerified: 1,

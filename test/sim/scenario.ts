@@ -1,6 +1,5 @@
-import { canElect, lossOf } from "../../src/app/master/start/succession-rules.js";
 import { crc32c, type Random, seededRandom } from "../../src/lib/base/index.js";
-import type { AbsentLog, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { StoreMember } from "../../src/store/etcd/member/index.js";
 import { ACCIDENTS } from "./accidents.js";
 import type { Bug } from "./bugs.js";
 import { Clients } from "./clients.js";
@@ -53,7 +52,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   // The last release applies with its own flags, so they must be the same everywhere; and it mistakes a lease's remaining time.
   const mixable = { ...drawn, settingsDiffer: false, tuning: { ...drawn.tuning, leaseCheckpointMs: CALM.tuning.leaseCheckpointMs } };
   const weather = oldRelease === undefined ? drawn : mixable;
-  const world = new World({ ...options, seed, members: options.members ?? (seed % 4 === 0 ? 5 : 3), weather });
+  const world = new World({ ...options, seed, members: options.members ?? (seed % 4 === 0 ? 5 : 3), weather, isGuarded: true });
   const scenario = new Scenario(world, oldRelease);
   const played = { isOver: false };
   scenario.stage.spawn(() => scenario.play().finally(() => Object.assign(played, { isOver: true })));
@@ -71,7 +70,6 @@ class Scenario {
   readonly #world: World;
   readonly #operator: Operator;
   readonly #random: Random;
-  readonly #withLogDisk = new Set<Node>();
 
   constructor(world: World, oldRelease: Operator["oldRelease"]) {
     this.#world = world;
@@ -93,7 +91,7 @@ class Scenario {
       },
       died: (node) => operator.restartLater(node),
       refused: (node, error) => operator.refused(node, error),
-      mayReplaceLog: (node, absent) => !this.#withLogDisk.has(node) && this.#canHaveLeader(absent),
+      removed: (node) => operator.removed(node),
       reached: (node, step) => this.nemesis.reached(node, step),
     };
   }
@@ -124,16 +122,6 @@ class Scenario {
     await this.#demandService();
     await this.#settle("at the end");
     this.#check();
-  }
-
-  /** What a master finds out from its peers before it replaces an absent log. */
-  #canHaveLeader({ peers }: AbsentLog): boolean {
-    const { nodes, leader } = this.stage;
-    const voters = peers.filter(({ isLearner }) => !isLearner).map(({ id }) => nodes.find((node) => node.id === id));
-    const losses = voters.map((node) =>
-      node?.member === undefined ? "absent" : lossOf(node.member.hasState ?? true, node.member.raft.floor?.()),
-    );
-    return leader !== undefined || canElect(["proven", ...losses]);
   }
 
   async #watchInvariants(): Promise<void> {
@@ -280,7 +268,7 @@ class Scenario {
     this.nemesis.counts.set(name, 1);
     const roles = { leader, follower, majority: [leader, follower, ...others], minority };
     const limit = world.schedule.after(ACCIDENT_MS_MAX, () => world.fail(new Violation(`${name} does not end: ${this.#states()}`)));
-    await accident({ stage, world, operator, clients, random, ...roles, withLogDisk: this.#withLogDisk, demandService });
+    await accident({ stage, world, operator, clients, random, ...roles, demandService });
     limit.cancel();
   }
 }

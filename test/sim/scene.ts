@@ -17,8 +17,6 @@ export interface Scene {
   /** Just a majority, with the leader and the follower in it; and the other voters. */
   readonly majority: readonly Node[];
   readonly minority: readonly Node[];
-  /** Nodes whose log is on a disk of its own. */
-  readonly withLogDisk: Set<Node>;
   /** Rejects unless the node takes a write and serves a read soon. */
   demandService(node: Node, when: string): Promise<void>;
 }

@@ -5,9 +5,11 @@ import { expectClean } from "./clean.js";
 import { ENDINGS } from "./endings.js";
 import { runSeed } from "./scenario.js";
 import { SICKNESSES } from "./sicknesses.js";
+import { HISTORIES } from "./starts/histories.js";
 
 const SEEDS = 300;
 const SICK_SEEDS = 150;
+const STARTS_SEEDS = 4 * Object.keys(HISTORIES).length;
 /** Time in these worlds is virtual: how long they take is the machine's matter. */
 const REAL = { timeout: 900_000 };
 /** A world in which a fault never strikes proves nothing about it. */
@@ -32,6 +34,12 @@ describe("whole clusters in virtual time", () => {
   test(`${SEEDS} seeds of crashes, damage, partitions, upgrades and membership changes run clean`, REAL, async () => {
     const counts = await expectClean("safety", seedsFrom(1, SEEDS));
     expect(FAULTS.filter((fault) => !counts.has(fault))).toEqual([]);
+  });
+
+  test(`${STARTS_SEEDS} seeds of starts with lost disks, old flags, force and changes of members run clean`, REAL, async () => {
+    const counts = await expectClean("starts", seedsFrom(0, STARTS_SEEDS));
+    const rules = ["ranBefore", "oldCopy", "otherFounding", "leftBehind", "removed", "quorumNotLost", "replaced", "keptQuorum"];
+    expect([...Object.keys(HISTORIES), ...rules.map((rule) => `rule ${rule}`)].filter((name) => !counts.has(name))).toEqual([]);
   });
 
   test(`in ${SICK_SEEDS} seeds with a sick minority the healthy members serve in time, and the sick ones say so`, REAL, async () => {

@@ -1,9 +1,16 @@
 import { runKubernetesSeed } from "./kubernetes.js";
 import { runSickSeed } from "./liveness.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
+import { runStartsSeed } from "./starts/run.js";
 import { runWritesSeed } from "./writes/run.js";
 
-export const SCENARIOS = { safety: runSeed, liveness: runSickSeed, kubernetes: runKubernetesSeed, writes: runWritesSeed } as const;
+export const SCENARIOS = {
+  safety: runSeed,
+  starts: runStartsSeed,
+  liveness: runSickSeed,
+  kubernetes: runKubernetesSeed,
+  writes: runWritesSeed,
+} as const;
 export type Scenario = keyof typeof SCENARIOS;
 
 export interface Found {

@@ -1,11 +1,13 @@
 import { createHash } from "node:crypto";
 import { DEFAULT_STORE } from "../../src/app/cluster/index.js";
-import { type Bytes, clusterId, type MemberId, memberId, type Random, seededRandom } from "../../src/lib/base/index.js";
+import { type Bytes, type MemberId, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { Disk, Log } from "../../src/lib/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/lib/host/sim/index.js";
 import { type Backend, createMemoryBackend, createMemoryStore, type MemoryStore } from "../../src/store/backend/index.js";
 import type { Member } from "../../src/store/etcd/api/index.js";
-import type { AbsentLog, AuthParts, MemberApi, MemberConfig, MemberParts, Rule, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { Identity, StartRule } from "../../src/store/etcd/decision/index.js";
+import { listMembers, MEMBER_LIST_PATH, StartGuard } from "../../src/store/etcd/guard/index.js";
+import type { AuthParts, MemberApi, MemberConfig, MemberParts, Rule, StoreMember } from "../../src/store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/store/etcd/peer/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
 import type { Wal } from "../../src/store/wal/index.js";
@@ -13,6 +15,7 @@ import type { BugHooks } from "./bug-hooks.js";
 import { BUGS, type Bug } from "./bugs.js";
 import { DiskLatency } from "./disk-latency.js";
 import { type BackendStep, StoreFaults, withFaults } from "./faulty-backend.js";
+import { CLUSTER_ID, flagsOf, founderNamed, guardParts, serveCalls, type Unit } from "./guarded.js";
 import { RaftRecord, Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
 import { CALM, pick, type Weather } from "./weather.js";
@@ -20,7 +23,8 @@ import { CALM, pick, type Weather } from "./weather.js";
 /** A simulated master: its disk and store outlive its processes. */
 export interface Node {
   readonly name: string;
-  readonly id: MemberId;
+  /** It changes when the member is replaced by a new one on the same machine. */
+  id: MemberId;
   readonly url: string;
   readonly disk: SimDisk;
   readonly store: MemoryStore;
@@ -30,6 +34,13 @@ export interface Node {
   /** What its next start runs, and with which flag. */
   release: Release;
   isForced: boolean;
+  unit: Unit;
+  /** Its log is on a disk of its own. */
+  hasLogDisk: boolean;
+  /** Set while it runs on a directory that does not belong to the world's cluster, whose history is checked apart. */
+  otherRecord: RaftRecord | undefined;
+  /** Set while a process of today's release runs in a guarded world. */
+  guard: StartGuard | undefined;
   clock: SimClock;
   /** undefined while the process is down or opening. */
   member: StoreMember | undefined;
@@ -48,6 +59,8 @@ export interface WorldOptions {
   readonly members: number;
   readonly bug?: Bug | undefined;
   readonly weather?: Weather;
+  /** Members start as `trimast etcd` does, by their units and their peers' answers. Otherwise they are told who they are. */
+  readonly isGuarded?: boolean;
   /** The members' log lines go into the trace. */
   readonly isVerbose?: boolean;
 }
@@ -59,7 +72,8 @@ export interface Observer {
   /** Returns false if the error is a violation. */
   refused(node: Node, error: Error): boolean;
   reached(node: Node, step: BackendStep): void;
-  mayReplaceLog?(node: Node, absent: AbsentLog): boolean;
+  /** Its member has learned of its removal, and the process is about to end. */
+  removed?(node: Node): void;
 }
 
 /** Passwords stand for themselves, tokens for their user. */
@@ -92,7 +106,7 @@ export class World {
   /** Names of those whose disks are slow. */
   readonly slowDisks = new Set<string>();
   /** How often each rule of election and repair decided. */
-  readonly decisions = new Map<Rule, number>();
+  readonly decisions = new Map<Rule | StartRule, number>();
   readonly #options: WorldOptions;
   #statesSetAside = 0;
   observer: Observer | undefined;
@@ -126,12 +140,16 @@ export class World {
 
   /** A member that the cluster was told of and that starts empty. */
   addJoiner(id: MemberId, index: number): Node {
-    return this.#addNode({ ...founder(index), id }, true);
+    const node = this.#addNode({ ...founder(index), id }, true);
+    node.unit = { members: this.nodes.map(({ name }) => name), initialState: "existing" };
+    return node;
   }
 
   /** Another machine for the same member, with an empty disk. */
-  addDouble({ id, name, joined }: Node): Node {
-    return this.#addNode({ ...founder(0), id, name: `${name}-copy`, peerUrls: [`http://${name}-copy:2380`] }, joined);
+  addDouble({ id, name, joined, unit }: Node): Node {
+    const node = this.#addNode({ ...founderNamed(`${name}-copy`), id }, joined);
+    node.unit = { ...unit, members: unit.members.map((each) => (each === name ? node.name : each)) };
+    return node;
   }
 
   #addNode(m: Member, joined: boolean): Node {
@@ -151,6 +169,10 @@ export class World {
       joined,
       release: TODAY,
       isForced: false,
+      unit: { members: this.founders.map(({ name }) => name), initialState: "new" },
+      hasLogDisk: false,
+      otherRecord: undefined,
+      guard: undefined,
       clock: new SimClock(this.schedule),
       member: undefined,
       api: undefined,
@@ -185,15 +207,40 @@ export class World {
     node.isStarting = true;
     try {
       const parts = this.#parts(node, life);
-      const member = await node.release.StoreMember.open(this.#bug(node).parts?.(parts, node, this) ?? parts);
-      if (node.life !== life) return;
-      this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
-      Object.assign(node, { member, api: new node.release.MemberApi(member), isStarting: false });
-      this.note(`${node.name} is up, applied ${member.state.appliedIndex}${node.release === TODAY ? "" : ", on the last release"}`);
-      this.observer?.started(node);
+      const guard = this.#options.isGuarded ? await this.#checkStart(node, parts) : undefined;
+      if (node.life === life) await this.#open(node, guard === undefined ? parts : identified(parts, guard), guard);
     } catch (error) {
       if (node.life === life) this.#fatal(node, error);
     }
+  }
+
+  #checkStart(node: Node, parts: MemberParts): Promise<StartGuard> {
+    // Flags that no longer add up to the cluster's id name no founders.
+    const hasOtherFlags = !node.joined && parts.config.initialMembers.length === 0;
+    const flags = flagsOf(node, hasOtherFlags ? { ...node.unit, members: [...node.unit.members, "m9"] } : node.unit, this.founders);
+    const { life } = node;
+    const removed = (): void => (node.life === life ? this.observer?.removed?.(node) : undefined);
+    const planned = { ...guardParts(node, flags, (identity) => withIdentity(parts, identity)), removed };
+    return StartGuard.check(this.#bug(node).guard?.(planned, node) ?? planned);
+  }
+
+  /** The guard of an earlier release lay outside its store. Today's decides its start, and it then answers its peers with its members. */
+  async #open(node: Node, parts: MemberParts, checked: StartGuard | undefined): Promise<void> {
+    const { life, release } = node;
+    const guard = release === TODAY ? checked : undefined;
+    const member = await release.StoreMember.open(this.#bug(node).parts?.(parts, node, this) ?? parts);
+    if (node.life !== life) return;
+    this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
+    const api = new release.MemberApi(member);
+    Object.assign(node, { member, guard, api: guard === undefined ? api : undefined, isStarting: false });
+    this.note(`${node.name} is up, applied ${member.state.appliedIndex}${release === TODAY ? "" : ", on an earlier release"}`);
+    this.observer?.started(node);
+    if (checked === undefined) return;
+    const answerOfOld = (path: string, request: Bytes) => (path === MEMBER_LIST_PATH ? listMembers(api, request) : undefined);
+    await serveCalls(parts.host, node.url, guard === undefined ? answerOfOld : (path, request) => guard.answer(path, request));
+    await guard?.opened(member);
+    await guard?.admit();
+    if (node.life === life) node.api = api;
   }
 
   /** Bugs are planted in today's code. */
@@ -213,7 +260,7 @@ export class World {
     this.note(`${node.name} dies (${how})${node.isStarting ? " while it starts" : ""}`);
     node.life++;
     node.clock.die();
-    Object.assign(node, { member: undefined, api: undefined, isStarting: false, doom: undefined });
+    Object.assign(node, { member: undefined, api: undefined, guard: undefined, isStarting: false, doom: undefined });
     this.net.kill(node.name);
     if (how === "power") node.disk.crash();
     else if (how === "tear") node.disk.tear();
@@ -223,7 +270,6 @@ export class World {
 
   #config(node: Node, random: Random): MemberConfig {
     const { settings, settingsDiffer } = this.weather;
-    // Flags that no longer add up to the cluster's id name no founders.
     const hasOtherFlags = settingsDiffer && node.disk.peek("promise.1") !== undefined && random.chance(1, 2);
     return {
       ...DEFAULT_STORE,
@@ -233,7 +279,7 @@ export class World {
       ...this.#bug(node).config?.(this.nodes.indexOf(node)),
       name: node.name,
       id: node.id,
-      clusterId: clusterId(0xc1n),
+      clusterId: CLUSTER_ID,
       initialMembers: node.joined || hasOtherFlags ? [] : this.founders,
       seeds: this.founders,
       clientUrls: [],
@@ -264,7 +310,7 @@ export class World {
         return { wal: wrapWal(opened.wal), contents: bug.contents?.(opened.contents, node) ?? opened.contents };
       },
       createWal: async (options) => wrapWal(await release.createWal({ ...options, limits })),
-      createRaft: this.record.wrap((config, start) => (bug.raft ?? release.createRaft)(config, start)),
+      createRaft: (node.otherRecord ?? this.record).wrap((config, start) => (bug.raft ?? release.createRaft)(config, start)),
       beginLoad: (options) => release.beginLoad(bug.mvcc?.(options, this.nodes.indexOf(node)) ?? options),
       auth: PLAIN_AUTH,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },
@@ -274,7 +320,6 @@ export class World {
       },
       sha1: (data) => createHash("sha1").update(data).digest(),
       fatal: (error) => (node.life === life ? this.#fatal(node, error) : undefined),
-      mayReplaceLog: async (absent) => this.observer?.mayReplaceLog?.(node, absent) ?? true,
       onRule: (rule) => void this.decisions.set(rule, (this.decisions.get(rule) ?? 0) + 1),
       roundTrip: (_, ms) => void this.roundTripsMs.push(ms),
     };
@@ -354,8 +399,15 @@ export const damagedStates = ({ disk }: Node): readonly string[] =>
     .filter((path) => /^backend\.damaged-\d+$/.test(path))
     .sort((a, b) => a.length - b.length);
 
-function founder(i: number): Member {
-  return { id: memberId(BigInt(i + 1)), name: `m${i + 1}`, peerUrls: [`http://m${i + 1}:2380`], clientUrls: [], isLearner: false };
+const founder = (i: number): Member => founderNamed(`m${i + 1}`);
+
+function withIdentity(parts: MemberParts, { id, clusterId, members, founder: isFounder }: Identity): MemberParts {
+  return { ...parts, config: { ...parts.config, id, clusterId, seeds: members, initialMembers: isFounder ? members : [] } };
 }
+
+const identified = (parts: MemberParts, guard: StartGuard): MemberParts => ({
+  ...withIdentity(parts, guard.identity),
+  removed: () => guard.removed(),
+});
 
 export const SILENT: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, with: () => SILENT };

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 /** The rooms that hold a member's files. */
-const ROOMS = ["store/wal", "store/backend", "store/etcd/member"];
+const ROOMS = ["store/wal", "store/backend", "store/etcd/member", "store/etcd/guard"];
 const DELETES = /\bdisk\.remove\(|\bfile\.truncate\(|\b(?:rm|rmdir|unlink|truncate)(?:Sync)?\(|\.destroy\(/;
 
 test("only the room disposal deletes a member's files", () => {

@@ -1,14 +1,6 @@
-import type { MasterFailure, StartRefusal } from "./processes/control-protocol.js";
+import type { MasterFailure } from "./processes/control-protocol.js";
 
-/** Starting would lose data or split the cluster. */
-export class StartRefused extends Error {
-  override readonly name = "StartRefused";
-  readonly refusal: StartRefusal;
-  constructor(refusal: StartRefusal) {
-    super(`${refusal.what}. Fix: ${refusal.fix}`);
-    this.refusal = refusal;
-  }
-}
+export { StartRefused } from "../../store/etcd/decision/index.js";
 
 /** A master could not start. */
 export class MasterFailed extends Error {

@@ -15,6 +15,8 @@ import {
 import { ResponseQueue, sharedMemory } from "../../lib/wire/socket/index.js";
 import { openLevelBackend } from "../../store/backend/index.js";
 import { setAside } from "../../store/disposal/index.js";
+import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
+import { MEMBER_LIST_PATH, STANDING_PATH, StartGuard } from "../../store/etcd/guard/index.js";
 import { MEMBER_LIMITS, type MemberConfig, StoreMember, timesOf } from "../../store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.js";
 import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.js";
@@ -50,12 +52,10 @@ import { keepBackups } from "./own-backups.js";
 import { securityOf } from "./security.js";
 import { slowRequests } from "./slow-requests.js";
 import { warnOfEtcd } from "./start/foreign.js";
-import { type Identity, WAL_DIRECTORY } from "./start/identity.js";
+import { guardParts } from "./start/guard-parts.js";
 import { sha1 } from "./start/ids.js";
+import { OldMasters } from "./start/old-masters.js";
 import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./start/publish.js";
-import { STANDING_PATH } from "./start/standing.js";
-import { adviseMaster, rejoinFix } from "./start/start-context.js";
-import { StartGuard } from "./start/start-guard.js";
 import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start/start-kind.js";
 
 export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
@@ -136,10 +136,6 @@ function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefin
 const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
 check(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX, "a leader must take what any member may propose");
 
-/** A joining member asks for the list of members before it has credentials. */
-const AS_ROOT = { user: "root" } as const;
-const MEMBER_LIST_PATH = "/etcdserverpb.Cluster/MemberList";
-
 interface Opened {
   readonly disk: Host["disk"];
   readonly disposers: Disposers;
@@ -159,56 +155,54 @@ function createFrontHolder(
 async function prepare(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
   const { dataDir, start } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
-  // A joining member knows only the others' peer addresses (--initial-cluster), and asks them for its own id.
-  const peerCalls = new Map<string, (request: Bytes) => Promise<Bytes>>();
+  let guard: StartGuard | undefined;
   const log = options.log.with({ member: spec.name });
   const security = await securityOf(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
-  const calls = (path: string, request: Bytes): Promise<Bytes> | undefined => peerCalls.get(path)?.(request);
+  const calls = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.answer(path, request);
   const admit = admitOwner(spec.serving?.allowedUsers ?? []);
   const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
   const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
   const host: Host = { clock, net, log, disk, random: createNodeRandom() };
-  const place = { ...options, clusterDir: start.clusterDir, spec, disk, security, log };
-  const guard = await StartGuard.check(place, options);
-  const config = {
-    ...memberConfig(options, spec, guard.identity),
-    rejoinFix: rejoinFix(place),
-    forceFix: adviseMaster("majorityLost", place),
-  };
-  return { host, security, admit, peerCalls, guard, config };
+  const place = { ...options, clusterDir: start.clusterDir, spec, log };
+  const parts = guardParts(place, options, { ...host, security: security.peer });
+  guard = await StartGuard.check(parts);
+  const { rejoinFix, forceFix } = parts.wording;
+  return { host, security, admit, place, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
 }
 
 async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise<RunningMaster> {
   const { cluster, start, faults } = options;
   const { disposers, thread } = at;
-  const { host, security, admit, peerCalls, guard, config } = await prepare(options, spec, at.disk);
+  const { host, security, admit, place, guard, config } = await prepare(options, spec, at.disk);
   const metrics = new Metrics();
   let clientPorts: readonly ClientPort[] = [];
   // The ports close after the member, so that clients are served while it hands over the leadership.
   disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
-  const member = await openMember(options, { host, config, guard, metrics });
+  const member = await openMember(options, { host, config, removed: () => guard.removed(), metrics });
   let stopOptions = { transfer: false };
   disposers.defer(() => member.stop(stopOptions));
+  disposers.use(guard);
   await guard.opened(member);
-  peerCalls.set(STANDING_PATH, (request) => guard.answerStanding(request));
+  const oldMasters = new OldMasters(place, member, guard);
   await options.inspect?.(member);
   if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
   const api = new MasterApi(member);
   const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
   const backups = keepBackups(options, { member, api, metrics, host });
-  const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested: () => guard.isContested });
+  const isContested = (): boolean => oldMasters.isContested;
+  const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested });
   // The thread started before the member, but needs it to release its Leases.
   disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
   disposers.use(faults.clients.store);
   disposers.defer(() => faults.setDisk(undefined));
   const service = serviceOf(start);
-  const watched = { name: spec.name, member, guard, metrics, backups, front, faults, links: disposers.use(new LinkWatch(member)), service };
+  const links = disposers.use(new LinkWatch(member));
+  const watched = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
   options.opened?.(watched);
   const admin = adminMethods(member, api, { status: () => statusOf(watched), restart: service && options.restart, backups });
   const serving = clientServing(spec, { member, api, metrics, faults, admin });
-  const memberList = serving.methods.find((m) => m.path === MEMBER_LIST_PATH);
-  if (memberList?.kind === "unary") peerCalls.set(MEMBER_LIST_PATH, async (request) => memberList.handle(AS_ROOT, request));
-  await guard.admit(member);
+  void oldMasters.keepNotifying();
+  await guard.admit();
   const published = publishWhenPossible(member, spec);
   // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
@@ -257,12 +251,12 @@ function clientServing(spec: MasterSpec, { member, api, metrics, faults, admin }
 interface MemberParts {
   readonly host: Host;
   readonly config: MemberConfig;
-  readonly guard: Pick<StartGuard, "beforeBirth" | "mayReplaceLog" | "removed">;
+  readonly removed?: () => void;
   readonly metrics: Metrics;
 }
 type MemberOptions = Pick<StartOptions, "cluster" | "dataDir" | "faults" | "fatal">;
 
-export async function openMember(options: MemberOptions, { host, config, guard, metrics }: MemberParts): Promise<StoreMember> {
+export async function openMember(options: MemberOptions, { host, config, removed = () => {}, metrics }: MemberParts): Promise<StoreMember> {
   const { log, disk } = host;
   const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
   let member: StoreMember | undefined;
@@ -276,8 +270,6 @@ export async function openMember(options: MemberOptions, { host, config, guard, 
     host,
     config,
     walDirectory: WAL_DIRECTORY,
-    beforeBirth: () => guard.beforeBirth(),
-    mayReplaceLog: (absent) => guard.mayReplaceLog(absent),
     openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
     discardBackend: async () => void (await setAside(disk, backendAt.directory)),
     openWal: async (from) => {
@@ -292,7 +284,7 @@ export async function openMember(options: MemberOptions, { host, config, guard, 
     sha256: newSha256,
     sha1: (data: Bytes) => sha1(data),
     fatal: options.fatal,
-    removed: () => guard.removed(),
+    removed,
     roundTrip: (to, ms) => metrics.roundTrip(to, ms),
     late,
   });
@@ -367,5 +359,5 @@ async function peerNet(options: WireNetOptions): Promise<Net> {
   if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
   // It would speak plain text to an address that says https.
   if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peers within TLS need the usual transport");
-  return grpcNet(options.limits, options.admit);
+  return grpcNet(options.limits, options.admit, options.calls && { paths: [MEMBER_LIST_PATH, STANDING_PATH], answer: options.calls });
 }

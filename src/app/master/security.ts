@@ -7,7 +7,6 @@ import type { TLSSocket } from "node:tls";
 import { endpointOf, isSecure, type Log, type TlsFiles, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
 import type { PeerSecurity } from "../../lib/host/node/index.js";
 import { findIssuer, readBundle, selfSigned } from "../../lib/pki/index.js";
-import type { RemoteTls } from "../../store/etcd/rpc/client/index.js";
 import type { Secure } from "../../store/etcd/rpc/index.js";
 import { type ClusterSpec, clusterCertificate, type MasterSpec, ownCertificate, replaceFile } from "../cluster/index.js";
 
@@ -20,9 +19,6 @@ export interface Security {
   /** For client ports that are secure. */
   readonly client?: Secure;
   readonly peer?: PeerSecurity;
-  /** To ask another member's client port or peer port. */
-  readonly asClient?: RemoteTls;
-  readonly asPeer?: RemoteTls;
   /** Closes the connections of clients whose CA was dropped. Only with the cluster's own certificates. */
   readonly closeUntrusted?: () => void;
 }
@@ -48,8 +44,8 @@ export async function securityOf(
   const clients = clientSide?.kind === "cluster" ? new Set<Socket>() : undefined;
   return {
     ...(clients && { closeUntrusted: () => closeUntrusted(clients, client?.trustedCaFile ?? "") }),
-    ...(client === undefined ? {} : { client: await clientSecurity(client, spec.tls, at.log, clients), asClient: remoteTls(client) }),
-    ...(peer === undefined ? {} : { peer: await peerSecurity(peer, spec.tls, at.log), asPeer: remoteTls(peer) }),
+    ...(client === undefined ? {} : { client: await clientSecurity(client, spec.tls, at.log, clients) }),
+    ...(peer === undefined ? {} : { peer: await peerSecurity(peer, spec.tls, at.log) }),
   };
 }
 
@@ -105,15 +101,6 @@ async function peerSecurity(files: TlsFiles, versions: TlsSettings | undefined, 
     connect: (endpoint) => tls.connectSecurely(endpoint, options),
     accept: (secured) => tls.secureAcceptor(options, secured),
   };
-}
-
-/** How Trimast's clients use the files of a side. They are read at each use, because they are renewed and rotated. */
-function remoteTls(files: TlsFiles): RemoteTls {
-  const tls: RemoteTls = files.selfSigned ? { insecureSkipVerify: true } : {};
-  const paths = { ca: files.trustedCaFile, cert: files.clientCertFile ?? files.certFile, key: files.clientKeyFile ?? files.keyFile };
-  for (const [name, path] of Object.entries(paths))
-    if (path !== undefined) Object.defineProperty(tls, name, { enumerable: true, get: () => readFileSync(path) });
-  return tls;
 }
 
 // ---------------------------------------------------------------- made by ourselves

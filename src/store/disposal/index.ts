@@ -2,7 +2,7 @@ import { check } from "../../lib/base/index.js";
 import type { Disk, DiskFile } from "../../lib/host/index.js";
 
 /** Files that hold no data of the store: unfinished files, markers, temporary copies, and files that are rewritten at the next start. */
-const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|forced|trimast-copy-\w{6})$/;
+const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|forced|removed|trimast-copy-\w{6})$/;
 /** Damaged data gets this ending, followed by a number, until a successor is verified. */
 const SET_ASIDE = /\.damaged-\d+$/;
 

@@ -1,5 +1,5 @@
 import { check, NO_MEMBER, unreachable, verify } from "../../lib/base/index.js";
-import { onConnectionLost } from "./election.js";
+import { electorateOf, onConnectionLost } from "./election.js";
 import { clearReachedFloor } from "./floor.js";
 import { onSnapshotInstalled } from "./follower.js";
 import { checkConfig } from "./limits.js";
@@ -82,6 +82,7 @@ export function createCore(config: RaftConfig, start: RaftStart, faults: Faults)
     status: () => statusOf(s),
     ticksUntilDeadline: () => ticksUntilDeadline(s),
     membership: () => s.membership,
+    electorate: () => electorateOf(s),
     progress: () =>
       new Map(s.role.kind === "leader" ? [...s.role.peers].map(([id, peer]) => [id, describeProgress(peer, recentlyHeard(s, peer))]) : []),
     firstIndex: () => (s.log.base + 1) as ReturnType<Raft["firstIndex"]>,

@@ -1,20 +1,38 @@
 import { check, index, type MemberId, NO_BYTES, NO_MEMBER, type Term, term } from "../../lib/base/index.js";
 import { floorObjection, hasWholeTerm } from "./floor.js";
 import { ELECTION_BACKOFF_MAX } from "./limits.js";
+import { changed } from "./membership.js";
 import { newPeer, type Peer } from "./progress.js";
-import { type Ballot, majority, tally } from "./quorum.js";
+import { type Ballot, decideElection, type Outcome, tally } from "./quorum.js";
 import { advanceCommit } from "./replication.js";
 import { becomeFollower, leaderProtected, resetRandomizedElectionTimeout, retryDelay, setLeader } from "./roles.js";
 import { isAlone, isVoter, type State } from "./state.js";
-import type { Message } from "./types.js";
+import type { Electorate, Message } from "./types.js";
 
 /** Paper 5.2 and 5.4.1 with pre-vote (thesis 9.6): a candidate first asks whether it could win, and raises its term only if so. */
 
 type VoteRequest = Extract<Message, { kind: "vote" }>;
 type VoteAnswer = Extract<Message, { kind: "voteAnswer" }>;
 
+export function electorateOf({ membership, log, config }: State): Electorate {
+  const { voters } = membership;
+  const at = log.lastMembershipIn(log.applied, log.last);
+  if (at === 0) return { voters };
+  const [entry] = log.range(at, at);
+  const isOnlyChange = log.lastMembershipIn(log.applied, index(at - 1)) === 0;
+  const change = isOnlyChange && entry !== undefined ? config.decodeChange?.(entry) : undefined;
+  if (change === undefined) return { voters, next: "unknown" };
+  return { voters, next: change === null ? voters : changed(membership, change).voters };
+}
+
+/** A learner whose promotion is in the log takes part in elections: it may have the only complete log, or the deciding vote. */
+function participants(s: State): readonly MemberId[] {
+  const { voters, next = "unknown" } = electorateOf(s);
+  return next === "unknown" ? voters : [...voters, ...s.membership.learners.filter((id) => next.includes(id))];
+}
+
 export function mayCampaign(s: State): boolean {
-  if (!isVoter(s, s.id) || s.isStateLost || s.isDiskStalled) return false;
+  if (!participants(s).includes(s.id) || s.isStateLost || s.isDiskStalled) return false;
   // The snapshot's log is not durable yet, so a vote request could claim entries that a crash would lose.
   if (s.installing !== null) return false;
   // A committed membership change is not applied here yet: votes would be counted in an outdated membership.
@@ -26,7 +44,7 @@ export function startCampaign(s: State): void {
   if (s.role.kind === "candidate") s.lostElections = Math.min(s.lostElections + 1, ELECTION_BACKOFF_MAX);
   if (mayCampaign(s)) return askPreVotes(s);
   becomeFollower(s, { term: s.term, leader: NO_MEMBER });
-  // The pending change will be applied soon, so retry. A learner never campaigns.
+  // The pending change will be applied soon, so retry. A learner waits for its next timeout.
   if (isVoter(s, s.id)) s.campaignAt = s.now + retryDelay(s, 0);
 }
 
@@ -37,7 +55,7 @@ function askPreVotes(s: State): void {
   s.role = { kind: "preCandidate", votes: ownVote(s), election };
   s.campaignAt = s.now + retryDelay(s, 0);
   if (countVotes(s)) return;
-  for (const to of s.membership.voters) if (to !== s.id) s.out.send(voteRequest(s, to, { preVote: true, transfer: false }));
+  for (const to of participants(s)) if (to !== s.id) s.out.send(voteRequest(s, to, { preVote: true, transfer: false }));
 }
 
 /** The member's vote for itself must be durable before the requests leave, so they wait for the sync. */
@@ -47,7 +65,7 @@ export function campaign(s: State, options: { readonly transfer: boolean }): voi
   s.role = { kind: "candidate", votes: ownVote(s) };
   s.campaignAt = s.now + retryDelay(s, s.lostElections);
   if (countVotes(s)) return;
-  for (const to of s.membership.voters) {
+  for (const to of participants(s)) {
     if (to !== s.id) s.out.sendAfterPersist(voteRequest(s, to, { preVote: false, transfer: options.transfer }));
   }
 }
@@ -160,18 +178,13 @@ function countVotes(s: State): boolean {
   return true;
 }
 
-function outcomeOf(s: State, votes: ReadonlyMap<MemberId, Ballot>): ReturnType<typeof tally> {
+function outcomeOf(s: State, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
   const { voters } = s.membership;
-  const outcome = tally(voters, votes, s.faults.lossesUnlimited === true ? Number.POSITIVE_INFINITY : lossesMax(s));
+  const withoutLimit = tally(voters, votes, Number.POSITIVE_INFINITY);
+  const outcome = s.faults.lossesUnlimited === true ? withoutLimit : decideElection(electorateOf(s), votes);
   if (outcome === "won" && tally(voters, votes, 0) !== "won") s.config.onRule?.("unanimousOverride");
-  if (outcome === "lost" && tally(voters, votes, Number.POSITIVE_INFINITY) !== "lost") s.config.onRule?.("tooManyLosses");
+  if (outcome === "lost" && withoutLimit !== "lost") s.config.onRule?.("tooManyLosses");
   return outcome;
-}
-
-/** A change of membership in our log may be in force elsewhere, and only a majority of our voters is sure to overlap with its majorities. */
-function lossesMax(s: State): number {
-  const { length } = s.membership.voters;
-  return s.log.lastMembershipIn(s.log.applied, s.log.last) === 0 ? majority(length) : length - majority(length) + 1;
 }
 
 function lose(s: State): void {

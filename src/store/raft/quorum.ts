@@ -1,5 +1,5 @@
 import type { MemberId } from "../../lib/base/index.js";
-import type { Objection } from "./types.js";
+import type { Electorate, Objection } from "./types.js";
 
 export const majority = (voters: number): number => Math.floor(voters / 2) + 1;
 
@@ -11,17 +11,27 @@ export function reachedByMajority(values: number[]): number {
 
 /** Granted, refused, or granted but for an objection. */
 export type Ballot = boolean | Objection;
+export type Outcome = "won" | "lost" | "pending";
+
+/**
+ * A membership change that is not applied here may be in force elsewhere, and only a majority of the present voters is sure to overlap with
+ * its majorities. So if half of an even number have lost entries, the candidate must win among the next voters too.
+ */
+export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<MemberId, Ballot>): Outcome {
+  if (next === undefined) return tally(voters, votes);
+  const present = tally(voters, votes, voters.length - majority(voters.length) + 1);
+  if (present === "won" || next === "unknown") return present;
+  const both = [tally(voters, votes), tally(next, votes)];
+  if (both.every((outcome) => outcome === "won")) return "won";
+  return both.includes("lost") ? present : "pending";
+}
 
 /**
  * A majority of votes without objection wins. So do the votes of all voters, if fewer than `lossesMax` of them object with a proven loss: a
  * committed entry was on a majority, so one of its holders still has it and found the candidate's log complete. This takes torn tails for
  * what they seem to be. Without voters the election is lost: an empty membership has no leader.
  */
-export function tally(
-  voters: readonly MemberId[],
-  votes: ReadonlyMap<MemberId, Ballot>,
-  lossesMax = majority(voters.length),
-): "won" | "lost" | "pending" {
+export function tally(voters: readonly MemberId[], votes: ReadonlyMap<MemberId, Ballot>, lossesMax = majority(voters.length)): Outcome {
   if (voters.length === 0) return "lost";
   const count = (ballot: Ballot | undefined): number => voters.filter((id) => votes.get(id) === ballot).length;
   const needed = majority(voters.length);

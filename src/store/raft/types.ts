@@ -227,6 +227,13 @@ export type Progress =
   | { readonly kind: "snapshot"; readonly match: Index; readonly pending: Index };
 
 /** Times are ticks; the host's tick is TICK_MS = 5 ms. */
+/** The members whose votes decide an election. */
+export interface Electorate {
+  readonly voters: readonly MemberId[];
+  /** While the log has a membership change that is not applied: the voters after it. "unknown" if there are several such changes. */
+  readonly next?: readonly MemberId[] | "unknown" | undefined;
+}
+
 export interface RaftConfig {
   readonly id: MemberId;
   readonly random: Random;
@@ -242,6 +249,8 @@ export interface RaftConfig {
   /** Serve reads from the leader's lease, without a round. Off by default: unsafe under clock drift or pauses. Turns fast failover off. */
   readonly leaseReads: boolean;
   readonly limits: RaftLimits;
+  /** What a membership entry changes unless it is refused; null if nothing. Without it, an election during a change is stricter. */
+  readonly decodeChange?: (entry: Entry) => MembershipChange | null;
   /** Told when a rule decides. It must not call back into the core. */
   readonly onRule?: ((rule: ElectionRule) => void) | undefined;
 }
@@ -292,6 +301,8 @@ export interface Raft {
   /** Ticks until the core next needs a `tick` event; Infinity without a pending deadline. */
   ticksUntilDeadline(): number;
   membership(): Membership;
+  /** Whose votes this member would count as a candidate. */
+  electorate(): Electorate;
   /** The leader's view of each peer; empty on other members. */
   progress(): ReadonlyMap<MemberId, Progress & { readonly recentlyActive: boolean }>;
   /** Lowest index still in memory; a follower that needs earlier entries gets a snapshot. */

@@ -21,3 +21,7 @@ export async function readIdentity(disk: Disk, directory: string): Promise<WalId
   if (failure !== undefined) throw failure;
   return undefined;
 }
+
+/** False if `openWal` would find the log absent. */
+export const hasSegments = async (disk: Disk, directory: string): Promise<boolean> =>
+  (await disk.list(directory)).some((name) => segmentSequence(name) !== undefined);

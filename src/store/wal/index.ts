@@ -1,4 +1,4 @@
-export { readIdentity } from "./identity.js";
+export { hasSegments, readIdentity } from "./identity.js";
 export { createWal, openWal, rewriteWal } from "./open.js";
 export { salvageWal } from "./salvage.js";
 export type {

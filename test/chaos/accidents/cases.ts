@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { until } from "../../kit/until.js";
 import { wait } from "../clients.js";
 import { overwrite } from "../disks/files.js";
-import { clusterFlag, type Machine, MEGABYTE, type Site } from "./site.js";
+import { A_WHILE_MS, clusterFlag, type Machine, MEGABYTE, type Site } from "./site.js";
+import { damageInPromotion, dataDisksLate, faultInReplacement, founderLosesDisk, founderLosesWrite, growFromFirst } from "./starts.js";
 
 export type Outcome = "all serve" | "some need an operator" | "no writes" | "a write is lost" | "two clusters";
 
@@ -19,13 +20,13 @@ export interface Accident {
   readonly says: string;
   /** Of Trimast. After "no writes", all must serve once the machines that were off are back. */
   readonly expected: Outcome;
+  /** With the machines that were off. Default: all serve. */
+  readonly expectedWithAll?: Outcome;
   /** The accident that looks the same to the members, and in which etcd's way loses a write. */
   readonly excusedBy?: string;
   play(site: Site): Promise<Aftermath>;
 }
 
-/** Long enough for a leader to step down, and for members to greet each other. */
-const A_WHILE_MS = 3_000;
 /** Disks are checked every 5 s. */
 const DISK_CHECKED_MS = 6_500;
 const BAD_DISK_MS = 12_000;
@@ -39,11 +40,7 @@ async function forceLeft(site: Site): Promise<Aftermath> {
   await forced.stop("SIGTERM");
   forced.flags = [...forced.flags, "--force-new-cluster"];
   await site.start([forced]);
-  for (const [at, joiner] of others.entries()) {
-    await until(`${joiner.name} is added`, () => forced.call("cluster/member/add", { peerURLs: [joiner.peerUrl] }));
-    joiner.flags = [...clusterFlag(site.machines.slice(0, at + 2)), "--initial-cluster-state", "existing"];
-    await site.start([joiner]);
-  }
+  await growFromFirst(site);
   // etcd's force drops the entries that it does not know to be committed.
   await wait(A_WHILE_MS);
   await site.stop();
@@ -185,6 +182,29 @@ export const ACCIDENTS: Readonly<Record<string, Accident>> = {
   "log-disks": { says: "Two start once without the disk of their log", expected: "all serve", play: logDisksLate },
   "repair-room": { says: "A damaged state of 30 MB, and for a while only 40 MB free", expected: "all serve", play: noRoomForRepair },
   "bad-disk": { says: "A damaged state, and for a while the disk spoils each new file", expected: "all serve", play: spoilingDisk },
+  "data-disks": {
+    says: "All start once without their data disks, and get them back one by one",
+    expected: "all serve",
+    play: dataDisksLate,
+  },
+  replacement: { says: "After `member remove` and `member add`, another member dies", expected: "all serve", play: faultInReplacement },
+  promotion: {
+    says: "One of two voters loses the end of its log during a promotion, and the leader restarts",
+    expected: "all serve",
+    play: damageInPromotion,
+  },
+  founder: {
+    says: "The first member, whose flags name only itself, loses its disk",
+    expected: "some need an operator",
+    excusedBy: "founder-write",
+    play: founderLosesDisk,
+  },
+  "founder-write": {
+    says: "The same, while the only other holder of a write is down",
+    expected: "no writes",
+    expectedWithAll: "some need an operator",
+    play: founderLosesWrite,
+  },
   "torn-leader": {
     says: "One is down, and the leader dies inside a write",
     expected: "no writes",

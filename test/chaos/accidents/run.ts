@@ -55,11 +55,12 @@ export async function playAccident(program: readonly string[], accident: Acciden
 }
 
 /** What is wrong with a result of Trimast's. */
-export function faultsOf({ expected }: Accident, { outcome, withAll = "all serve", cost }: Result): readonly string[] {
+export function faultsOf({ expected, expectedWithAll = "all serve" }: Accident, result: Result): readonly string[] {
+  const { outcome, withAll = expectedWithAll, cost } = result;
   const describe = (what: Outcome): string => (what === "a write is lost" || what === "two clusters" ? violation(what) : what);
   return [
     ...(outcome === expected ? [] : [`${describe(outcome)}, instead of: ${expected}`]),
-    ...(withAll === "all serve" ? [] : [`with all machines on: ${describe(withAll)}`]),
+    ...(withAll === expectedWithAll ? [] : [`with all machines on: ${describe(withAll)}`]),
     ...(cost !== undefined && cost.amount > cost.max ? [`${cost.amount} ${cost.unit}`] : []),
   ];
 }

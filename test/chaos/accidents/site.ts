@@ -8,6 +8,8 @@ import { until } from "../../kit/until.js";
 import { filesIn } from "../disks/files.js";
 
 export const MEGABYTE = 1024 * 1024;
+/** Long enough for a leader to step down, and for members to greet each other. */
+export const A_WHILE_MS = 3_000;
 const CALL_MS_MAX = 3_000;
 const DISK_MEGABYTES = 600;
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Link, LinkHandlers, Net } from "../../../src/lib/host/index.js";
-import { type AdmitSocket, askPeerPort, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
+import { type AdmitSocket, callPeerPort, grpcNet, wireNet } from "../../../src/lib/host/node/index.js";
 import { ADMISSION_MS_MAX } from "../../../src/lib/host/node/limits.js";
 import { userKey } from "../../../src/lib/host/node/user-key.js";
 import { missingLinux } from "../../kit/missing.js";
@@ -52,7 +52,7 @@ describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
     await listen(wireNet({ limits, admit: () => new Promise(() => {}), calls: async (_, request) => request }));
     expect(await isServed()).toBe(true);
     const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10 };
-    expect(await askPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
+    expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
   });
 
   test("does not count through a relay", async () => {

@@ -104,6 +104,7 @@ export class SimMember {
       random: random.fork(`start ${this.starts++}`),
       ...ticks,
       leaseReads,
+      decodeChange,
       limits: { ...DEFAULT_RAFT_LIMITS, ...limits },
     };
     const entries = disk.entries.filter((e) => e.index > disk.checkpoint.index);

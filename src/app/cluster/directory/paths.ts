@@ -12,10 +12,7 @@ export const schedulerCopyPath = (dataDir: string): string => resolve(dataDir, "
 export const isSchedulerCopy = (file: string): boolean =>
   resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
-/** In a master's directory: it was removed from its cluster. */
-export const REMOVED_FILE = "removed";
-/** In a master's directory, if its ids do not follow from the configuration: it joined later, or was restored. */
-export const IDENTITY_FILE = "identity.json";
+export { IDENTITY_FILE, REMOVED_FILE } from "../../../store/etcd/decision/index.js";
 /** In a cluster's or a member's directory while a restore has not finished there. */
 export const RESTORE_MARK = "restoring";
 /** In a member's directory: where a restore writes before it moves the files into place. */

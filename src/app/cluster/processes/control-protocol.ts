@@ -1,4 +1,5 @@
 import type { FaultView } from "../../../faults/table/index.js";
+import type { StartRefusal } from "../../../store/etcd/decision/index.js";
 import type { ClusterSpec, ServiceCommand } from "../spec.js";
 
 /** The control channel: HTTP with JSON bodies over a Unix socket. Access to the socket is full control of the master. */
@@ -65,9 +66,9 @@ export interface MasterStatus {
 export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>
   status !== undefined && status.leader !== "" && (status.sickness ?? status.repairing ?? status.outOfService) === undefined;
 
-/** A master of a second cluster: one that force or `recover` made of this one, or the one that this one was made of. */
+/** A master of a second cluster: one that force or `recover` made of this one, the one that this one was made of, or a second founding. */
 export interface RivalStatus {
-  readonly kind: "successor" | "predecessor";
+  readonly kind: "successor" | "predecessor" | "founding";
   readonly at: string;
   /** Present if it counts until this address joins or is removed. */
   readonly address?: string;
@@ -203,9 +204,4 @@ export interface MasterFailure {
   readonly refusal?: StartRefusal;
 }
 
-export interface StartRefusal {
-  readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
-  readonly what: string;
-  /** The command that is right. */
-  readonly fix: string;
-}
+export type { StartRefusal };

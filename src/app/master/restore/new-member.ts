@@ -4,6 +4,7 @@ import type { Log } from "../../../lib/host/index.js";
 import { createNodeDisk } from "../../../lib/host/node/index.js";
 import { openLevelBackend, type Replacement } from "../../../store/backend/index.js";
 import type { EtcdTail } from "../../../store/etcd/database/index.js";
+import { writeIdentity } from "../../../store/etcd/guard/index.js";
 import { beginIncarnation, ClusterMembers, restoredSource, SPEAKS } from "../../../store/etcd/member/index.js";
 import {
   beginLoad,
@@ -21,7 +22,6 @@ import type { BackupRecord } from "../../backups/read/index.js";
 import { type ClusterSpec, Restoration, STAGING_FOLDER } from "../../cluster/index.js";
 import { COST, createPasswords } from "../auth/index.js";
 import { lockedError } from "../master.js";
-import { writeIdentity } from "../start/identity-file.js";
 import { clusterIdOf, foundersOf, memberIdOf, restoredClusterId } from "../start/ids.js";
 
 export interface NewMember {

@@ -4,10 +4,13 @@ import { clusterId, hexId, memberId } from "../../../lib/base/index.js";
 import { type Log, NO_NET } from "../../../lib/host/index.js";
 import { createNodeClock, createNodeDisk, createNodeRandom } from "../../../lib/host/node/index.js";
 import type { SnapshotChunk } from "../../../store/etcd/api/index.js";
+import { type Ids, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
+import { readIdentityFile, writeIdentity } from "../../../store/etcd/guard/index.js";
 import { MemberApi, readMemberIdentity } from "../../../store/etcd/member/index.js";
 import {
   CLUSTER_LIMITS,
   type ClusterSpec,
+  holdsMemberData,
   IDENTITY_FILE,
   isIgnoredFile,
   type MasterSpec,
@@ -20,7 +23,6 @@ import {
 import { MasterFaults } from "../faults/index.js";
 import { memberConfig, openMember } from "../master.js";
 import { Metrics } from "../metrics.js";
-import { type Ids, readIdentityFile, WAL_DIRECTORY, writeIdentity } from "../start/identity-file.js";
 import { successorClusterId } from "../start/ids.js";
 import { type Restored, whileLocked } from "./new-member.js";
 import { restoreBackup } from "./restore.js";
@@ -97,19 +99,15 @@ export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIte
   const copyAndSave = async (copy: string): Promise<T> => {
     const ids = await storedIds(directory);
     if (ids === undefined) throw new Error(`${directory} has no log that can be read`);
+    if (!holdsMemberData(directory)) throw new Error(`${directory} holds no data`);
     for (const name of MEMBER_FILES.filter((one) => existsSync(join(directory, one))))
       cpSync(join(directory, name), join(copy, name), { recursive: true, dereference: true });
     const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
     const alone = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
     const config = memberConfig(alone, master, { ...ids, members: [], founder: false, isRestored: false });
     let fail: (error: unknown) => void = () => {};
-    const guard = {
-      beforeBirth: () => Promise.reject(new Error(`${directory} holds no data`)),
-      mayReplaceLog: async () => true,
-      removed: () => {},
-    };
     const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
-    const member = await openMember(options, { host, config, guard, metrics: new Metrics() });
+    const member = await openMember(options, { host, config, metrics: new Metrics() });
     const saved = new Promise<T>((resolve, reject) => {
       fail = reject;
       save(new MemberApi(member).snapshot({ user: "root" })).then(resolve, reject);

@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { succeeds } from "../../../store/etcd/decision/index.js";
+import type { StartGuard } from "../../../store/etcd/guard/index.js";
 import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
 import type { OldMaster, RivalStatus } from "../../cluster/index.js";
 import { asOldMasters, changeRecovery, hostOf, type RecoveryRecord, withoutMembers } from "../../machine/index.js";
-import { askForQuorum, askPeers } from "./peer-answers.js";
-import type { StartContext } from "./start-context.js";
-import { type Succession, usesClusterKeys } from "./succession.js";
-import { succeeds } from "./succession-rules.js";
+import { readOwnRecovery, usesClusterKeys } from "./machine.js";
+import type { StartPlace } from "./start-place.js";
 
 /** Old masters that return serve until they are notified. */
 const NOTIFY_EVERY_MS = 1_000;
 
 /** After `recover`: keeps notifying the old masters' addresses, because the old masters may not know any address of this cluster. */
 export class OldMasters {
-  readonly #start: StartContext;
+  readonly #start: StartPlace;
   readonly #member: StoreMember;
-  readonly #succession: Succession;
+  readonly #guard: StartGuard;
   /** Addresses with a notice under way: a silent one must not delay the others. */
   readonly #pending = new Set<string>();
   /** Of the addresses at the start: one that is learned later must not interrupt the front. */
@@ -23,19 +23,24 @@ export class OldMasters {
   #masters: readonly OldMaster[] | undefined;
   #failure = "";
 
-  constructor(start: StartContext, member: StoreMember, succession: Succession) {
+  constructor(start: StartPlace, member: StoreMember, guard: StartGuard) {
     this.#start = start;
     this.#member = member;
-    this.#succession = succession;
+    this.#guard = guard;
     if (!usesClusterKeys(start)) this.#masters = [];
   }
 
-  /** Also while they are silent: an outage of production must not hand its front to a drill. */
-  get goingOn(): readonly RivalStatus[] {
-    return (this.#masters ?? []).filter((m) => m.goesOn).map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }));
+  /** The masters of other clusters. Old masters that kept serving count even if they are unreachable now. */
+  get rivals(): readonly RivalStatus[] {
+    const serving = (this.#masters ?? []).filter((m) => m.goesOn);
+    const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
+    return [...predecessors, ...this.#guard.succession.rivals];
   }
-  get areAllTried(): boolean {
-    return this.#masters?.length === 0 || this.#untried?.size === 0;
+
+  /** Of two clusters that go on, the older one keeps the front. Otherwise a drill could take over production's address during an outage. */
+  get isContested(): boolean {
+    const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
+    return this.#guard.succession.isInDoubt || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
   }
 
   /** Resolves when the member has stopped, or no address is left. */
@@ -47,7 +52,7 @@ export class OldMasters {
   }
 
   async #beginRound(): Promise<void> {
-    const record = await this.#succession.readRecord();
+    const record = await readOwnRecovery(this.#start, this.#member);
     this.#masters = record?.oldMasters ?? [];
     if (record === undefined) return;
     this.#untried ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
@@ -63,18 +68,18 @@ export class OldMasters {
   }
 
   async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
-    const { security, identity } = this.#start;
+    const { asker, identity, succession } = this.#guard;
     if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
-    const [answer] = await askPeers([{ name, peerUrls: [peerUrl] }], { security: security.peer });
+    const answer = await asker.list(peerUrl, "members");
     if (answer === undefined || answer.clusterId === identity.clusterId) return;
-    const theirs = await this.#succession.meet(answer);
+    const theirs = await succession.meet({ ...answer, name, url: peerUrl });
     if (theirs === undefined) {
       // An earlier release cannot be stopped from here.
-      if ((await askForQuorum([answer], security.peer)).length > 0) this.#succession.report({ kind: "predecessor", at: name });
+      if ((await asker.list(peerUrl, "quorum")) !== undefined) succession.report({ kind: "predecessor", at: name });
     } else if (theirs.overruled.includes(record.clusterId))
       await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
     // It may know of masters that joined or moved after the backup.
-    else if (succeeds(await this.#succession.standing(), theirs))
+    else if (succeeds(await succession.standing(), theirs))
       await this.#update(record, (masters) => [...masters, ...asOldMasters(answer.members)]);
   }
 

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Log } from "../../../lib/host/index.js";
 import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
+import { readIdentityFile } from "../../../store/etcd/guard/index.js";
 import { MemberApi, PUBLISHED_SPEAKS, type StoreMember } from "../../../store/etcd/member/index.js";
 import { CLUSTER_LIMITS, type ClusterSpec, type MasterSpec, requestLimitWarning, type StoreSettings } from "../../cluster/index.js";
-import { readIdentityFile } from "./identity-file.js";
 
 /** Name and addresses are in every checkpoint and every list of members. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;

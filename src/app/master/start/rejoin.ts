@@ -1,12 +1,13 @@
 import { hexId } from "../../../lib/base/index.js";
 import { createNodeDisk } from "../../../lib/host/node/index.js";
 import type { EtcdApi, Member } from "../../../store/etcd/api/index.js";
+import { type Ids, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
+import { writeIdentity } from "../../../store/etcd/guard/index.js";
 import { readMemberIdentity } from "../../../store/etcd/member/index.js";
 import { holdsMemberData, type MasterSpec, readStartRecord } from "../../cluster/index.js";
 import { AdmissionRefused, admitMember, isAt } from "../../machine/index.js";
 import { whileLocked } from "../restore/new-member.js";
 import { setAside } from "../restore/replacement.js";
-import { type Ids, WAL_DIRECTORY, writeIdentity } from "./identity-file.js";
 
 export interface RejoinOptions {
   /** Another member of the cluster to join. */

@@ -4,14 +4,13 @@ export type { EtcdCaller } from "./foreign-peer.js";
 export { isDirectoryLocked } from "./lock.js";
 export { createNodeLog, type NodeLogOptions } from "./log.js";
 export { openAtEachAddress } from "./name-addresses.js";
-export type { NetLimits } from "./net.js";
+export type { NetLimits, PeerPortCalls } from "./net.js";
 export { grpcNet } from "./net-lazily.js";
 export { createNodeRandom } from "./random.js";
 export { type AdmitSocket, type AllowedUsers, admitOwner } from "./socket-owner.js";
 export {
   askEtcdVersion,
-  askPeerPort,
-  type PeerPortCalls,
+  callPeerPort,
   type PeerQuestion,
   type PeerSecurity,
   type WireNetOptions,

@@ -12,6 +12,15 @@ export interface NetLimits {
   readonly silenceMs?: number;
 }
 
+/** Answers a unary call to the peer port; returns undefined for an unknown path. */
+export type PeerPortCalls = (path: string, request: Bytes) => Promise<Bytes> | undefined;
+
+/** The library needs the paths of unary calls in advance. */
+export interface UnaryCalls {
+  readonly paths: readonly string[];
+  readonly answer: PeerPortCalls;
+}
+
 const STREAM_PATH = "/trimast.peer.v1.Peer/Stream";
 const identity = (bytes: Buffer): Buffer => bytes;
 const METHOD = {
@@ -34,7 +43,7 @@ interface Duplex {
 }
 
 /** Links as long-lived gRPC streams over plain text, with one message per frame. The library hides the sockets that it dials, so they carry no proof. */
-export function grpcNet(limits: NetLimits, admit?: AdmitSocket): Net {
+export function grpcNet(limits: NetLimits, admit?: AdmitSocket, calls?: UnaryCalls): Net {
   const options: grpc.ChannelOptions = {
     "grpc.max_receive_message_length": limits.frameBytesMax,
     "grpc.max_send_message_length": limits.frameBytesMax,
@@ -44,7 +53,7 @@ export function grpcNet(limits: NetLimits, admit?: AdmitSocket): Net {
   };
   return {
     dial: (address, handlers) => dial(address, handlers, options, limits),
-    listen: (address, accept) => listen(address, accept, options, { limits, admit }),
+    listen: (address, accept) => listen(address, accept, options, { limits, admit, calls }),
   };
 }
 
@@ -67,7 +76,7 @@ async function listen(
   address: string,
   accept: (link: Link) => LinkHandlers,
   options: grpc.ChannelOptions,
-  { limits, admit }: { readonly limits: NetLimits; readonly admit: AdmitSocket | undefined },
+  { limits, admit, calls }: { readonly limits: NetLimits; readonly admit: AdmitSocket | undefined; readonly calls: UnaryCalls | undefined },
 ): Promise<{ close(): Promise<void> }> {
   const server = new grpc.Server(options);
   server.addService(SERVICE as unknown as grpc.ServiceDefinition, {
@@ -84,6 +93,7 @@ async function listen(
       late.handlers = accept(link);
     },
   });
+  if (calls !== undefined) serveUnary(server, calls);
   const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
   const port = await openPeerPort(endpointOf(address), { admit, serve: (socket) => injector.injectConnection(socket) });
   return {
@@ -92,6 +102,20 @@ async function listen(
       return port.close();
     },
   };
+}
+
+function serveUnary(server: grpc.Server, { paths, answer }: UnaryCalls): void {
+  for (const path of paths) {
+    const handle: grpc.handleUnaryCall<Buffer, Buffer> = ({ request }, respond) => {
+      const answered = answer(path, request);
+      if (answered === undefined) return respond({ code: grpc.status.UNIMPLEMENTED });
+      answered.then(
+        (bytes) => respond(null, Buffer.from(bytes)),
+        (error: unknown) => respond({ code: grpc.status.UNKNOWN, details: String(error) }),
+      );
+    };
+    server.register(path, handle, identity, identity, "unary");
+  }
 }
 
 function wrap(stream: Duplex, handlers: LinkHandlers, limits: NetLimits, shut: () => void): Link {

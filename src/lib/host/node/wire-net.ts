@@ -6,7 +6,7 @@ import { type Http2Connection, writeOutput } from "../../wire/http2/index.js";
 import { addressOf, type Endpoint, endpointOf, type Link, type LinkHandlers, type Net } from "../index.js";
 import { type EtcdCaller, etcdVersionAt, refuseHttp1 } from "./foreign-peer.js";
 import { ADMISSION_MS_MAX, HELLO_BYTES_MAX, HELLO_TIMEOUT_MS, PEER_PING_MS, PEER_SILENCE_MS } from "./limits.js";
-import type { NetLimits } from "./net.js";
+import type { NetLimits, PeerPortCalls } from "./net.js";
 import { openPeerPort } from "./peer-port.js";
 import { type AdmitSocket, isLoopback } from "./socket-owner.js";
 import { connectWithProof } from "./user-proof.js";
@@ -14,9 +14,6 @@ import { connectWithProof } from "./user-proof.js";
 const STREAM_PATH = "/trimast.peer.v1.Peer/Stream";
 const UNKNOWN = 2;
 const UNIMPLEMENTED = { code: 12, message: "peers speak /trimast.peer.v1.Peer/Stream" } as const;
-
-/** Answers a unary call to the peer port; returns undefined for an unknown path. */
-export type PeerPortCalls = (path: string, request: Bytes) => Promise<Bytes> | undefined;
 
 /** TLS between peers. Only loaded if an address uses https. */
 export interface PeerSecurity {
@@ -190,17 +187,17 @@ export async function askEtcdVersion(
   return etcdVersionAt(open(endpoint, security, connect), { host: authorityOf(endpoint), timeoutMs });
 }
 
-/** Sends one unary request to a peer port. Resolves to undefined without a valid answer in time. */
-export function askPeerPort(address: string, question: PeerQuestion): Promise<Bytes | undefined> {
+/** Sends one unary request to a peer port. Resolves with the answer, or with the reason why there is none. */
+export function callPeerPort(address: string, question: PeerQuestion): Promise<Bytes | { readonly why: string }> {
   return new Promise((resolve) => {
     const endpoint = endpointOf(address);
     const socket = open(endpoint, question.security);
-    const done = (answer: Bytes | undefined): void => {
+    const done = (answer: Bytes | { readonly why: string }): void => {
       clearTimeout(timer);
       resolve(answer);
       socket.destroy();
     };
-    const timer = setTimeout(() => done(undefined), question.timeoutMs);
+    const timer = setTimeout(() => done({ why: `no answer within ${question.timeoutMs} ms` }), question.timeoutMs);
     const outlet = new Outlet(socket, () => session.connection);
     const session: GrpcClientSession = new GrpcClientSession({
       authority: authorityOf(endpoint),
@@ -208,17 +205,18 @@ export function askPeerPort(address: string, question: PeerQuestion): Promise<By
       receiveBytesMax: question.answerBytesMax,
       nowMs,
       dirty: () => outlet.dirty(),
-      closed: () => done(undefined),
+      closed: (why) => done({ why }),
     });
     const stream = session.open(question.path, {
       accepted: () => {},
       message: (bytes) => done(Buffer.from(bytes)),
-      ended: () => done(undefined),
+      ended: ({ message }) => done({ why: message }),
     });
     stream?.send(question.request);
     socket.on("data", (chunk: Buffer) => session.connection.receive(chunk));
-    socket.on("error", () => done(undefined));
-    socket.on("close", () => done(undefined));
+    socket.on("error", (error) => done({ why: error.message }));
+    const hint = endpoint.secure ? ", perhaps because it refuses this member's certificate" : "";
+    socket.on("close", () => done({ why: `the peer closed the connection${hint}` }));
   });
 }
 

@@ -83,6 +83,7 @@ export interface Hello {
   limits: Limits | undefined;
   start: Start | undefined;
   lineage: Lineage | undefined;
+  denied: Start | undefined;
 }
 export interface HelloInit {
   readonly protocol?: number | undefined;
@@ -95,6 +96,7 @@ export interface HelloInit {
   readonly limits?: LimitsInit | undefined;
   readonly start?: StartInit | undefined;
   readonly lineage?: LineageInit | undefined;
+  readonly denied?: StartInit | undefined;
 }
 export const Hello = {
   encode(m: HelloInit, w: Writer = Writer.create()): Writer {
@@ -108,10 +110,11 @@ export const Hello = {
     if (m.limits !== undefined) Limits.encode(m.limits, w.uint32(66).fork()).ldelim();
     if (m.start !== undefined) Start.encode(m.start, w.uint32(74).fork()).ldelim();
     if (m.lineage !== undefined) Lineage.encode(m.lineage, w.uint32(82).fork()).ldelim();
+    if (m.denied !== undefined) Start.encode(m.denied, w.uint32(90).fork()).ldelim();
     return w;
   },
   decode(r: Reader, end: number = r.len): Hello {
-    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined };
+    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined, denied: undefined };
     const peerUrls: string[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -145,6 +148,9 @@ export const Hello = {
           break;
         case 82:
           m.lineage = Lineage.decode(r, r.uint32() + r.pos);
+          break;
+        case 90:
+          m.denied = Start.decode(r, r.uint32() + r.pos);
           break;
         default:
           r.skipType(tag & 7);

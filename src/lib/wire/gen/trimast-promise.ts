@@ -19,6 +19,8 @@ export interface StoredPromise {
   raisedNoSpace: boolean;
   peers: readonly PeerStart[];
   nonces: readonly number[];
+  isStartDenied: boolean;
+  wasEmptied: boolean;
 }
 export interface StoredPromiseInit {
   readonly writeCount?: number | undefined;
@@ -38,6 +40,8 @@ export interface StoredPromiseInit {
   readonly raisedNoSpace?: boolean | undefined;
   readonly peers?: readonly PeerStartInit[] | undefined;
   readonly nonces?: readonly number[] | undefined;
+  readonly isStartDenied?: boolean | undefined;
+  readonly wasEmptied?: boolean | undefined;
 }
 export const StoredPromise = {
   encode(m: StoredPromiseInit, w: Writer = Writer.create()): Writer {
@@ -62,10 +66,12 @@ export const StoredPromise = {
       for (const x of m.nonces) w.fixed32(x);
       w.ldelim();
     }
+    if (m.isStartDenied) w.uint32(144).bool(m.isStartDenied);
+    if (m.wasEmptied) w.uint32(152).bool(m.wasEmptied);
     return w;
   },
   decode(r: Reader, end: number = r.len): StoredPromise {
-    const m: StoredPromise = { writeCount: 0, clusterId: 0n, memberId: 0n, term: 0, vote: 0n, starts: 0, segment: 0, batch: 0, cleanEnd: undefined, floor: undefined, floorIsProven: false, installing: undefined, hasPeers: false, isRetired: false, raisedNoSpace: false, peers: [], nonces: [] };
+    const m: StoredPromise = { writeCount: 0, clusterId: 0n, memberId: 0n, term: 0, vote: 0n, starts: 0, segment: 0, batch: 0, cleanEnd: undefined, floor: undefined, floorIsProven: false, installing: undefined, hasPeers: false, isRetired: false, raisedNoSpace: false, peers: [], nonces: [], isStartDenied: false, wasEmptied: false };
     const peers: PeerStart[] = [];
     const nonces: number[] = [];
     while (r.pos < end) {
@@ -124,6 +130,12 @@ export const StoredPromise = {
           break;
         case 138:
           for (const stop = r.uint32() + r.pos; r.pos < stop; ) nonces.push(r.fixed32());
+          break;
+        case 144:
+          m.isStartDenied = r.bool();
+          break;
+        case 152:
+          m.wasEmptied = r.bool();
           break;
         default:
           r.skipType(tag & 7);

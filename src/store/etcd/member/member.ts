@@ -34,8 +34,8 @@ import { Checkpoints } from "./snapshots/checkpoints.js";
 import { Installation } from "./snapshots/installation.js";
 import { SnapshotReceiver } from "./snapshots/snapshot-receiver.js";
 import { SnapshotSender } from "./snapshots/snapshot-sender.js";
+import { Denials } from "./start/denials.js";
 import type { PromiseFile } from "./start/promise.js";
-import { CannotRecover } from "./start/refusals.js";
 import { Repair } from "./start/repair.js";
 import { PeerStarts } from "./start/starts.js";
 import { type Opened, openParts } from "./start/startup.js";
@@ -75,6 +75,7 @@ export class StoreMember {
   readonly health: Health;
   readonly quorum: QuorumWatch;
   readonly incarnation: Incarnation;
+  readonly denials: Denials;
   readonly counters: MemberCounters = newCounters();
   readonly #store: StateStore;
   readonly #wal: Wal;
@@ -139,6 +140,7 @@ export class StoreMember {
     this.#distance = new Distance(this, loop);
     this.quorum = new QuorumWatch(this);
     this.incarnation = new Incarnation(this, opened.lineage, fatal);
+    this.denials = new Denials(this, { promise, isBirth: opened.isBirth, halt: () => this.#halt() });
     this.peers = this.#createPeers();
     this.#watches = new WatchStreams(this, loop);
     const base = { parts, raft, state, store, wal, promise, loop, counters, failed, fatal };
@@ -223,13 +225,14 @@ export class StoreMember {
         connected: () => {
           this.#loop.wake();
           this.#spotCheck.linkCameUp();
+          this.denials.linkCameUp();
           void this.#distance.measure();
           this.#limits.check();
           this.#linkChanged(true);
         },
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
-        oldCopy: () => this.#retire(),
+        denied: (by, start) => this.denials.hear(by, start),
         secondProcess: () => this.parts.onRule?.("secondProcessRefused"),
         call: (_from, call) => answerCall(this, call),
         snapshotChunk: (_from, chunk) => this.#receiver.chunk(chunk),
@@ -536,15 +539,6 @@ export class StoreMember {
     });
     this.transferLeadership(heir);
     await done;
-  }
-
-  /** Stored first: with each further start the count comes closer to the one that the peer remembers. */
-  #retire(): void {
-    if (this.stopped) return;
-    this.parts.onRule?.("oldCopyRefused");
-    const error = new CannotRecover("oldCopy", "another member has seen a later start of this directory", this.parts.config);
-    this.#halt();
-    this.#promise.update({ isRetired: true }).then(() => this.parts.fatal(error), this.parts.fatal);
   }
 
   #fatal(error: unknown): void {

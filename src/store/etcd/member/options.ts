@@ -67,13 +67,6 @@ export type Tokens =
   /** Carry their own proof. `sign` rejects with verifyOnly where there is no private key. */
   | { readonly kind: "signed"; sign(claims: Identity): Promise<string>; verify(token: string): Identity | undefined };
 
-export interface AbsentLog {
-  /** It may have entries that the state lacks. */
-  readonly isLoss: boolean;
-  /** The other members, as far as the state or the configuration names them. */
-  readonly peers: readonly Member[];
-}
-
 /** Everything a member is built from; the composition root chooses adapters. */
 export interface MemberParts {
   readonly host: Host;
@@ -87,10 +80,6 @@ export interface MemberParts {
   readonly createWal: CreateWal;
   readonly createRaft: (config: RaftConfig, start: RaftStart) => Raft;
   readonly beginLoad: BeginLoad;
-  /** Rejects when this member must not be born: asked before its log is made, because a log says that it was. */
-  readonly beforeBirth?: () => Promise<void>;
-  /** Asked when the log is absent from a directory that had one. False refuses the start, and changes nothing. Absent: true. */
-  readonly mayReplaceLog?: (absent: AbsentLog) => Promise<boolean>;
   readonly mvccRange: { readonly from: string; readonly to: string };
   readonly auth: AuthParts;
   readonly sha256: () => Sha256;

@@ -11,6 +11,7 @@ export const PEER_PROTOCOL = 1;
 export const REMOVED = "the member has been permanently removed from the cluster";
 export const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
 export const SECOND_PROCESS = "another process is connected as this member: if this one runs on a copy of its data directory, stop it";
+export const OTHER_DIRECTORY = "the member at this address runs on another data directory than before";
 const TOO_OLD = "the cluster has been upgraded: run a newer release";
 const OTHER_INCARNATION = "one of the two members belongs to a cluster that was forced to go on without the other";
 const NO_INCARNATION = "the cluster was forced to go on under a newer release: run that release";
@@ -70,12 +71,29 @@ export function whyRefuseCaller(options: HelloOptions, hello: Hello, { isMember,
   return whyOtherIncarnation(options, hello) || whyUnfit(options, hello) || (areTwoProcesses(connected, hello.start) ? SECOND_PROCESS : "");
 }
 
+/** True if the hello refuses the very start that this member is. */
+export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
+  hello.denied !== undefined &&
+  !areTwoProcesses(hello.denied, starts.own) &&
+  hello.clusterId === clusterId &&
+  hello.toId === self &&
+  !wasRemoved(memberId(hello.memberId));
+
+export interface JudgedAnswer {
+  readonly why: string;
+  /** The peer's start, if it contradicts the one on record. Then its directory is not the one that this member knows. */
+  readonly denied?: Start | undefined;
+}
+
 /** For the answer to our own hello. */
-export function whyWrongAnswer(options: HelloOptions, hello: Hello, expected: MemberId): string {
-  if (hello.clusterId !== options.clusterId) return hello.refused || "cluster ID mismatch";
+export function judgeAnswer(options: HelloOptions, hello: Hello, expected: MemberId): JudgedAnswer {
+  if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
   // Also after a refusal: that is how a member hears that the cluster went on without it.
   const otherIncarnation = whyOtherIncarnation(options, hello);
-  return hello.refused || otherIncarnation || (hello.memberId === expected ? whyUnfit(options, hello) : "another member answers there");
+  if (otherIncarnation !== "" || hello.memberId !== expected)
+    return { why: hello.refused || otherIncarnation || "another member answers there" };
+  const unfit = whyUnfit(options, hello);
+  return { why: hello.refused || unfit, denied: unfit === OLD_COPY ? hello.start : undefined };
 }
 
 function whyOtherIncarnation({ incarnation }: HelloOptions, { memberId: id, lineage }: Hello): string {

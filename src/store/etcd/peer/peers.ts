@@ -21,13 +21,16 @@ import { batchesOf, batchFrame, EntryBlocks } from "./batch.js";
 import { fromWire } from "./codec.js";
 import {
   areTwoProcesses,
+  deniesOwnStart,
   type HelloOptions,
   helloFrame,
+  type JudgedAnswer,
+  judgeAnswer,
   OLD_COPY,
+  OTHER_DIRECTORY,
   REMOVED,
   SECOND_PROCESS,
   whyRefuseCaller,
-  whyWrongAnswer,
 } from "./hello.js";
 import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
 
@@ -43,8 +46,8 @@ export interface PeerHandlers {
   call(from: MemberId, call: Call): Promise<AnswerInit>;
   /** A member of this cluster says that this one was removed. */
   removed(): void;
-  /** A member of this cluster has seen a later start of this one. */
-  oldCopy(): void;
+  /** A member with this cluster's ID has seen another start of this member. `start` is its own. The handler may close all links. */
+  denied(by: MemberId, start: Start | undefined): void;
   /** A peer's second process was refused. */
   secondProcess(peer: MemberId): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
@@ -113,6 +116,12 @@ interface Peer {
   upSinceMs: number;
   /** The last hello that came from its address. */
   hello: Hello | undefined;
+  /** The start that answered the last dial, if it contradicts the one on record. The next hello tells it so. */
+  denied?: Start | undefined;
+  /** It answered the last dial with this member's removal. */
+  saysRemoved?: boolean;
+  /** The link that those two answers came on. */
+  answeredLink?: Link;
   /** Why there was no link, as the log has said it already. */
   toldReason: string;
   sentBytes: number;
@@ -130,6 +139,10 @@ export interface PeerView {
   readonly url?: string | undefined;
   readonly state: "waiting" | "dialling" | "up" | "stopped";
   readonly dials: number;
+  /** At the last dial it answered with another directory than the one that this member knows. */
+  readonly isDenied?: boolean;
+  /** At the last dial it answered that this member was removed. */
+  readonly saysRemoved?: boolean;
   /** Monotonic; when the present link came up. */
   readonly upSinceMs: number;
   /** From its last hello: the newest cluster version that it understands, 0 before the first, and its own settings. */
@@ -207,6 +220,8 @@ export class Peers {
       url: p.state.kind === "up" ? p.url : undefined,
       state: p.state.kind,
       dials: p.dials,
+      isDenied: p.denied !== undefined,
+      saysRemoved: p.saysRemoved === true,
       upSinceMs: p.upSinceMs,
       speaks: p.hello?.speaks ?? 0,
       limits: p.hello?.limits,
@@ -304,8 +319,10 @@ export class Peers {
     const id = memberId(hello?.memberId ?? 0n);
     const existing = this.#peers.get(id);
     const caller = { isMember: existing !== undefined, connected: existing?.state.kind === "up" ? existing.hello?.start : undefined };
-    const why = hello === undefined ? "no hello" : whyRefuseCaller(this.#options, hello, caller);
+    const isDenied = hello !== undefined && deniesOwnStart(this.#options, hello);
+    const why = hello === undefined ? "no hello" : whyRefuseCaller(this.#options, hello, caller) || (isDenied ? OTHER_DIRECTORY : "");
     link.send(helloFrame(this.#options, id, { refused: why }));
+    if (isDenied) this.#options.handlers.denied(id, hello.start);
     if (why === SECOND_PROCESS) {
       this.#options.handlers.secondProcess(id);
       // If the earlier process has lost power, traffic shows that its link is dead.
@@ -385,7 +402,7 @@ export class Peers {
     const link: Link = net.dial(url, {
       onQueued: (limitMs) => waitAgain(limitMs + answerMs),
       onOpen: () => {
-        link.send(helloFrame(this.#options, peer.id, { peerUrls }));
+        link.send(helloFrame(this.#options, peer.id, { peerUrls, denied: peer.denied && { ...peer.denied, earlierNonces: [] } }));
         waitAgain(answerMs);
       },
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
@@ -409,18 +426,10 @@ export class Peers {
   #greeted(peer: Peer, link: Link, hello: Hello | undefined): void {
     if (peer.state.kind !== "dialling") return;
     peer.state.timer?.cancel();
-    const wrong = hello === undefined ? "no hello" : whyWrongAnswer(this.#options, hello, peer.id);
-    if (wrong !== "") {
-      if (wrong !== peer.toldReason)
-        this.#options.log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: wrong });
-      peer.toldReason = wrong;
-      peer.redialMs = REDIAL_MS_MAX;
-      link.close();
-      if (hello?.clusterId !== this.#options.clusterId) return;
-      if (hello.refused === REMOVED) this.#options.handlers.removed();
-      if (hello.refused === OLD_COPY) this.#options.handlers.oldCopy();
-      return;
-    }
+    const answer = hello === undefined ? { why: "no hello" } : judgeAnswer(this.#options, hello, peer.id);
+    if (answer.why !== "") return this.#turnedAway(peer, link, hello, answer);
+    peer.denied = undefined;
+    peer.saysRemoved = false;
     this.#confirmStart(peer, hello?.start);
     peer.hello = hello;
     peer.isUnreachable = false;
@@ -429,6 +438,25 @@ export class Peers {
     peer.toldReason = "";
     peer.upSinceMs = this.#options.clock.monotonicMs();
     this.#options.handlers.connected(peer.id);
+  }
+
+  #turnedAway(peer: Peer, link: Link, hello: Hello | undefined, { why, denied }: JudgedAnswer): void {
+    const { clusterId, handlers, log } = this.#options;
+    const reason = denied === undefined ? why : OTHER_DIRECTORY;
+    if (reason !== peer.toldReason)
+      log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: reason });
+    peer.toldReason = reason;
+    // An empty founder serves clients until it hears of the denial, so the next dial brings it immediately.
+    const isNewDenial = denied !== undefined && (peer.denied === undefined || areTwoProcesses(peer.denied, denied));
+    peer.redialMs = isNewDenial ? REDIAL_MS_MIN : REDIAL_MS_MAX;
+    const isOurs = hello?.clusterId === clusterId;
+    peer.answeredLink = link;
+    peer.denied = denied;
+    // Another founding may have removed a member with the same ID.
+    peer.saysRemoved = isOurs && hello.refused === REMOVED && denied === undefined;
+    link.close();
+    if (peer.saysRemoved) handlers.removed();
+    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, hello.start);
   }
 
   /** Raft messages go only to the process at the member's address. No other can vote or acknowledge, so no other's start is recorded. */
@@ -440,6 +468,11 @@ export class Peers {
   #outgoingClosed(peer: Peer, link: Link, reason: string): void {
     if (peer.state.kind === "stopped" || peer.state.kind === "waiting" || peer.state.link !== link) return;
     const wasUp = peer.state.kind === "up";
+    // What a process has answered holds only while it does.
+    if (peer.answeredLink !== link) {
+      peer.denied = undefined;
+      peer.saysRemoved = false;
+    }
     // A member that is down is no news; certificates that do not fit stay wrong until somebody reads of them.
     if (!wasUp && reason !== peer.toldReason && /tls|ssl|certificate/i.test(reason)) {
       peer.toldReason = reason;

@@ -56,7 +56,7 @@ export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Re
   await writeLineage(host.disk, lineage);
   const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;
   const { base, hardState } = await beginIncarnation(source, { backend: store, beginLog: (start, hard) => wal.reset(start, hard) });
-  await promise.update({ floor: undefined, hasPeers: false, isRetired: false, peers: new Map() });
+  await promise.update({ floor: undefined, hasPeers: false, isRetired: false, wasEmptied: false, peers: new Map() });
   parts.onRule?.("forced");
   return { base, hardState, lineage };
 }

@@ -7,8 +7,9 @@ import {
   type PublishCommand,
 } from "../../../../lib/wire/gen/trimast-command.js";
 import type { ClusterLimits } from "../../../mvcc/types.js";
-import type { Membership, MembershipChange } from "../../../raft/types.js";
+import type { Entry, Membership, MembershipChange } from "../../../raft/types.js";
 import { type EtcdCode, EtcdError, type Member } from "../../api/index.js";
+import { decodeBody, decodeEnvelope } from "../commands.js";
 
 /** The members of the cluster, as the log says: replicated state, stored with every checkpoint. */
 export class ClusterMembers {
@@ -122,28 +123,22 @@ export class ClusterMembers {
     const known = this.#members.get(id);
     switch (change.kind) {
       case Kind.ADD_VOTER:
-      case Kind.ADD_LEARNER: {
-        const isLearner = change.kind === Kind.ADD_LEARNER;
-        this.#members.set(id, { ...toMember(record), isLearner });
-        return { kind: isLearner ? "addLearner" : "addVoter", member: id };
-      }
+      case Kind.ADD_LEARNER:
+        this.#members.set(id, { ...toMember(record), isLearner: change.kind === Kind.ADD_LEARNER });
+        break;
       case Kind.PROMOTE:
-        if (known) this.#members.set(id, { ...known, isLearner: false });
-        return { kind: "promote", member: id };
       case Kind.DEMOTE:
-        if (known) this.#members.set(id, { ...known, isLearner: true });
-        return { kind: "addLearner", member: id };
+        if (known) this.#members.set(id, { ...known, isLearner: change.kind === Kind.DEMOTE });
+        break;
       case Kind.UPDATE:
         if (known) this.#members.set(id, { ...known, peerUrls: record.peerUrls });
-        return null;
+        break;
       case Kind.REMOVE:
         this.#members.delete(id);
         this.#speaks.delete(id);
         this.#removed.add(id);
-        return { kind: "remove", member: id };
-      default:
-        return null;
     }
+    return raftChangeOf(change);
   }
 
   /** The quorum is lost for good: all other members are removed. */
@@ -157,6 +152,25 @@ export class ClusterMembers {
   #urlTaken(urls: readonly string[], except: MemberId): boolean {
     return this.list().some((m) => m.id !== except && m.peerUrls.some((u) => urls.includes(u)));
   }
+}
+
+const RAFT_CHANGES: Readonly<Partial<Record<number, MembershipChange["kind"]>>> = {
+  [Kind.ADD_VOTER]: "addVoter",
+  [Kind.ADD_LEARNER]: "addLearner",
+  [Kind.PROMOTE]: "promote",
+  [Kind.DEMOTE]: "addLearner",
+  [Kind.REMOVE]: "remove",
+};
+
+function raftChangeOf({ kind, member }: MembershipCommand): MembershipChange | null {
+  const change = RAFT_CHANGES[kind];
+  return change === undefined || member === undefined ? null : { kind: change, member: memberId(member.id) };
+}
+
+/** Tells Raft what an entry will change before it is applied. */
+export function decodeChange({ data }: Entry): MembershipChange | null {
+  const command = decodeBody(decodeEnvelope(data));
+  return command.kind === "membership" ? raftChangeOf(command.change) : null;
 }
 
 const EMPTY_MEMBER = { name: "", peerUrls: [], clientUrls: [], isLearner: false } as const;

@@ -3,12 +3,7 @@ import type { Disk, DiskFile } from "../../../../lib/host/index.js";
 import { type Position, StoredPromise } from "../../../../lib/wire/gen/trimast-promise.js";
 import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
-
-/** One start of a member's data directory. The nonce tells two starts with the same count apart. */
-export interface Start {
-  readonly count: number;
-  readonly nonce: number;
-}
+import type { RecordedStart } from "../../decision/index.js";
 
 /** What a member has promised its peers. It is kept outside the log, so that a log that is shorter than it was can be recognized. */
 export interface PromiseRecord {
@@ -29,10 +24,14 @@ export interface PromiseRecord {
   readonly hasPeers: boolean;
   /** A peer has seen a later start of this directory: it is an old copy, and may have forgotten votes. */
   readonly isRetired: boolean;
+  /** It was retired before it held any data, because it had been begun in the place of another directory. */
+  readonly wasEmptied?: boolean;
+  /** A peer has refused the last start, so the next one repeats its number and nonce. */
+  readonly isStartDenied?: boolean;
   /** This member raised the alarm NOSPACE for its own disk, so it also ends it. */
   readonly raisedNoSpace: boolean;
   /** The newest start that was seen of each peer. */
-  readonly peers: ReadonlyMap<MemberId, Start>;
+  readonly peers: ReadonlyMap<MemberId, RecordedStart>;
 }
 
 export const PROMISE_FILES = ["promise.1", "promise.2"] as const;
@@ -79,6 +78,8 @@ function decode(stored: Bytes): Copy | "damaged" {
     installing: positionOf(m.installing),
     hasPeers: m.hasPeers,
     isRetired: m.isRetired,
+    wasEmptied: m.wasEmptied,
+    isStartDenied: m.isStartDenied,
     raisedNoSpace: m.raisedNoSpace,
     peers: new Map(m.peers.map(({ memberId: id, count, nonce }) => [memberId(id), { count, nonce }])),
   };

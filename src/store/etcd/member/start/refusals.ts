@@ -1,8 +1,9 @@
 import { hexId } from "../../../../lib/base/index.js";
+import { StartRefused } from "../../decision/index.js";
 import type { MemberConfig } from "../options.js";
 import type { Refusal } from "./open.js";
 
-type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
+export type Advised = Pick<MemberConfig, "id" | "name" | "advertisePeerUrls" | "rejoinFix" | "forceFix">;
 
 /** A data directory that this member must not open. The message names its owner and says what to do. */
 export class WrongDirectory extends Error {
@@ -30,10 +31,23 @@ export class CannotRecover extends Error {
   }
 }
 
-export function adviceFor(refusal: Refusal, { id, name, advertisePeerUrls, rejoinFix, forceFix }: Advised): string {
+function replacementOf({ id, name, advertisePeerUrls, rejoinFix }: Advised): string {
   const commands = `etcdctl member remove ${hexId(id)}; etcdctl member add ${name} --peer-urls=${advertisePeerUrls.join()}`;
-  const replace = rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
-  const force = forceFix ?? "start it once with --force-new-cluster";
+  return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
+}
+
+/** For a member that began with an empty directory, and then heard from a peer that knows its earlier one. */
+export function emptiedRefusal(config: Advised): StartRefused {
+  return new StartRefused({
+    reason: "lostData",
+    what: `${config.name} began with an empty directory, but another member has seen it run before`,
+    fix: `mount its disk or put its directory back, or: ${replacementOf(config)}`,
+  });
+}
+
+export function adviceFor(refusal: Refusal, config: Advised): string {
+  const replace = replacementOf(config);
+  const force = config.forceFix ?? "start it once with --force-new-cluster";
   switch (refusal) {
     case "votesUnknown":
       return `This member cannot tell how it has voted: ${replace}`;

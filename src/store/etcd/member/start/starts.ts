@@ -1,5 +1,6 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
+import { descentOf } from "../../decision/index.js";
 import type { StartsPort } from "../../peer/index.js";
 import type { ClusterMembers } from "../membership/membership.js";
 import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
@@ -20,13 +21,9 @@ export class PeerStarts implements StartsPort {
     return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1) };
   }
 
-  /** False if a later start of this peer was seen before: its directory was emptied, or put back from a copy. */
+  /** False if another start of this peer was seen before. A past that is too long ago to be listed is believed. */
   isCurrent(id: MemberId, start: Start): boolean {
-    const newest = this.#promise.record.peers.get(id);
-    if (newest === undefined) return true;
-    if (start.count <= newest.count) return start.count === newest.count && start.nonce === newest.nonce;
-    // A past that is too long ago to be listed is believed.
-    return (start.earlierNonces[start.count - newest.count - 1] ?? newest.nonce) === newest.nonce;
+    return descentOf(this.#promise.record.peers.get(id), start) !== "contradicts";
   }
 
   record(id: MemberId, { count, nonce }: Start): void {

@@ -9,7 +9,7 @@ import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER
 import { ownLimits } from "../membership/cluster-version.js";
 import { FORCED_FILE, goOnAlone, recordForce } from "../membership/force.js";
 import { type Lineage, writeLineage } from "../membership/lineage.js";
-import { ClusterMembers } from "../membership/membership.js";
+import { ClusterMembers, decodeChange } from "../membership/membership.js";
 import type { MemberParts } from "../options.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 import type { StateStore } from "../state-store.js";
@@ -30,7 +30,11 @@ export interface Opened {
   readonly hardState: HardState;
   readonly hooks: StateHooks;
   readonly lineage: Lineage;
+  /** This start has made the log. */
+  readonly isBirth: boolean;
 }
+
+type Started = Omit<Opened, "isBirth">;
 
 /** Reads the data directory, decides (open.ts), and carries that out. A start that is refused or interrupted can be repeated. */
 export async function openParts(parts: MemberParts): Promise<Opened> {
@@ -42,30 +46,20 @@ export async function openParts(parts: MemberParts): Promise<Opened> {
   try {
     const plan = planOpen(survey.findings);
     if (plan.kind === "refuse") throw new CannotRecover(plan.refusal, plan.why, parts.config);
-    if (plan.kind === "resume") await refuseAbsentLog(parts, survey, plan);
     const opened = await (plan.kind === "bootstrap" ? startup.bootstrap() : startup.resume(plan));
     await settleForce(parts, survey);
-    return opened;
+    return { ...opened, isBirth: plan.kind === "bootstrap" };
   } catch (error) {
     await startup.abandon();
     throw error;
   }
 }
 
-/** Once a new log has begun, putting the old one back no longer helps. If a majority did that, none of them could vouch for a leader. */
-async function refuseAbsentLog({ config, mayReplaceLog, onRule }: MemberParts, { findings, state }: Survey, plan: Resume): Promise<void> {
-  if (findings.log.kind !== "absent" || findings.isForced) return;
-  const peers = (state?.members.list() ?? config.seeds).filter(({ id }) => id !== config.id);
-  const isReplaced = (await mayReplaceLog?.({ isLoss: plan.floor !== undefined, peers })) ?? true;
-  onRule?.(isReplaced ? "absentLogReplaced" : "absentLogRefused");
-  if (!isReplaced) throw new CannotRecover("logAbsent", "the log is missing", config);
-}
-
 /** Also at a first start: the flag may have been copied into the unit of a member that joins. */
 async function settleForce({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
   await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
   if (!config.forceNewCluster || !hasForceActed) return;
-  onRule?.("forceNotRepeated");
+  onRule?.("forceSpent");
   const fix = `start without --force-new-cluster; to force a second time, delete the file ${FORCED_FILE} in this member's directory`;
   host.log.warn("--force-new-cluster has acted already", { fix });
 }
@@ -99,15 +93,14 @@ class Startup {
     await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#promise.close()]);
   }
 
-  async bootstrap(): Promise<Opened> {
-    const { host, config, walDirectory, beforeBirth, createWal } = this.#parts;
+  async bootstrap(): Promise<Started> {
+    const { host, config, walDirectory, createWal } = this.#parts;
     this.#survey = undefined;
     const isFounder = config.initialMembers.length > 0;
     const start = isFounder ? BOOTSTRAP_SNAPSHOT : NOTHING;
     const hardState = { term: start.term, vote: NO_MEMBER, commit: start.index };
     const members = new ClusterMembers(config.clusterId, config.initialMembers);
     if (isFounder) members.clusterVersion = SPEAKS;
-    await beforeBirth?.();
     await host.disk.makeDirectory(walDirectory);
     if (isFounder) await writeFounders(host.disk, walDirectory, members);
     // The log comes before the record: a record without a log is a loss.
@@ -119,7 +112,7 @@ class Startup {
     return this.#opened(wal, state, { hardState, base: start, entries: [], firstStart: isFounder, isStateLost: !isFounder });
   }
 
-  async resume(plan: Resume): Promise<Opened> {
+  async resume(plan: Resume): Promise<Started> {
     const { host, config, walDirectory } = this.#parts;
     const survey = this.#survey;
     check(survey !== undefined, "a start is carried out once");
@@ -201,12 +194,14 @@ class Startup {
 
   #recordStart(wal: Wal, { term, vote }: HardState, more: Partial<PromiseRecord>): Promise<void> {
     const { record } = this.#promise;
-    const starts = record.starts + 1;
-    const nonces = [this.#parts.host.random.uint32(), ...record.nonces].slice(0, NONCES_MAX);
-    return this.#promise.update({ term, vote, starts, nonces, position: wal.position(), cleanEnd: undefined, ...more });
+    // Otherwise a restart loop would carry a refused directory beyond the starts that its peers can compare, and they would believe it.
+    const start = record.isStartDenied
+      ? { isStartDenied: false }
+      : { starts: record.starts + 1, nonces: [this.#parts.host.random.uint32(), ...record.nonces].slice(0, NONCES_MAX) };
+    return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
   }
 
-  async #goOnAlone(wal: Wal, state: State, plan: Resume): Promise<Opened> {
+  async #goOnAlone(wal: Wal, state: State, plan: Resume): Promise<Started> {
     const survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
     const { base, hardState, lineage } = await goOnAlone(this.#parts, survivor, plan);
     this.#lineage = lineage;
@@ -224,7 +219,7 @@ class Startup {
     };
   }
 
-  #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Opened {
+  #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Started {
     const snapshot = { ...base, membership: state.members.raftMembership() };
     const raft = this.#parts.createRaft(raftConfig(this.#parts), { ...start, snapshot, returning: !start.firstStart });
     const { hardState } = start;
@@ -294,6 +289,7 @@ function raftConfig({ config, host, onRule }: MemberParts): RaftConfig {
     staggerTicks: ticks(STAGGER_MS),
     jitterTicks: ticks(JITTER_MS),
     leaseReads,
+    decodeChange,
     onRule,
     limits: { ...DEFAULT_RAFT_LIMITS, proposalBytesMax: PROPOSAL_BYTES_MAX },
   };

@@ -1,20 +1,6 @@
-import { type ClusterId, clusterId, hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
+import { clusterId, hexId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
 import type { Disk } from "../../../lib/host/index.js";
-import { IDENTITY_FILE } from "../../cluster/index.js";
-
-export const WAL_DIRECTORY = "wal";
-
-export interface Ids {
-  readonly id: MemberId;
-  readonly clusterId: ClusterId;
-}
-/** identity.json. Every release takes the ids from it, so earlier ones start a restored directory too. */
-export interface StoredIds extends Ids {
-  /** Of a restored member: the cluster id that its configuration gives a new cluster. */
-  readonly founders?: ClusterId;
-  /** Set by `rejoin`: the learner promotes itself when it has caught up. */
-  readonly wantsVote?: boolean;
-}
+import { IDENTITY_FILE, type StoredIds } from "../decision/index.js";
 
 export async function readIdentityFile(disk: Disk): Promise<StoredIds | "absent" | "damaged"> {
   const bytes = await disk.readFile(IDENTITY_FILE);

@@ -1,18 +1,43 @@
 import { hexId } from "../../../lib/base/index.js";
-import { isSecure } from "../../../lib/host/index.js";
-import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
-import { type RivalStatus, readMachineFile } from "../../cluster/index.js";
-import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
-import { isSuccessor } from "./ids.js";
-import { askForQuorum, askPeers, listsMember, namesOf, type PeerAnswer } from "./peer-answers.js";
-import { askStanding, decodeStanding, encodeStanding, STANDING_MS_MAX, type Standing } from "./standing.js";
-import type { StartContext } from "./start-context.js";
-import { isFellow, listMarks, replacedRefusal, writeMark } from "./succession-marks.js";
-import { lossOf, succeeds, vouches } from "./succession-rules.js";
+import type { Member } from "../api/index.js";
+import {
+  decodeStanding,
+  encodeNextVoters,
+  encodeStanding,
+  isFellow,
+  listsMember,
+  lossOf,
+  namesOf,
+  type PeerList,
+  type Standing,
+  succeeds,
+  vouches,
+} from "../decision/index.js";
+import type { StoreMember } from "../member/index.js";
+import { type Asker, STANDING_MS_MAX } from "./asker.js";
+import { writeMark } from "./marks.js";
+import type { Identified } from "./ports.js";
+import { replacedError } from "./refusals.js";
 
 /** Another cluster is reported for so long after it was last heard. */
 const RIVAL_SILENT_MS_MAX = 10_000;
 const RIVALS_MAX = 16;
+
+/** A member of a second cluster: one that was made of this one, the one that this one was made of, or another founding of its ID. */
+export interface Rival {
+  readonly kind: "successor" | "predecessor" | "founding";
+  readonly at: string;
+}
+
+const CHOOSE = "unless this is a drill, stop the masters of one cluster, and add them to the other";
+const SPLITS = {
+  successor: { what: "a cluster that was made of this one runs too", fix: CHOOSE },
+  predecessor: { what: "the cluster that this one replaces goes on", fix: CHOOSE },
+  founding: {
+    what: "it was founded twice, and both have taken writes",
+    fix: "find the members that started with an empty directory, and stop them. Then mount their disks, or add them as new members",
+  },
+} as const satisfies Record<Rival["kind"], { readonly what: string; readonly fix: string }>;
 
 /** A cluster that force or `recover` made of this one. */
 interface Descendant {
@@ -27,27 +52,29 @@ interface Descendant {
 export class Succession {
   /** Rejects with StartRefused when this master must stop. */
   readonly replaced: Promise<never>;
-  readonly #start: StartContext;
+  readonly #start: Identified;
   readonly #member: StoreMember;
+  readonly #asker: Asker;
   readonly #overruled: Set<string>;
   /** Verdicts that are awaited, or have ended the master. */
   readonly #judging = new Map<string, Promise<void>>();
-  readonly #rivals = new Map<string, RivalStatus & { readonly heardMs: number }>();
+  readonly #rivals = new Map<string, Rival & { readonly heardMs: number }>();
   #stop: (error: unknown) => void = () => {};
   #hasHeardOfForce = false;
 
-  constructor(start: StartContext, member: StoreMember) {
+  constructor(start: Identified, parts: { readonly member: StoreMember; readonly asker: Asker; readonly overruled: readonly string[] }) {
     this.#start = start;
-    this.#member = member;
-    this.#overruled = new Set(listMarks(start.dataDir, "overruled"));
+    this.#member = parts.member;
+    this.#asker = parts.asker;
+    this.#overruled = new Set(parts.overruled);
     this.replaced = new Promise((_, reject) => {
       this.#stop = reject;
     });
     this.replaced.catch(() => {});
   }
 
-  get rivals(): readonly RivalStatus[] {
-    return [...this.#rivals.values()].filter(isRecent).map(({ kind, at }) => ({ kind, at }));
+  get rivals(): readonly Rival[] {
+    return [...this.#rivals.values()].filter((rival) => this.#isRecent(rival)).map(({ kind, at }) => ({ kind, at }));
   }
   get isInDoubt(): boolean {
     return this.#judging.size > 0;
@@ -75,51 +102,48 @@ export class Succession {
   }
 
   /** Exchanges standings with a master that is not of this cluster, or no longer. */
-  async meet(peer: PeerAnswer): Promise<Standing | undefined> {
-    const { security, identity } = this.#start;
+  async meet(peer: PeerList): Promise<Standing | undefined> {
+    const { machine, identity } = this.#start;
     const own = await this.standing().catch(() => undefined);
-    const theirs = own && (await askStanding(peer.url, security.peer, own));
+    const theirs = own && (await this.#asker.standing(peer.url, own));
     if (own !== undefined && theirs !== undefined) this.#hear(theirs, own);
-    // Release 0.4.0 shows a recovery only in the cluster's id.
-    if (theirs?.recovery === undefined && isSuccessor(peer.clusterId, identity.clusterId))
+    if (theirs?.recovery === undefined && machine.isRecoveredId(peer.clusterId, identity.clusterId))
       this.#judge({ id: hexId(peer.clusterId), at: namesOf([peer]), madeBy: "recover", ageMs: undefined });
     return theirs;
   }
 
-  /** Undefined unless `recover` made this very cluster. Rejects while the member serves no reads. */
-  async readRecord(): Promise<RecoveryRecord | undefined> {
-    if (!usesClusterKeys(this.#start) || !this.#member.hasState) return undefined;
-    const record = await readRecovery(new MemberApi(this.#member), { user: "root" });
-    return record?.clusterId === hexId(this.#start.identity.clusterId) ? record : undefined;
-  }
-
   async standing(): Promise<Standing> {
     const member = this.#member;
-    const record = await this.readRecord();
+    const { machine, identity, wording, host } = this.#start;
+    const record = await machine.readRecovery(member);
     const quorumAgeMs = member.quorum.ageMs;
     return {
-      name: this.#start.spec.name,
-      clusterId: hexId(this.#start.identity.clusterId),
+      name: wording.name,
+      clusterId: hexId(identity.clusterId),
       memberIds: member.state.members.list().map(({ id }) => hexId(id)),
       quorumAgeMs,
       loss: lossOf(member.hasState, member.raft.floor()),
       overruled: [...this.#overruled],
       // A clock that was set back cannot make the cluster younger than its quorum.
-      recovery: record && { ancestors: record.ancestors, ageMs: Math.max(quorumAgeMs, Date.now() - record.beganWallMs) },
+      recovery: record && { ancestors: record.ancestors, ageMs: Math.max(quorumAgeMs, host.clock.wallMs() - record.beganWallMs) },
+      nextVoters: encodeNextVoters(member.raft.electorate()),
+      isRestored: identity.isRestored,
     };
   }
 
-  report(rival: RivalStatus): void {
-    for (const [key, existing] of this.#rivals) if (!isRecent(existing)) this.#rivals.delete(key);
+  report(rival: Rival): void {
+    for (const [key, existing] of this.#rivals) if (!this.#isRecent(existing)) this.#rivals.delete(key);
     const key = `${rival.kind} ${rival.at}`;
     if (!this.#rivals.has(key)) {
       if (this.#rivals.size >= RIVALS_MAX) return;
-      const other =
-        rival.kind === "successor" ? "a cluster that was made of this one runs too" : "the cluster that this one replaces goes on";
-      const fix = "unless this is a drill, stop the masters of one cluster, and add them to the other";
-      this.#start.log.error(`the cluster may be split: ${other}`, { at: rival.at, fix });
+      const { what, fix } = SPLITS[rival.kind];
+      this.#start.host.log.error(`the cluster may be split: ${what}`, { at: rival.at, fix });
     }
-    this.#rivals.set(key, { ...rival, heardMs: performance.now() });
+    this.#rivals.set(key, { ...rival, heardMs: this.#member.nowMs() });
+  }
+
+  #isRecent({ heardMs }: { readonly heardMs: number }): boolean {
+    return this.#member.nowMs() - heardMs <= RIVAL_SILENT_MS_MAX;
   }
 
   #hear(theirs: Standing, own: Standing): void {
@@ -128,73 +152,65 @@ export class Succession {
     const isAncestor = theirs.recovery === undefined || own.recovery?.ancestors.includes(theirs.clusterId) === true;
     const ownIds = [...(isAncestor ? [own.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => theirs.overruled.includes(id))) this.report({ kind: "predecessor", at: theirs.name });
-    if (succeeds(theirs, own) && this.#knowsOrigin())
+    // A member without a state lacks the record of its own recovery.
+    if (succeeds(theirs, own) && this.#member.hasState && this.#start.machine.trustsRecoveries())
       this.#judge({ id: theirs.clusterId, at: theirs.name, madeBy: "recover", ageMs: theirs.recovery?.ageMs });
-  }
-
-  /** A member without a state lacks the record of its own recovery, and so does one that `recover` has not finished. */
-  #knowsOrigin(): boolean {
-    const { clusterDir } = this.#start;
-    if (!usesClusterKeys(this.#start) || !this.#member.hasState) return false;
-    return clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding";
   }
 
   #judge(descendant: Descendant): void {
     const { id, ageMs: successorAgeMs } = descendant;
     if (this.#judging.has(id) || this.#member.stopped) return;
     const own = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruled.has(id) };
-    if (vouches(own)) return this.#goOn(descendant);
+    if (vouches(own)) return void this.#goOn(descendant);
     const verdict = this.#askFellows(descendant).then(() => void this.#judging.delete(id));
     this.#judging.set(id, verdict);
     verdict.catch(this.#stop);
   }
 
-  /** Over the peer port, because a member that has just started has no links yet. */
+  /** Asks over the peer port, because a member that has just started has no links yet. */
   async #askFellows(descendant: Descendant): Promise<void> {
-    const [start, member, heardMs] = [this.#start, this.#member, performance.now()];
+    const [start, member, heardMs] = [this.#start, this.#member, this.#member.nowMs()];
     const { id, ageMs } = descendant;
     const urls = member.state.members.list().flatMap((m) => (m.id === member.id ? [] : m.peerUrls));
     const ask = async (url: string): Promise<boolean> => {
-      const peer = await askStanding(url, start.security.peer);
-      const successorAgeMs = ageMs === undefined ? undefined : ageMs + performance.now() - heardMs;
-      return isFellow(start, peer) && vouches({ quorumAgeMs: peer.quorumAgeMs, successorAgeMs, hasOverruled: peer.overruled.includes(id) });
+      const peer = await this.#asker.standing(url);
+      const successorAgeMs = ageMs === undefined ? undefined : ageMs + member.nowMs() - heardMs;
+      return isFellow(start.identity, peer) && vouches({ ...peer, successorAgeMs, hasOverruled: peer.overruled.includes(id) });
     };
     const isVouchedFor = (await Promise.all([...urls.map(ask), ageMs !== undefined && this.#isLedByEarlierRelease()])).includes(true);
     if (member.stopped) return;
     if (isVouchedFor) return this.#goOn(descendant);
-    const what = describe(descendant, start.spec.name);
-    if (ageMs !== undefined) writeMark(start, `replaced-${id}`, [what, ...urls]);
-    throw replacedRefusal(start, id, what);
+    const what = describe(descendant, start.wording.name);
+    start.onRule?.("replaced");
+    if (ageMs !== undefined) await writeMark(start.host, `replaced-${id}`, [what, ...urls]);
+    throw replacedError(start.wording, id, what);
   }
 
   /** Releases before 0.5.0 state no age, and no notice stops them. If they are a working majority, stopping this master would only halt their upgrade. */
   async #isLedByEarlierRelease(): Promise<boolean> {
-    const { identity, security } = this.#start;
+    const { identity } = this.#start;
+    const asker = this.#asker;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
-    const isEarlierAndLed = async (voter: (typeof voters)[number]): Promise<boolean> => {
+    const isEarlierAndLed = async (url: string): Promise<boolean> => {
       // A master serves its standing before its members, so one that answers only this is of an earlier release.
-      const [answer] = await askPeers([voter], { security: security.peer, timeoutMs: STANDING_MS_MAX });
-      if (answer === undefined || (await askStanding(answer.url, security.peer)) !== undefined) return false;
-      const [led] = await askForQuorum([answer], security.peer);
+      if ((await asker.list(url, "members", STANDING_MS_MAX)) === undefined || (await asker.standing(url)) !== undefined) return false;
+      const led = await asker.list(url, "quorum");
       return led?.clusterId === identity.clusterId && listsMember(led, identity.id);
     };
-    const answers = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(isEarlierAndLed));
+    const atAnyUrl = async ({ peerUrls }: Member): Promise<boolean> => (await Promise.all(peerUrls.map(isEarlierAndLed))).includes(true);
+    const answers = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(atAnyUrl));
     return answers.filter(Boolean).length > voters.length / 2;
   }
 
   /** Without the descendant's age the verdict is a guess, and is not stored. */
-  #goOn({ id, at, ageMs }: Descendant): void {
+  async #goOn({ id, at, ageMs }: Descendant): Promise<void> {
     this.report({ kind: "successor", at });
     if (ageMs === undefined || this.#overruled.has(id)) return;
     this.#overruled.add(id);
-    writeMark(this.#start, `overruled-${id}`, [`this cluster goes on beside that of ${at}`]);
+    this.#start.onRule?.("keptQuorum");
+    await writeMark(this.#start.host, `overruled-${id}`, [`this cluster goes on beside that of ${at}`]);
   }
 }
-
-const isRecent = ({ heardMs }: { readonly heardMs: number }): boolean => performance.now() - heardMs <= RIVAL_SILENT_MS_MAX;
-
-/** Only then does a connection to the peer port prove that the other side comes from this cluster. */
-export const usesClusterKeys = ({ spec }: StartContext): boolean => spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
 
 const describe = ({ madeBy, at }: Descendant, name: string): string =>
   madeBy === "force"

@@ -2,12 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { shippedCluster } from "../../../src/app/cluster/index.js";
-import { identityOf } from "../../../src/app/master/start/identity.js";
-import { hexId, index, NO_MEMBER, present, term } from "../../../src/lib/base/index.js";
-import type { Disk } from "../../../src/lib/host/index.js";
-import { createNodeDisk, createNodeLog } from "../../../src/lib/host/node/index.js";
-import { createWal } from "../../../src/store/wal/index.js";
+import { shippedCluster } from "../../../../src/app/cluster/index.js";
+import { guardParts } from "../../../../src/app/master/start/guard-parts.js";
+import { hexId, index, NO_MEMBER, present, term } from "../../../../src/lib/base/index.js";
+import { type Disk, SILENT as log } from "../../../../src/lib/host/index.js";
+import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.js";
+import { StartGuard } from "../../../../src/store/etcd/guard/index.js";
+import { createWal } from "../../../../src/store/wal/index.js";
 
 let directory = "";
 beforeEach(() => {
@@ -18,9 +19,12 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const cluster = shippedCluster(3);
 const spec = present(cluster.masters[0], "a first master");
 const JOINED = { clusterId: 0x1234n, memberId: 0xabcdef0123456789n };
-const log = createNodeLog({ level: "error" });
-const identityIn = (disk: Disk) =>
-  identityOf({ cluster, spec, disk, dataDir: directory, log, security: {} }, { joins: false, identityFromData: false });
+
+async function identityIn(disk: Disk) {
+  const options = { initialState: "new", start: { kind: "standalone", identityFromData: false }, fatal: () => {} } as const;
+  const host = { clock: createNodeClock(), disk, log, security: undefined };
+  return (await StartGuard.check(guardParts({ cluster, spec, dataDir: directory, log }, options, host))).identity;
+}
 
 test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself from its log when identity.json is %j", async (text) => {
   const disk = await createNodeDisk(directory);
@@ -29,8 +33,7 @@ test.each(["", "{", '{"id":"zz"}', "null"])("a member that joined knows itself f
   const wal = await createWal({ disk, directory: "wal", log, identity: JOINED, start: at, hardState });
   await wal.close();
   writeFileSync(join(directory, "identity.json"), text);
-  const ask = () => identityIn(disk);
-  const { id, clusterId, founder } = await ask();
+  const { id, clusterId, founder } = await identityIn(disk);
   expect([id, clusterId, founder]).toEqual([JOINED.memberId, JOINED.clusterId, false]);
   expect(JSON.parse(readFileSync(join(directory, "identity.json"), "utf8"))).toEqual({
     id: hexId(JOINED.memberId),

@@ -1,4 +1,4 @@
-import type { Loss, Standing } from "./standing.js";
+import type { Standing } from "./standing.js";
 
 type Origin = Pick<Standing, "clusterId" | "recovery">;
 
@@ -26,15 +26,4 @@ export interface Witness {
 /** One member that vouches for the old cluster is enough: the others may have been restarted, or away. */
 export function vouches({ quorumAgeMs, successorAgeMs = ESTABLISHED_MS, hasOverruled }: Witness): boolean {
   return hasOverruled || quorumAgeMs > Math.max(0, successorAgeMs);
-}
-
-/** Raft's tally for voters that all take part, but the absent ones: a majority without a loss, or all, with proven losses on a minority. */
-export function canElect(voters: readonly (Loss | "absent")[]): boolean {
-  const isMajority = (loss: Loss): boolean => voters.filter((one) => one === loss).length > voters.length / 2;
-  return isMajority("none") || (voters.length > 0 && !voters.includes("absent") && !isMajority("proven"));
-}
-
-export function lossOf(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
-  if (!hasState || floor?.isProven) return "proven";
-  return floor === undefined ? "none" : "possible";
 }

@@ -1,7 +1,5 @@
 import { expect, test } from "vitest";
-import { inheritRecoveries } from "../../../src/app/machine/index.js";
-import { decodeStanding, encodeStanding, type Standing } from "../../../src/app/master/start/standing.js";
-import { canElect, succeeds, vouches } from "../../../src/app/master/start/succession-rules.js";
+import { decodeStanding, encodeStanding, type Standing, succeeds, vouches } from "../../../../src/store/etcd/decision/index.js";
 
 const recovered = (clusterId: string, ageMs: number, ...ancestors: string[]) => ({ clusterId, recovery: { ageMs, ancestors } });
 
@@ -24,23 +22,10 @@ test.each([
   expect(vouches({ quorumAgeMs, successorAgeMs, hasOverruled })).toBe(goesOn);
 });
 
-test.each([
-  [["none", "none", "absent"], true],
-  [["none", "possible", "proven"], true],
-  [["none", "proven", "proven"], false],
-  [["none", "possible", "absent"], false],
-  [[], false],
-] as const)("voters with the losses %j can elect: %s", (voters, expected) => expect(canElect(voters)).toBe(expected));
-
-test("a second recovery inherits ancestors and addresses, but not its own address or an earlier verdict", () => {
-  const at = (name: string) => ({ name, peerUrl: `https://${name}:2380` });
-  const first = { clusterId: "2", beganWallMs: 1, ancestors: ["1"], oldMasters: [at("a"), { ...at("b"), goesOn: true }, at("c")] };
-  const second = inheritRecoveries({ beganWallMs: 2, ancestors: [], oldMasters: [at("c")] }, [first], [at("a").peerUrl]);
-  expect(second).toEqual({ beganWallMs: 2, ancestors: ["2", "1"], oldMasters: [at("c"), at("b")] });
-});
-
 test("a standing is dropped if it is empty, or its id could not be a file's name", () => {
   const good: Standing = { ...recovered("a", 1), name: "m", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
-  const decoded = [good, undefined, { ...good, clusterId: "a/b" }].map((one) => decodeStanding(encodeStanding(one)));
-  expect(decoded).toEqual([good, undefined, undefined]);
+  const roundTrip = (one: Standing | undefined) => decodeStanding(encodeStanding(one));
+  for (const one of [good, { ...good, nextVoters: "unknown" }, { ...good, nextVoters: ["1"] }] as const)
+    expect(roundTrip(one)).toEqual(one);
+  for (const one of [undefined, { ...good, clusterId: "a/b" }, { ...good, nextVoters: ["x"] }]) expect(roundTrip(one)).toBeUndefined();
 });

@@ -1,0 +1,54 @@
+import { hexId } from "../../../lib/base/index.js";
+import type { Evidence, Identity, MemberList } from "./evidence.js";
+import { type Objection, refuse } from "./outcome.js";
+import { askUnasked, hasStarted, knownPeers, listsMember, listsOf, questionsTo, urlsOf } from "./peers.js";
+
+/**
+ * Decides before a member's log is first made. A member that lost its log would vote again in terms in which it has voted, and elect a
+ * leader that lacks acknowledged writes. A founder beside a running cluster would begin a second one. Without evidence of either, it goes.
+ */
+export function objectToBirth(identity: Identity, evidence: Evidence): Objection {
+  return (
+    objectToEarlierLife(identity, evidence) ??
+    objectToSiblings(identity, evidence) ??
+    objectToEtcd(evidence) ??
+    objectToPeers(identity, evidence)
+  );
+}
+
+/** This evidence is on the machine, and needs no peer to answer. */
+export function objectToEarlierLife({ id, founder, isRestored }: Identity, { record }: Evidence): Objection {
+  if (record !== undefined && (founder || record.id === hexId(id))) return refuse({ rule: "ranBefore", id, says: "machine" });
+  return isRestored ? refuse({ rule: "ranBefore", id, says: "restore" }) : undefined;
+}
+
+function objectToSiblings({ founder, clusterId }: Identity, { siblings }: Evidence): Objection {
+  if (!founder) return undefined;
+  if (siblings === undefined) return { kind: "readSiblings" };
+  const other = siblings.find((sibling) => sibling.clusterId !== clusterId);
+  return other && refuse({ rule: "otherClusterExists", at: other, clusterId: other.clusterId });
+}
+
+/** Asks every known peer for its members too. etcd's members and Trimast's do not understand each other, and would try for ever. */
+export function objectToEtcd(evidence: Evidence): Objection {
+  const { replies } = evidence;
+  const peers = knownPeers(evidence);
+  for (const { name, peerUrls } of peers)
+    for (const url of peerUrls) {
+      const version = replies.etcd.get(url);
+      if (version !== undefined) return refuse({ rule: "etcdAmongMembers", at: { name, url }, version });
+    }
+  return askUnasked(replies, questionsTo(urlsOf(peers), "members"), questionsTo(urlsOf(peers), "etcd"));
+}
+
+function objectToPeers({ id, clusterId, founder }: Identity, evidence: Evidence): Objection {
+  const peers = knownPeers(evidence);
+  const lists = [...listsOf(evidence.replies, "members", peers), ...listsOf(evidence.replies, "quorum", peers)];
+  // A peer that lags may list the member as unstarted, so one that has seen it start is enough.
+  if (lists.some((list) => list.clusterId === clusterId && hasStarted(list.members.find((m) => m.id === id))))
+    return refuse({ rule: "ranBefore", id, says: "peer" });
+  // A peer without a state lists no members, which says nothing about this one.
+  const isOther = (list: MemberList): boolean => list.clusterId !== clusterId || (list.members.length > 0 && !listsMember(list, id));
+  const other = founder ? lists.find(isOther) : undefined;
+  return other && refuse({ rule: "otherClusterExists", at: { name: other.name, url: other.url }, clusterId: other.clusterId });
+}

@@ -1,0 +1,50 @@
+/** One start of a member's data directory. The nonce tells two starts with the same count apart. */
+export interface RecordedStart {
+  readonly count: number;
+  readonly nonce: number;
+}
+/** A start as a hello states it, with the nonces of the starts before it, newest first. */
+export interface StatedStart extends RecordedStart {
+  readonly earlierNonces: readonly number[];
+}
+
+/**
+ * How a peer's start relates to the newest one that this member has seen of it. "continues": it is the same directory. "contradicts": that
+ * directory was emptied or put back from a copy, or this one was. "unknown": there is no record, or it is too old to be listed.
+ */
+export type Descent = "continues" | "contradicts" | "unknown";
+
+export function descentOf(recorded: RecordedStart | undefined, { count, nonce, earlierNonces }: StatedStart): Descent {
+  if (recorded === undefined) return "unknown";
+  if (count < recorded.count) return "contradicts";
+  const stated = [nonce, ...earlierNonces][count - recorded.count];
+  if (stated === undefined) return "unknown";
+  return stated === recorded.nonce ? "continues" : "contradicts";
+}
+
+/** A peer refuses this member's start, because it has seen another start of the same member. */
+export interface Denial {
+  /** The descent of the witness itself. If it continues a start that this directory has seen, both are of one founding. */
+  readonly witness: Descent;
+  /** The witness is a member of this member's cluster. */
+  readonly isListed: boolean;
+  /** This member has acknowledged no client's write. */
+  readonly holdsNothing: boolean;
+}
+
+export type DenialVerdict =
+  /** `isFinal`: the verdict is stored, and refuses later starts without a witness. */
+  | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
+  | { readonly kind: "goOn"; readonly rule: "otherFounding" };
+
+/**
+ * Ids follow from flags, so members that lost their disks can found their cluster a second time, and then each founding refuses the other.
+ * Only a witness of the same founding proves that this directory is out of date.
+ */
+export function judgeDenial({ witness, isListed, holdsNothing }: Denial): DenialVerdict {
+  // An empty founder must not come back while its peers are away. If both sides have a past, either may be the one that was there first.
+  if (holdsNothing) return { kind: "stop", rule: "ranBefore", isFinal: witness !== "contradicts" };
+  if (witness === "continues") return { kind: "stop", rule: "oldCopy", isFinal: true };
+  if (witness === "unknown" && isListed) return { kind: "stop", rule: "oldCopy", isFinal: false };
+  return { kind: "goOn", rule: "otherFounding" };
+}

@@ -1,0 +1,44 @@
+import type { Member } from "../api/index.js";
+import type { Evidence, Identity, Surveyed } from "./evidence.js";
+import { type Decision, type Objection, refuse } from "./outcome.js";
+import { askUnasked, canElectWith, knownPeers, listsMember, listsOf, namesOf, questionsAfter, questionsTo, urlsOf } from "./peers.js";
+
+const othersIn = (survey: Surveyed, { id }: Identity): readonly Member[] =>
+  survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
+
+/** Force removes the other members, unless that would split a cluster that works or can work. */
+export function decideForce(identity: Identity, evidence: Evidence): Decision {
+  const { survey, replies } = evidence;
+  if (survey?.kind !== "used") return { kind: "survey", identity };
+  const stored = othersIn(survey, identity);
+  const peers = knownPeers(evidence, stored);
+  const ours = (topic: "members" | "quorum") =>
+    listsOf(replies, topic, peers).filter(({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id);
+  const [lists, led] = [ours("members"), ours("quorum")];
+  const without = lists.filter((list) => !listsMember(list, identity.id));
+  const ask = askUnasked(
+    replies,
+    questionsTo(urlsOf(peers), "members"),
+    questionsAfter(lists, "standing"),
+    questionsAfter(without, "quorum"),
+  );
+  if (ask !== undefined) return ask;
+  const goOn = led.filter((list) => !listsMember(list, identity.id));
+  // The flag may be in every unit. It is spent here, or a restart would found a second cluster as soon as the forced one is away.
+  if (goOn.length > 0) return refuse({ rule: "quorumNotLost", finding: "goesOnWithout", names: namesOf(goOn) }, { kind: "spendForce" });
+  // A start with an absent log might not take part. Trying one would vote, which retires the original if this directory is a copy.
+  const own = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
+  if (canElectWith(replies, lists, own)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: namesOf(lists) });
+  const askForLeader = askUnasked(replies, questionsAfter(lists, "quorum"));
+  if (askForLeader !== undefined) return askForLeader;
+  if (led.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: namesOf(led) });
+  const silent = stored.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
+  return { kind: "force", identity, effects: stored.length > 0 ? [{ kind: "warnOfLoss", removed: stored, silent }] : [] };
+}
+
+/** For a flag that has acted already. The member itself ignores it, with a warning. */
+export function objectToSpentForce(identity: Identity, { flags, survey }: Evidence): Objection {
+  if (!flags.forceNewCluster || !flags.refusesSpentForce) return undefined;
+  if (survey === undefined) return { kind: "survey", identity };
+  return othersIn(survey, identity).length > 0 ? refuse({ rule: "forceSpent" }) : undefined;
+}

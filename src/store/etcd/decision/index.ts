@@ -1,0 +1,11 @@
+export { type Denial, type Descent, descentOf, judgeDenial, type RecordedStart } from "./denial.js";
+export type * from "./evidence.js";
+export { IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
+export { isRemovalProven, judgeNeighbours, type Neighbourhood } from "./neighbours.js";
+export type { Decision, Effect, Go, Inquiry, Refusal } from "./outcome.js";
+export { hasStarted, listsMember, listsOf, NO_REPLIES, namesOf, type PeerList, questionsTo, urlsOf } from "./peers.js";
+export { START_RULES, type StartRule } from "./rules.js";
+export { decodeStanding, encodeNextVoters, encodeStanding, isFellow, lossOf, STANDING_BYTES_MAX, type Standing } from "./standing.js";
+export { decideStart } from "./start.js";
+export { type StartRefusal, StartRefused } from "./start-refused.js";
+export { succeeds, vouches } from "./succession.js";

@@ -1,0 +1,66 @@
+import type { Member } from "../api/index.js";
+import type { Identity, Ids, Question, ReplacedMark, Sibling } from "./evidence.js";
+import type { StartRule } from "./rules.js";
+
+/** The peer whose word a refusal rests on. */
+interface Source {
+  readonly name: string;
+  readonly url: string;
+}
+
+type Refusals =
+  | { readonly rule: "removed" }
+  | { readonly rule: "identityUnknown" }
+  | { readonly rule: "otherConfiguration"; readonly stored: Ids }
+  | { readonly rule: "etcdAmongMembers"; readonly at: Source; readonly version: string }
+  | { readonly rule: "ranBefore"; readonly id: Ids["id"]; readonly says: "machine" | "restore" | "peer" | "directory" }
+  | { readonly rule: "otherClusterExists"; readonly at: Source | Sibling; readonly clusterId: bigint }
+  /** Without a `current` list, the entry may exist on a member that does not answer. */
+  | { readonly rule: "notAdded"; readonly lists: "none" | "stale" | "current" }
+  | { readonly rule: "logAbsent"; readonly id: Ids["id"] }
+  | { readonly rule: "olderDirectory"; readonly own: Ids; readonly sibling: Sibling }
+  | { readonly rule: "forceSpent" }
+  | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
+  | { readonly rule: "replaced"; readonly mark: ReplacedMark };
+
+/** Why a member does not start. The guard puts it into words. */
+export type Refusal = Refusals & { readonly rule: StartRule };
+
+/** What a decision changes in the directory, or reports, before the member opens or the start ends. */
+export type Effect =
+  | { readonly kind: "storeIdentity"; readonly ids: Ids }
+  | { readonly kind: "spendForce" }
+  | { readonly kind: "overrule"; readonly id: string; readonly by: string }
+  | { readonly kind: "warnOfIdleForce" }
+  | { readonly kind: "warnOfLoss"; readonly removed: readonly Member[]; readonly silent: readonly Member[] };
+
+export interface Ask {
+  readonly kind: "ask";
+  readonly questions: readonly Question[];
+}
+
+/** The decision needs more evidence. After "wait", the peers' replies are forgotten and they are asked again. */
+export type Inquiry =
+  | Ask
+  | { readonly kind: "survey"; readonly identity: Identity }
+  | { readonly kind: "readSiblings" }
+  | { readonly kind: "wait"; readonly rule: "notAdded" | "logAbsent" };
+
+export interface Refuse {
+  readonly kind: "refuse";
+  readonly refusal: Refusal;
+  readonly effects: readonly Effect[];
+}
+
+/** "birth" founds a cluster, "join" begins an empty member of one, "restart" opens existing data, and "force" goes on alone with it. */
+export interface Go {
+  readonly kind: "birth" | "join" | "restart" | "force";
+  readonly identity: Identity;
+  readonly effects: readonly Effect[];
+}
+
+export type Decision = Inquiry | Refuse | Go;
+/** What a single rule returns. Undefined lets the start go on to the next rule. */
+export type Objection = Inquiry | Refuse | undefined;
+
+export const refuse = (refusal: Refusal, ...effects: readonly Effect[]): Refuse => ({ kind: "refuse", refusal, effects });

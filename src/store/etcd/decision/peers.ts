@@ -1,0 +1,77 @@
+import type { MemberId } from "../../../lib/base/index.js";
+import type { Member } from "../api/index.js";
+import type { Evidence, MemberList, Question, Replies, Topic } from "./evidence.js";
+import type { Ask } from "./outcome.js";
+import { canElect, decodeNextVoters, type Loss } from "./standing.js";
+
+export type Peer = Pick<Member, "name" | "peerUrls">;
+
+/** A peer's list of members, and where it answered. */
+export interface PeerList extends MemberList {
+  readonly name: string;
+  readonly url: string;
+}
+
+export const NO_REPLIES: Replies = { members: new Map(), quorum: new Map(), standing: new Map(), etcd: new Map() };
+
+export const urlsOf = (peers: readonly Peer[]): readonly string[] => peers.flatMap(({ peerUrls }) => peerUrls);
+export const questionsTo = (urls: readonly string[], topic: Topic): readonly Question[] =>
+  [...new Set(urls)].map((url) => ({ topic, url }));
+export const questionsAfter = (lists: readonly PeerList[], topic: Topic): readonly Question[] => lists.map(({ url }) => ({ topic, url }));
+
+/** Undefined if all these questions have been asked. */
+export function askUnasked(replies: Replies, ...asked: readonly (readonly Question[])[]): Ask | undefined {
+  const questions = asked.flat().filter(({ topic, url }) => !replies[topic].has(url));
+  return questions.length === 0 ? undefined : { kind: "ask", questions };
+}
+
+/** One list for each peer that has given one. */
+export function listsOf(replies: Replies, topic: "members" | "quorum", peers: readonly Peer[]): readonly PeerList[] {
+  return peers.flatMap(({ name, peerUrls }) =>
+    peerUrls
+      .flatMap((url) => {
+        const list = replies[topic].get(url);
+        return list === undefined ? [] : [{ ...list, name, url }];
+      })
+      .slice(0, 1),
+  );
+}
+
+/** The flags may be out of date and so may any one list, so the peers are all members that any of them names. */
+export function knownPeers({ flags, replies }: Pick<Evidence, "flags" | "replies">, stored: readonly Peer[] = []): readonly Peer[] {
+  const named = [...replies.members.values()].flatMap((list) => list?.members ?? []);
+  const seen = new Set(flags.peerUrls);
+  return [...stored, ...flags.members, ...named].flatMap(({ name, peerUrls }) => {
+    const unseen = peerUrls.filter((url) => !seen.has(url));
+    for (const url of unseen) seen.add(url);
+    return unseen.length === 0 ? [] : [{ name, peerUrls: unseen }];
+  });
+}
+
+export const listsMember = ({ members }: MemberList, id: MemberId): boolean => members.some((m) => m.id === id);
+export const voterIds = (members: readonly Member[]): readonly MemberId[] => members.flatMap((m) => (m.isLearner ? [] : [m.id]));
+
+/** A member publishes its client addresses once it runs and has a leader. */
+export const hasStarted = (member: Pick<Member, "clientUrls"> | undefined): boolean => (member?.clientUrls.length ?? 0) > 0;
+
+/** Whether a cluster with these voters has a majority left without `lost` of them. */
+export const hasMajorityWithout = (voters: number, lost: number): boolean => voters - lost > voters / 2;
+
+export const namesOf = (lists: readonly PeerList[]): string => lists.map(({ name, url }) => name || url).join(", ");
+
+/** How this member would take part in an election. Without a `loss` it would not. */
+export interface OwnPart {
+  readonly id: MemberId;
+  readonly loss: Loss | undefined;
+  readonly isChanging: boolean;
+}
+
+/** Goes by the peers' lists, which may be newer than this member's. A peer that states no loss is of an earlier release, and votes. */
+export function canElectWith(replies: Replies, lists: readonly PeerList[], own: OwnPart): boolean {
+  const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
+  if (own.loss !== undefined) losses.set(own.id, own.loss);
+  // A member that has lost the end of its log may have lost a change with it, so any member's knowledge of one counts.
+  const stated = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
+  const next = decodeNextVoters(stated ?? (own.isChanging ? "unknown" : undefined));
+  return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));
+}

@@ -1,0 +1,62 @@
+import { hexId, type MemberId, memberId, utf8, utf8Text } from "../../../lib/base/index.js";
+import { type Ballot, decideElection, type Electorate } from "../../raft/index.js";
+
+export const STANDING_BYTES_MAX = 64 * 1024;
+
+/** Whether a member lacks entries that it acknowledged. */
+export type Loss = "none" | "possible" | "proven";
+
+/** What a member says of itself to one that it has no link with. Ids are hexadecimal. Releases before 0.5.0 say nothing. */
+export interface Standing {
+  readonly name: string;
+  readonly clusterId: string;
+  readonly memberIds: readonly string[];
+  readonly quorumAgeMs: number;
+  readonly loss: Loss;
+  /** Ids of the successors in spite of which it goes on. */
+  readonly overruled: readonly string[];
+  /** Present if `recover` made its cluster. */
+  readonly recovery?: { readonly ageMs: number; readonly ancestors: readonly string[] } | undefined;
+  /** Present during a change of members: `next` of Raft's `Electorate`. */
+  readonly nextVoters?: readonly string[] | "unknown" | undefined;
+  /** False if its cluster was founded empty, as far as it knows. Release 0.5.0 does not say. */
+  readonly isRestored?: boolean;
+}
+
+export const encodeStanding = (standing: Standing | undefined): Uint8Array => utf8(JSON.stringify(standing ?? null));
+
+const isId = (value: unknown): boolean => typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value);
+const areIds = (value: unknown): boolean => Array.isArray(value) && value.every(isId);
+
+/** Ids become file names, so they are checked. */
+export function decodeStanding(bytes: Uint8Array): Standing | undefined {
+  if (bytes.length > STANDING_BYTES_MAX) return undefined;
+  try {
+    const standing = JSON.parse(utf8Text(bytes)) as Standing;
+    const { name, clusterId, memberIds, quorumAgeMs, overruled, nextVoters = [], recovery = { ageMs: 0, ancestors: [] } } = standing;
+    const hasIds = [[clusterId], memberIds, overruled, recovery.ancestors, nextVoters === "unknown" ? [] : nextVoters].every(areIds);
+    return hasIds && typeof name === "string" && [quorumAgeMs, recovery.ageMs].every(Number.isFinite) ? standing : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function lossOf(hasState: boolean, floor: { readonly isProven: boolean } | undefined): Loss {
+  if (!hasState || floor?.isProven) return "proven";
+  return floor === undefined ? "none" : "possible";
+}
+
+export const encodeNextVoters = ({ next }: Electorate): Standing["nextVoters"] => (next === "unknown" ? next : next?.map(hexId));
+export const decodeNextVoters = (next: Standing["nextVoters"]): Electorate["next"] =>
+  next === "unknown" ? next : next?.map((id) => memberId(BigInt(`0x${id}`)));
+
+const BALLOTS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<Loss, Ballot>;
+
+/** Whether the best log wins an election in which just these members vote, each with the objection that its loss may cause. */
+export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, Loss>): boolean {
+  return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, BALLOTS[loss]]))) === "won";
+}
+
+/** A forced survivor has the same cluster id, but no longer lists this member. */
+export const isFellow = (own: { readonly id: bigint; readonly clusterId: bigint }, standing: Standing | undefined): standing is Standing =>
+  standing?.clusterId === hexId(own.clusterId) && standing.memberIds.includes(hexId(own.id));

@@ -1,0 +1,16 @@
+export interface StartRefusal {
+  readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
+  readonly what: string;
+  /** The command that is right. */
+  readonly fix: string;
+}
+
+/** Starting would lose data or split the cluster. */
+export class StartRefused extends Error {
+  override readonly name = "StartRefused";
+  readonly refusal: StartRefusal;
+  constructor(refusal: StartRefusal) {
+    super(`${refusal.what}. Fix: ${refusal.fix}`);
+    this.refusal = refusal;
+  }
+}

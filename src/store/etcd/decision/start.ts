@@ -1,0 +1,89 @@
+import { hexId } from "../../../lib/base/index.js";
+import { objectToBirth, objectToEarlierLife } from "./birth.js";
+import type { Evidence, Identity, Surveyed } from "./evidence.js";
+import { decideForce, objectToSpentForce } from "./force.js";
+import { identify } from "./identity.js";
+import { type Decision, type Effect, type Objection, refuse } from "./outcome.js";
+import { askUnasked, canElectWith, knownPeers, listsOf, questionsAfter, questionsTo, urlsOf } from "./peers.js";
+import { isFellow } from "./standing.js";
+
+/** Decides how a member starts. The caller gathers what an inquiry asks for and calls again, until the member goes or is refused. */
+export function decideStart(evidence: Evidence): Decision {
+  const { flags, directory } = evidence;
+  const mayForce = flags.forceNewCluster && !directory.hasForceActed;
+  if (directory.isRemoved && !mayForce) return refuse({ rule: "removed" });
+  const identified = identify(evidence);
+  if (identified.kind !== "identified") return identified;
+  const decision = decideAs(identified.identity, evidence, mayForce);
+  if (decision.kind === "refuse" || !("effects" in decision)) return decision;
+  return { ...decision, effects: [...identified.effects, ...decision.effects] };
+}
+
+function decideAs(identity: Identity, evidence: Evidence, mayForce: boolean): Decision {
+  const { flags, directory, survey } = evidence;
+  const hasTraces = directory.hasData || directory.owner !== undefined;
+  const lostData = directory.hasData ? undefined : objectToEarlierLife(identity, evidence);
+  if (lostData !== undefined) return lostData;
+  if (hasTraces && !directory.hasLog && survey === undefined) return { kind: "survey", identity };
+  if (!hasTraces || survey?.kind === "blank") {
+    const effects: readonly Effect[] = flags.forceNewCluster ? [{ kind: "warnOfIdleForce" }] : [];
+    return objectToBirth(identity, evidence) ?? { kind: identity.founder ? "birth" : "join", identity, effects };
+  }
+  const older = objectToOlderDirectory(identity, evidence);
+  if (older !== undefined) return older;
+  if (mayForce) return decideForce(identity, evidence);
+  if (directory.wasEmptied) return refuse({ rule: "ranBefore", id: identity.id, says: "directory" });
+  return objectToSpentForce(identity, evidence) ?? objectToAbsentLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
+}
+
+/** One master's directory from before a restore was put back beside restored ones. Putting all of them back is allowed. */
+function objectToOlderDirectory(identity: Identity, { directory, record, siblings }: Evidence): Objection {
+  const recorded = record?.clusterId;
+  // With a wrong configuration the log is not of this cluster, and the member reports that.
+  if (recorded === undefined || recorded === hexId(identity.clusterId) || directory.owner?.clusterId !== identity.clusterId)
+    return undefined;
+  if (siblings === undefined) return { kind: "readSiblings" };
+  const sibling = siblings.find(({ clusterId }) => hexId(clusterId) === recorded);
+  return sibling && refuse({ rule: "olderDirectory", own: identity, sibling });
+}
+
+/** Once a new log has begun, putting the old one back no longer helps. If a majority did that, none of them could vouch for a leader. */
+function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
+  const { directory, survey } = evidence;
+  // A member that would refuse to open has a reason of its own to tell.
+  if (directory.hasLog || survey?.kind !== "used" || survey.loss === undefined) return undefined;
+  const refusal = refuse({ rule: "logAbsent", id: identity.id });
+  // If that disk is merely not mounted, the mount would hide the new log.
+  if (directory.hasLogDisk) return refusal;
+  const others = (survey.members ?? identity.members).filter(({ id }) => id !== identity.id);
+  if (others.every(({ isLearner }) => isLearner)) return survey.lacksEntries ? refusal : undefined;
+  const leader = findLeader(identity, evidence, survey);
+  if (leader !== "none") return leader;
+  return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : refusal;
+}
+
+/** If one of the others has a torn write, they need this member's vote. One that waits for its own log does not answer. */
+function findLeader(identity: Identity, evidence: Evidence, survey: Extract<Surveyed, { kind: "used" }>): Objection | "none" {
+  const { replies } = evidence;
+  const peers = knownPeers(evidence, survey.members);
+  const lists = listsOf(replies, "members", peers).filter(({ clusterId }) => clusterId === identity.clusterId);
+  const ask = askUnasked(replies, questionsTo(urlsOf(peers), "members"), questionsAfter(lists, "standing"));
+  if (ask !== undefined) return ask;
+  if (canElectWith(replies, lists, { id: identity.id, loss: "proven", isChanging: false })) return undefined;
+  // A leader that was elected before a peer's loss can fill the log too.
+  return askUnasked(replies, questionsAfter(lists, "quorum")) ?? (listsOf(replies, "quorum", peers).length > 0 ? undefined : "none");
+}
+
+/** A replaced member stays down, unless the operator has overruled that on another member of its cluster. */
+function restartUnlessReplaced(identity: Identity, { directory, replies }: Evidence): Decision {
+  const effects: Effect[] = [];
+  for (const mark of directory.replacedBy) {
+    const ask = askUnasked(replies, questionsTo(mark.urls, "standing"));
+    if (ask !== undefined) return ask;
+    const standings = mark.urls.map((url) => replies.standing.get(url));
+    const witness = standings.find((standing) => isFellow(identity, standing) && standing.overruled.includes(mark.id));
+    if (witness === undefined) return refuse({ rule: "replaced", mark });
+    effects.push({ kind: "overrule", id: mark.id, by: witness.name });
+  }
+  return { kind: "restart", identity, effects };
+}

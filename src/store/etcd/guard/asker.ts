@@ -1,0 +1,83 @@
+import { type Bytes, clusterId, memberId } from "../../../lib/base/index.js";
+import { ClusterService, MemberListRequest, MemberListResponse } from "../../../lib/wire/gen/etcd-rpc.js";
+import {
+  type Answers,
+  decodeStanding,
+  encodeStanding,
+  type MemberList,
+  type Question,
+  type Replies,
+  STANDING_BYTES_MAX,
+  type Standing,
+  type Topic,
+} from "../decision/index.js";
+import type { PeerCall, PeerCalls } from "./ports.js";
+
+export const MEMBER_LIST_PATH = ClusterService.memberList.path;
+/** Request and response are a `Standing` as JSON. An empty request only asks. */
+export const STANDING_PATH = "/trimast.Master/Standing";
+
+/** Covers a TLS handshake on a busy machine. A closed port answers immediately, so only a silent peer costs this time. */
+const LIST_MS_MAX = 5_000;
+export const STANDING_MS_MAX = 3_000;
+const ETCD_MS_MAX = 400;
+const LIST_BYTES_MAX = 1024 * 1024;
+
+/** Asks peers over their ports. Silence and an answer that cannot be read are both undefined. */
+export class Asker {
+  /** The last reason for silence at any address, for a refusal to name. */
+  lastFailure: string | undefined;
+  readonly #calls: PeerCalls;
+
+  constructor(calls: PeerCalls) {
+    this.#calls = calls;
+  }
+
+  async list(url: string, topic: "members" | "quorum", timeoutMs = LIST_MS_MAX): Promise<MemberList | undefined> {
+    const request = MemberListRequest.bytes({ linearizable: topic === "quorum" });
+    const bytes = await this.#call(url, { path: MEMBER_LIST_PATH, request, timeoutMs, answerBytesMax: LIST_BYTES_MAX });
+    return bytes && decodeList(bytes);
+  }
+
+  /** With `own`, the peer learns this member's standing too. */
+  async standing(url: string, own?: Standing): Promise<Standing | undefined> {
+    const call = { path: STANDING_PATH, request: encodeStanding(own), timeoutMs: STANDING_MS_MAX, answerBytesMax: STANDING_BYTES_MAX };
+    const bytes = await this.#call(url, call);
+    return bytes && decodeStanding(bytes);
+  }
+
+  /** Asks all questions at the same time, and returns the replies with theirs added. */
+  async gather(replies: Replies, questions: readonly Question[], listMs?: number): Promise<Replies> {
+    const add = async <T extends Topic>(topic: T, ask: (url: string) => Promise<Answers[T] | undefined>) => {
+      const urls = new Set(questions.flatMap((question) => (question.topic === topic ? [question.url] : [])));
+      const answers = await Promise.all([...urls].map(async (url) => [url, await ask(url)] as const));
+      const existing: Replies[T] = replies[topic];
+      return new Map([...existing, ...answers]);
+    };
+    const [members, quorum, standing, etcd] = await Promise.all([
+      add("members", (url) => this.list(url, "members", listMs)),
+      add("quorum", (url) => this.list(url, "quorum")),
+      add("standing", (url) => this.standing(url)),
+      add("etcd", (url) => this.#calls.askEtcdVersion(url, ETCD_MS_MAX)),
+    ]);
+    return { members, quorum, standing, etcd };
+  }
+
+  async #call(url: string, call: PeerCall): Promise<Bytes | undefined> {
+    const answer = await this.#calls.ask(url, call);
+    if (answer instanceof Uint8Array) return answer;
+    this.lastFailure = `${url}: ${answer.why}`;
+    return undefined;
+  }
+}
+
+function decodeList(bytes: Bytes): MemberList | undefined {
+  try {
+    const { header, members } = MemberListResponse.from(bytes);
+    const ids = header && { clusterId: clusterId(header.clusterId), memberId: memberId(header.memberId) };
+    return ids && { ...ids, members: members.map((m) => ({ ...m, id: memberId(m.id) })) };
+  } catch {
+    // Another program has the port.
+    return undefined;
+  }
+}

@@ -1,0 +1,52 @@
+import { clusterId, memberId } from "../../../lib/base/index.js";
+import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
+import { type Directory, type Identity, lossOf, REMOVED_FILE, type Surveyed, WAL_DIRECTORY } from "../decision/index.js";
+import { FORCED_FILE, planOpen, readPromise, surveyMember } from "../member/index.js";
+import { readIdentityFile } from "./identity-file.js";
+import { readReplacedMarks } from "./marks.js";
+import type { GuardParts } from "./ports.js";
+
+/** Reads a few small files, and changes nothing. */
+export async function readDirectory(parts: GuardParts): Promise<Directory> {
+  const { disk } = parts.host;
+  const [names, { record }, identityFile, hasLog] = await Promise.all([
+    disk.list("."),
+    readPromise(disk),
+    readIdentityFile(disk),
+    hasSegments(disk, WAL_DIRECTORY),
+  ]);
+  const owner = typeof record === "string" ? await readLogOwner(parts, identityFile === "damaged") : record.identity;
+  return {
+    owner: owner && { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) },
+    identityFile,
+    hasData: parts.machine.hasData,
+    hasLog,
+    hasLogDisk: parts.machine.hasLogDisk,
+    isRemoved: names.includes(REMOVED_FILE),
+    wasEmptied: typeof record !== "string" && record.wasEmptied === true,
+    hasForceActed: names.includes(FORCED_FILE),
+    replacedBy: await readReplacedMarks(disk, names),
+  };
+}
+
+async function readLogOwner({ host, flags }: GuardParts, isNeeded: boolean): Promise<WalIdentity | undefined> {
+  try {
+    return await readIdentity(host.disk, WAL_DIRECTORY);
+  } catch (error) {
+    // If the flags name the member, it opens the log itself and keeps what is readable.
+    if (error instanceof WalCorrupt && !isNeeded && flags.initialState === "new" && !flags.identityFromData) return undefined;
+    throw error;
+  }
+}
+
+/** Reads the log and the state as an ordinary start would. */
+export async function surveyDirectory(parts: GuardParts, identity: Identity): Promise<Surveyed> {
+  const { findings, wal, store, state } = await surveyMember(parts.surveyParts(identity), { hooks: { onQuotaExceeded: () => {} } });
+  await Promise.all([wal?.close(), store.close()]);
+  const plan = planOpen(findings);
+  if (plan.kind === "bootstrap") return { kind: "blank" };
+  const members = state?.members.list();
+  if (plan.kind === "refuse") return { kind: "used", members, loss: undefined, isChanging: false, lacksEntries: true };
+  const isChanging = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
+  return { kind: "used", members, loss: lossOf(plan.state !== "snapshot", plan.floor), isChanging, lacksEntries: plan.floor !== undefined };
+}

@@ -1,0 +1,30 @@
+// Verdicts about a successor are files in the member's directory, named by the successor's id, because they must hold while it is away.
+import { utf8, utf8Text } from "../../../lib/base/index.js";
+import type { Disk } from "../../../lib/host/index.js";
+import type { ReplacedMark } from "../decision/index.js";
+import type { GuardParts } from "./ports.js";
+
+const MARKS = { replaced: /^replaced-([0-9a-f]{1,16})$/, overruled: /^overruled-([0-9a-f]{1,16})$/ } as const;
+type Verdict = keyof typeof MARKS;
+
+export const marksIn = (names: readonly string[], verdict: Verdict): readonly string[] =>
+  names.flatMap((name) => MARKS[verdict].exec(name)?.[1] ?? []);
+
+/** A mark has the reason on its first line, and then the peers' URLs. `names` are the directory's files. */
+export function readReplacedMarks(disk: Disk, names: readonly string[]): Promise<readonly ReplacedMark[]> {
+  const overruled = marksIn(names, "overruled");
+  const read = async (id: string): Promise<ReplacedMark> => {
+    const [what = "", ...lines] = utf8Text((await disk.readFile(`replaced-${id}`)) ?? new Uint8Array()).split("\n");
+    return { id, what, urls: lines.filter((line) => URL.canParse(line)) };
+  };
+  return Promise.all(marksIn(names, "replaced").flatMap((id) => (overruled.includes(id) ? [] : [read(id)])));
+}
+
+/** Never rejects, because a full disk must not change the verdict. */
+export async function writeMark({ disk, log }: GuardParts["host"], name: `${Verdict}-${string}`, lines: readonly string[]): Promise<void> {
+  try {
+    await disk.replaceFile(name, utf8(`${lines.join("\n")}\n`));
+  } catch (error) {
+    log.error("cannot record the verdict about another cluster: the next start decides again", { file: name, why: String(error) });
+  }
+}

@@ -1,0 +1,119 @@
+import { hexId, type MemberId, unreachable } from "../../../lib/base/index.js";
+import { IDENTITY_FILE, type Refusal, StartRefused } from "../decision/index.js";
+import { type Advised, CannotRecover, emptiedRefusal, FORCED_FILE, WrongDirectory } from "../member/index.js";
+import type { GuardParts, Wording } from "./ports.js";
+
+/** A data directory whose member is none any more. */
+export class MemberRemoved extends Error {
+  override readonly name = "MemberRemoved";
+}
+
+/** Another member of the configured cluster is an etcd. */
+export class EtcdAmongMembers extends Error {
+  override readonly name = "EtcdAmongMembers";
+}
+
+export const FORCE_FLAG = "--force-new-cluster";
+
+type Of<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
+type Parts = Pick<GuardParts, "flags" | "wording">;
+
+/** `silence` is the last reason for which a peer did not answer. */
+export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefined): Error {
+  const { name, dataDir, rejoinFix, pathOf } = parts.wording;
+  switch (refusal.rule) {
+    case "removed":
+      return new MemberRemoved(`${name} has been permanently removed from the cluster. To bring it back: ${rejoinFix}`);
+    case "identityUnknown":
+      return new Error(
+        `${IDENTITY_FILE} is damaged, and no log says who this member is: move its directory away, remove and add the member`,
+      );
+    case "otherConfiguration":
+      return new WrongDirectory(
+        `the data directory belongs to member ${hexId(refusal.stored.id)} of cluster ${hexId(refusal.stored.clusterId)}, which was restored with other masters: use another data directory, or the configuration it was made with`,
+      );
+    case "etcdAmongMembers":
+      return new EtcdAmongMembers(
+        `${refusal.at.name} at ${refusal.at.url} is an etcd ${refusal.version}, and ${name} is a Trimast: they cannot be members of one cluster. Start all members with the same program`,
+      );
+    case "ranBefore":
+      return ranBeforeError(refusal, parts);
+    case "otherClusterExists":
+      return otherClusterError(refusal, parts);
+    case "notAdded":
+      return notAddedError(refusal, parts, silence);
+    case "logAbsent":
+      return new CannotRecover("logAbsent", "the log is missing", advised(refusal.id, parts));
+    case "olderDirectory": {
+      const { own, sibling } = refusal;
+      const what = `${dataDir} holds data of cluster ${hexId(own.clusterId)}, from before a restore or from elsewhere; ${sibling.directory} belongs to cluster ${hexId(sibling.clusterId)}`;
+      return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
+    }
+    case "forceSpent": {
+      const fix = `start without ${FORCE_FLAG}; to force a second time, delete ${pathOf(FORCED_FILE)}`;
+      return new StartRefused({ reason: "force", what: `${FORCE_FLAG} has acted already, and the cluster has other members again`, fix });
+    }
+    case "quorumNotLost":
+      return quorumNotLostError(refusal, parts.wording);
+    case "replaced":
+      return replacedError(parts.wording, refusal.mark.id, refusal.mark.what || `the cluster went on without ${name}`);
+    default:
+      return unreachable(refusal);
+  }
+}
+
+const advised = (id: MemberId, { flags, wording }: Parts): Advised => ({ ...wording, id, advertisePeerUrls: flags.peerUrls });
+
+function ranBeforeError({ id, says }: Of<"ranBefore">, parts: Parts): Error {
+  const { name, dataDir, rejoinFix } = parts.wording;
+  if (says === "machine") return parts.wording.ranBefore();
+  if (says === "directory") return emptiedRefusal(advised(id, parts));
+  if (says === "peer") {
+    // The first words are etcd's.
+    const what = `member ${hexId(id)} has already been bootstrapped, but ${dataDir} holds no data`;
+    return new StartRefused({ reason: "lostData", what, fix: `mount its disk or put its directory back, or: ${rejoinFix}` });
+  }
+  const fix = parts.flags.members.length > 1 ? rejoinFix : `move ${dataDir} away and restore the backup again`;
+  return new StartRefused({ reason: "lostData", what: `${name} was restored into ${dataDir}, but its log is gone`, fix });
+}
+
+function otherClusterError({ at, clusterId }: Of<"otherClusterExists">, { flags, wording: { name, rejoinFix } }: Parts): Error {
+  if ("url" in at) {
+    const what = `${at.name} at ${at.url} is a member of cluster ${hexId(clusterId)} already: ${name} would found a second one`;
+    return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
+  }
+  const what = `${at.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would found`;
+  // Without that file its id came from a configuration, so this start has another one.
+  if (!at.hasIdentityFile) return new WrongDirectory(`${what}: use the configuration it was made with; to add a master: ${rejoinFix}`);
+  const fix = `restore the same backup with --name ${name} too; or, while the others run: ${rejoinFix}`;
+  return new StartRefused({ reason: "otherCluster", what, fix });
+}
+
+function notAddedError({ lists }: Of<"notAdded">, { flags, wording: { name } }: Parts, silence: string | undefined): Error {
+  const urls = flags.peerUrls.join();
+  const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
+  if (lists === "current") return new Error(`the cluster has no member at ${urls}: ${add}`);
+  if (lists === "stale")
+    return new Error(`the members that answer have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`);
+  return new Error(`no member of the cluster answers, so ${name} cannot join (${silence}): start them, or correct their addresses`);
+}
+
+function quorumNotLostError({ finding, names }: Of<"quorumNotLost">, { name, rejoinFix, pathOf }: Wording): Error {
+  if (finding === "goesOnWithout")
+    return new StartRefused({
+      reason: "force",
+      what: `${FORCE_FLAG}: the quorum is not lost, the cluster goes on without ${name} (${names})`,
+      fix: `remove the flag; ${rejoinFix}. To go on alone all the same, stop them and delete ${pathOf(FORCED_FILE)}`,
+    });
+  const why = finding === "canElect" ? "the quorum is not lost, a majority can be reached" : "the cluster has a leader";
+  const fix = `start without ${FORCE_FLAG}; if this master cannot: ${rejoinFix}. To go on alone all the same, stop them first`;
+  return new StartRefused({ reason: "force", what: `${FORCE_FLAG}: ${why} (${names})`, fix });
+}
+
+export function replacedError({ rejoinFix, pathOf }: Wording, id: string, what: string): StartRefused {
+  return new StartRefused({
+    reason: "otherCluster",
+    what: `${what}. This data is from before; it is kept`,
+    fix: `${rejoinFix}. To go on with this data instead, stop the other cluster, and before the next start: touch ${pathOf(`overruled-${id}`)}`,
+  });
+}

@@ -1,0 +1,101 @@
+import { hexId, type MemberId } from "../../../../lib/base/index.js";
+import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
+import type { Raft } from "../../../raft/types.js";
+import { type Descent, descentOf, judgeDenial } from "../../decision/index.js";
+import type { Peers } from "../../peer/index.js";
+import type { MemberParts } from "../options.js";
+import type { ClockPort, StatePort } from "../ports.js";
+import type { Times } from "../times.js";
+import type { PromiseFile } from "./promise.js";
+import { CannotRecover, emptiedRefusal } from "./refusals.js";
+
+export interface DenialsPort extends ClockPort, Pick<StatePort, "state"> {
+  readonly parts: Pick<MemberParts, "config" | "onRule" | "fatal">;
+  readonly raft: Pick<Raft, "status" | "floor">;
+  readonly peers: Pick<Peers, "views">;
+  readonly times: Times;
+  readonly hasState: boolean;
+  readonly stopped: boolean;
+}
+
+export interface DenialsParts {
+  readonly promise: PromiseFile;
+  /** This process has made the member's log. */
+  readonly isBirth: boolean;
+  /** Closes all links, and stops the loop. */
+  readonly halt: () => void;
+}
+
+/** The revision of a store, and that of its users and roles, before the first write. */
+const FIRST_REVISION = 1;
+const WITNESSES_MAX = 16;
+
+/** Acts on the word of a peer that has seen another start of this member. */
+export class Denials {
+  readonly #member: DenialsPort;
+  readonly #with: DenialsParts;
+  /** When each member of another founding last refused this one. */
+  readonly #heardMs = new Map<MemberId, number>();
+
+  constructor(member: DenialsPort, parts: DenialsParts) {
+    this.#member = member;
+    this.#with = parts;
+  }
+
+  /** The members of another founding of this cluster's ID that refuse this member now. */
+  get otherFounding(): readonly MemberId[] {
+    const sinceMs = this.#member.nowMs() - this.#member.times.answerMs;
+    return [...this.#heardMs].flatMap(([id, heardMs]) => (heardMs >= sinceMs ? [id] : []));
+  }
+
+  /** True if this member has acknowledged no client's write. After a restart, an entry that is not applied yet may be one. */
+  get holdsNothing(): boolean {
+    const { state, raft, hasState, parts } = this.#member;
+    const { lastIndex } = raft.status();
+    if (raft.floor() !== undefined) return false;
+    if (!hasState) return lastIndex === 0;
+    if (!this.#with.isBirth && lastIndex > state.appliedIndex) return false;
+    const { mvcc, auth, members } = state;
+    const areFounders = members.list().every(({ id }) => parts.config.initialMembers.some((founder) => founder.id === id));
+    const isUnwritten = mvcc.revision() === FIRST_REVISION && auth.revision === FIRST_REVISION && [...mvcc.leases()].length === 0;
+    return isUnwritten && areFounders && members.removed().length === 0;
+  }
+
+  descentOf(id: MemberId, start: Start | undefined): Descent {
+    return start === undefined ? "unknown" : descentOf(this.#with.promise.record.peers.get(id), start);
+  }
+
+  hear(from: MemberId, start: Start | undefined): void {
+    const { parts, state, hasState, stopped } = this.#member;
+    const { promise, halt } = this.#with;
+    if (stopped) return;
+    const isListed = !hasState || state.members.get(from) !== undefined;
+    const verdict = judgeDenial({ witness: this.descentOf(from, start), isListed, holdsNothing: this.holdsNothing });
+    parts.onRule?.(verdict.rule);
+    if (verdict.kind === "goOn") return this.#goOn(from);
+    const isEmptied = verdict.rule === "ranBefore";
+    const why = `member ${hexId(from)} has seen a later start of this directory`;
+    const error = isEmptied ? emptiedRefusal(parts.config) : new CannotRecover("oldCopy", why, parts.config);
+    halt();
+    const stored = verdict.isFinal ? { isRetired: true, wasEmptied: isEmptied } : { isStartDenied: true };
+    promise.update(stored).then(() => parts.fatal(error), parts.fatal);
+  }
+
+  /** Called when a link comes up. Once every peer accepts this start, the next one must count again, or a copy could pass for it. */
+  linkCameUp(): void {
+    if (this.#with.promise.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#recordDenial(false);
+  }
+
+  #goOn(from: MemberId): void {
+    if (this.#heardMs.has(from) || this.#heardMs.size < WITNESSES_MAX) this.#heardMs.set(from, this.#member.nowMs());
+    if (!this.#with.promise.record.isStartDenied) this.#recordDenial(true);
+  }
+
+  #recordDenial(isStartDenied: boolean): void {
+    const { promise, halt } = this.#with;
+    promise.update({ isStartDenied }).catch((error: unknown) => {
+      halt();
+      this.#member.parts.fatal(error);
+    });
+  }
+}

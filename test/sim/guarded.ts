@@ -1,0 +1,118 @@
+import { type Bytes, clusterId, memberId, utf8, utf8Text } from "../../src/lib/base/index.js";
+import type { Host } from "../../src/lib/host/index.js";
+import type { Member } from "../../src/store/etcd/api/index.js";
+import { type Flags, StartRefused } from "../../src/store/etcd/decision/index.js";
+import type { GuardParts, PeerCalls } from "../../src/store/etcd/guard/index.js";
+import { type MemberParts, timesOf } from "../../src/store/etcd/member/index.js";
+import type { Node } from "./world.js";
+
+/* The guard's ports in the simulator. A simulated machine is one of `trimast etcd`: it keeps nothing outside the member's directory. */
+
+/** What a service's unit says about the cluster. It stays as it was written, however the cluster changes. */
+export interface Unit {
+  /** The names in --initial-cluster. */
+  readonly members: readonly string[];
+  readonly initialState: "new" | "existing";
+}
+
+export const CLUSTER_ID = clusterId(0xc1n);
+
+/** As with etcd, a founder's id follows from its address: mN has the id N, and a copy on another machine has a different one. */
+export function founderNamed(name: string): Member {
+  const id = memberId(BigInt(Number.parseInt(name.slice(1), 10) + (name.endsWith("-copy") ? 100 : 0)));
+  return { id, name, peerUrls: [`http://${name}:2380`], clientUrls: [], isLearner: false };
+}
+
+export function flagsOf({ name, url, isForced }: Node, unit: Unit, founders: readonly Member[]): Flags {
+  const members = unit.members.map(founderNamed);
+  const sumOf = (some: readonly Member[]): bigint => some.reduce((sum, { id }) => sum + (1n << (id % 48n)), 0n);
+  return {
+    id: founderNamed(name).id,
+    clusterId: sumOf(members) === sumOf(founders) ? CLUSTER_ID : clusterId(sumOf(members) << 8n),
+    members,
+    peerUrls: [url],
+    initialState: unit.initialState,
+    identityFromData: true,
+    forceNewCluster: isForced,
+    refusesSpentForce: false,
+  };
+}
+
+/** `partsAs` gives the member's parts for an identity. */
+export function guardParts(
+  node: Node,
+  flags: Flags,
+  partsAs: (identity: Parameters<GuardParts["surveyParts"]>[0]) => MemberParts,
+): GuardParts {
+  const { host, config, fatal, onRule } = partsAs({ ...flags, founder: true, isRestored: false });
+  const hasData = node.disk.paths().some((path) => path.startsWith("wal/")) || node.store.meta !== undefined || node.faults.isDamaged;
+  return {
+    host,
+    flags,
+    times: timesOf(config),
+    calls: callsOver(host),
+    machine: {
+      record: undefined,
+      hasData,
+      hasLogDisk: node.hasLogDisk,
+      readSiblings: async () => [],
+      recordStart: () => {},
+      recordForce: () => {},
+      recordRemoval: () => {},
+      readRecovery: async () => undefined,
+      trustsRecoveries: () => false,
+      isRecoveredId: () => false,
+    },
+    wording: {
+      name: node.name,
+      dataDir: "its directory",
+      pathOf: (file) => file,
+      rejoinFix: "move its data away, and add it again",
+      forceFix: "force it",
+      ranBefore: () => new StartRefused({ reason: "lostData", what: "it has run before", fix: "" }),
+    },
+    surveyParts: (identity) => {
+      const parts = partsAs(identity);
+      return { ...parts, config: { ...parts.config, forceNewCluster: false } };
+    },
+    onRule,
+    fatal,
+  };
+}
+
+const callsAt = (url: string): string => `${url}/calls`;
+
+/** Each call is a connection of its own, so it meets the same holes, delays, pauses and deaths as the members' links. */
+function callsOver({ net, clock }: Host): PeerCalls {
+  return {
+    askEtcdVersion: async () => undefined,
+    ask: (url, { path, request, timeoutMs }) =>
+      new Promise((resolve) => {
+        const end = (answer: Bytes | { readonly why: string }): void => {
+          timer.cancel();
+          resolve(answer);
+          link.close();
+        };
+        const timer = clock.after(timeoutMs, () => end({ why: "no answer" }));
+        const link = net.dial(callsAt(url), {
+          onOpen: () => void link.send(Buffer.concat([utf8(`${path}\n`), request])),
+          onFrame: end,
+          onClose: (why) => end({ why }),
+        });
+      }),
+  };
+}
+
+export function serveCalls({ net }: Host, url: string, answer: (path: string, request: Bytes) => Promise<Bytes> | undefined) {
+  return net.listen(callsAt(url), (link) => ({
+    onFrame: (frame) => {
+      const at = frame.indexOf("\n".charCodeAt(0));
+      const answered = answer(utf8Text(frame.subarray(0, at)), frame.subarray(at + 1)) ?? Promise.reject(new Error("unknown path"));
+      answered.then(
+        (bytes) => link.send(bytes),
+        () => link.close(),
+      );
+    },
+    onClose: () => {},
+  }));
+}

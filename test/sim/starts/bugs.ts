@@ -1,0 +1,166 @@
+import type { Link } from "../../../src/lib/host/index.js";
+import { Frame, type Hello } from "../../../src/lib/wire/gen/trimast-peer.js";
+import { type Decision, decideStart, type Evidence } from "../../../src/store/etcd/decision/index.js";
+import type { MemberParts } from "../../../src/store/etcd/member/index.js";
+import { PROMISE_FILES, PromiseFile, type PromiseRecord, readPromise } from "../../../src/store/etcd/member/start/promise.js";
+import { createRaft } from "../../../src/store/raft/index.js";
+import { type BugHooks, delegate } from "../bug-hooks.js";
+
+/** Changes the hellos with which the member dials. */
+export function rewritingHellos(parts: MemberParts, change: Partial<Hello>): MemberParts {
+  const { net } = parts.host;
+  const rewriting = (link: Link): Link =>
+    delegate(link, {
+      send: (bytes) => {
+        const { hello } = Frame.from(bytes);
+        return link.send(hello === undefined ? bytes : Frame.bytes({ hello: { ...hello, ...change } }));
+      },
+    });
+  return { ...parts, host: { ...parts.host, net: { ...net, dial: (url, handlers) => rewriting(net.dial(url, handlers)) } } };
+}
+
+/** Changes the promise record before each start. */
+const forgetting =
+  (change: Partial<PromiseRecord>): NonNullable<BugHooks["guard"]> =>
+  (parts) => {
+    const { disk } = parts.host;
+    let changed: Promise<void> | undefined;
+    const rewrite = async (): Promise<void> => {
+      const copies = await readPromise(disk);
+      if (typeof copies.record === "string") return;
+      const file = new PromiseFile(disk, copies, copies.record);
+      await file.update(change);
+      await file.close();
+    };
+    const readFile: typeof disk.readFile = async (path) => {
+      if (PROMISE_FILES.some((name) => name === path)) changed ??= rewrite();
+      await changed;
+      return disk.readFile(path);
+    };
+    return { ...parts, host: { ...parts.host, disk: delegate(disk, { readFile }) } };
+  };
+
+const deciding =
+  (decide: (evidence: Evidence) => Decision): NonNullable<BugHooks["guard"]> =>
+  (parts) => ({ ...parts, decide });
+
+const withDirectory = (change: Partial<Evidence["directory"]>) =>
+  deciding((evidence) => decideStart({ ...evidence, directory: { ...evidence.directory, ...change } }));
+
+/** The decision gets no answer to these questions. */
+const deafTo = (isLost: (url: string, evidence: Evidence) => boolean) =>
+  deciding((evidence) => {
+    const members = new Map([...evidence.replies.members].map(([url, list]) => [url, isLost(url, evidence) ? undefined : list]));
+    return decideStart({ ...evidence, replies: { ...evidence.replies, members } });
+  });
+
+const TABLE = {
+  emptyFounderIsNotTold: {
+    says: "an empty founder that dials nobody never hears that its cluster exists",
+    seed: 0,
+    caughtAs: /takes writes as a second cluster/,
+    parts: (parts) => rewritingHellos(parts, { denied: undefined }),
+  },
+  emptyFounderReturns: {
+    says: "an empty founder that was stopped starts again while its peers are away",
+    seed: 0,
+    caughtAs: /as a second cluster when its peers are away/,
+    guard: forgetting({ isRetired: false, wasEmptied: false }),
+  },
+  anyWitnessRetires: {
+    says: "a member is retired on the word of another founding",
+    seed: 1,
+    caughtAs: /the sound m\d is refused/,
+    member: ({ denials }) => void Object.assign(denials, { descentOf: () => "continues" }),
+  },
+  retirementNotStored: {
+    says: "an old copy takes part as soon as its witness is away",
+    seed: 3,
+    caughtAs: /is part of a quorum|lacks committed entry/,
+    guard: forgetting({ isRetired: false }),
+  },
+  refusedStartCounts: {
+    says: "a restart loop carries an old copy beyond the starts that its peers can compare",
+    seed: 4,
+    caughtAs: /is part of a quorum|lacks committed entry/,
+    guard: forgetting({ isStartDenied: false }),
+  },
+  joinNeedsQuorum: {
+    says: "a new member joins only after a linearizable list of members",
+    seed: 5,
+    caughtAs: /though it completes a majority/,
+    guard: deciding((evidence) => {
+      const decision = decideStart(evidence);
+      const { members, quorum } = evidence.replies;
+      const isOnlyOtherVoter = [...members.values()].some((list) => list?.members.filter(({ isLearner }) => !isLearner).length === 2);
+      if (decision.kind !== "join" || isOnlyOtherVoter || [...quorum.values()].some(Boolean)) return decision;
+      if (quorum.size === 0) return { kind: "ask", questions: [...members.keys()].map((url) => ({ topic: "quorum", url })) };
+      return { kind: "refuse", refusal: { rule: "notAdded", lists: "none" }, effects: [] };
+    }),
+  },
+  joinAsksFlagsOnly: {
+    says: "a joining member asks only the peers that its flags name",
+    seed: 6,
+    caughtAs: /joins a second time/,
+    guard: deafTo((url, { flags }) => !flags.members.some(({ peerUrls }) => peerUrls.includes(url))),
+  },
+  promotedLearnerIsNotAsked: {
+    says: "an election during a promotion goes without the learner's vote",
+    seed: 7,
+    caughtAs: /though only a minority has lost entries/,
+    raft: ({ decodeChange: _, ...config }, start) => createRaft(config, start),
+  },
+  removalForgotten: {
+    says: "a removed member starts again while its peers are away",
+    seed: 8,
+    caughtAs: /has forgotten its removal/,
+    guard: withDirectory({ isRemoved: false }),
+  },
+  forceAsksNobody: {
+    says: "force acts beside a quorum",
+    seed: 9,
+    caughtAs: /forced beside a quorum|two leaders|two different entries/,
+    guard: deafTo((_, { flags, directory }) => flags.forceNewCluster && directory.hasLog),
+  },
+  forceHasItsOwnTally: {
+    says: "force counts the votes as if no change of members were under way",
+    seed: 10,
+    caughtAs: /though no leader could be elected/,
+    guard: deciding((evidence) => {
+      const standing = new Map([...evidence.replies.standing].map(([url, one]) => [url, one && { ...one, nextVoters: undefined }]));
+      const { survey } = evidence;
+      const unchanging = survey?.kind === "used" ? { survey: { ...survey, isChanging: false } } : {};
+      return decideStart({ ...evidence, ...unchanging, replies: { ...evidence.replies, standing } });
+    }),
+  },
+  replacementForgotten: {
+    says: "replaced members start again while the forced one is away",
+    seed: 11,
+    caughtAs: /while the forced one is away/,
+    guard: withDirectory({ replacedBy: [] }),
+  },
+  drillStopsProduction: {
+    says: "a cluster that has kept its quorum stops for its forced copy",
+    seed: 12,
+    caughtAs: /the sound m\d is refused/,
+    member: ({ quorum }) => void Object.defineProperty(quorum, "ageMs", { value: 0 }),
+  },
+  anyClusterDisplaces: {
+    says: "a member with data stops for a cluster that empty members have founded under other flags",
+    seed: 1,
+    caughtAs: /the sound m\d is refused/,
+    guard: (parts) => {
+      const ask: typeof parts.calls.ask = async (url, call) => {
+        const answer = await parts.calls.ask(url, call);
+        if (!(answer instanceof Uint8Array) || !call.path.endsWith("Standing")) return answer;
+        return Buffer.from(Buffer.from(answer).toString().replace('"isRestored":false', '"isRestored":true'));
+      };
+      return { ...parts, calls: { ...parts.calls, ask } };
+    },
+  },
+} as const satisfies Record<string, BugHooks>;
+
+/** Each leaves out one rule of starts, or puts back a fault that release 0.5.0 had. */
+export const STARTS_BUGS = Object.fromEntries(Object.entries(TABLE).map(([name, bug]) => [name, { ...bug, scenario: "starts" }])) as {
+  readonly [Name in keyof typeof TABLE]: BugHooks;
+};

@@ -1,0 +1,126 @@
+import { NONCES_MAX } from "../../../src/store/etcd/member/start/promise.js";
+import * as damage from "../damage.js";
+import { bringUp, demand, shuffled, takeDown } from "../scene.js";
+import { pick } from "../weather.js";
+import type { Node } from "../world.js";
+import { SERVICE_MS_MAX, type Site } from "./site.js";
+
+/* Members start with an empty directory or an old copy. The real one is put back in the end. */
+
+/** Living peers dial twice a second. */
+const GREETED_MS = 1_200;
+/** More starts than a hello can list. */
+const RESTART_LOOP = NONCES_MAX + 4;
+
+const without = (site: Site, ...some: readonly Node[]): readonly Node[] => site.nodes.filter((node) => !some.includes(node));
+
+/** The first member of a cluster that grew may have flags that name only itself, as kubeadm leaves them. */
+export async function oneDiskLost(site: Site): Promise<void> {
+  const { stage, random } = site;
+  const victim = random.chance(2, 3) ? (site.nodes[0] as Node) : pick(random, site.nodes);
+  const others = without(site, victim);
+  const { unit } = victim;
+  if (random.chance(1, 3)) victim.unit = site.anyUnit(victim);
+  // Flags that give a lone founder another cluster ID make an unrelated cluster, which no peer has a claim on.
+  if (victim.unit.members.length === 1 && site.world.founders.length > 1) victim.unit = unit;
+  site.unmount([victim]);
+  await site.restart(victim);
+  await stage.sleep(GREETED_MS);
+  demand(!(await site.writesWithin(victim, 2_000)), `${victim.name} takes writes as a second cluster`);
+  const restarted = pick(random, others);
+  await site.restart(restarted);
+  await site.demandService(restarted, "beside a member without its disk");
+  takeDown(site, others, "power");
+  await site.restart(victim);
+  demand(!(await site.writesWithin(victim, 2_000)), `${victim.name} takes writes as a second cluster when its peers are away`);
+  await bringUp(site, others);
+  await stage.sleep(random.below(3_000));
+  victim.unit = unit;
+  await site.mount(victim);
+}
+
+/** After a power cut any number of members start without their disks, with any flags. They may found a cluster, and take writes. */
+export async function disksNotMounted(site: Site): Promise<void> {
+  const { stage, random } = site;
+  const units = new Map(site.nodes.map((node) => [node, node.unit]));
+  const empty = shuffled(random, site.nodes).slice(random.chance(1, 2) ? 0 : random.below(site.nodes.length));
+  const flags = pick(random, ["as they are", "as they are", "any", "all new"]);
+  for (const node of site.nodes) {
+    if (flags === "any") node.unit = site.anyUnit(node);
+    if (flags === "all new") node.unit = { members: site.nodes.map(({ name }) => name), initialState: "new" };
+  }
+  takeDown(site, site.nodes, "power");
+  site.unmount(empty);
+  await bringUp(site, empty);
+  await stage.sleep(GREETED_MS);
+  if (random.chance(1, 2)) await site.write(pick(random, empty));
+  for (let times = random.below(4); times > 0; times--) await site.restart(pick(random, empty));
+  for (const node of shuffled(random, site.nodes)) {
+    await (empty.includes(node) ? site.mount(node) : bringUp(site, [node]));
+    await stage.sleep(random.below(4_000));
+  }
+  for (const [node, unit] of units) node.unit = unit;
+}
+
+/** The second founding takes a write before it meets the first. Both must go on and say so, however often either restarts. */
+export async function foundedTwice(site: Site): Promise<void> {
+  const { stage, random, world } = site;
+  const empty = site.nodes.slice(0, world.founders.length);
+  // A founder that was replaced has flags that join.
+  if (empty.some(({ unit }) => unit.initialState === "existing")) return;
+  const [first] = empty as [Node];
+  takeDown(site, site.nodes);
+  site.unmount(empty);
+  await bringUp(site, empty);
+  for (const node of empty) demand(await site.writesWithin(node, SERVICE_MS_MAX), "empty founders do not serve");
+  await stage.sleep(GREETED_MS);
+  const witness = site.nodes.at(-1) as Node;
+  await (empty.includes(witness) ? site.mount(witness) : bringUp(site, without(site, first)));
+  const reportsSplit = ({ guard }: Node): boolean => guard?.succession.rivals.some(({ kind }) => kind === "founding") === true;
+  demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(witness)), `${witness.name} does not report the split`);
+  demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(first)), "the second founding does not report the split");
+  demand(await site.writesWithin(first, SERVICE_MS_MAX), "the second founding has taken a write, and does not go on");
+  for (let times = 0; times < RESTART_LOOP; times++) {
+    await site.restart(first);
+    await stage.sleep(GREETED_MS / 2);
+  }
+  await site.restart(witness);
+  await stage.sleep(GREETED_MS);
+  for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
+}
+
+/** A bare majority takes a write. One of it is put back from a copy, and only the rest of it has seen a later start. */
+async function revert(site: Site, between: (witnesses: readonly Node[]) => Promise<void> = async () => {}) {
+  const [victim, ...others] = shuffled(site.random, site.nodes) as [Node, ...Node[]];
+  const late = others.splice(0, others.length / 2);
+  takeDown(site, [victim, ...late]);
+  const copy = damage.copyOf(victim);
+  await bringUp(site, [victim]);
+  await between(others);
+  await site.demandAll("with a bare majority");
+  site.unmount([victim], copy);
+  await site.restart(victim);
+  await site.stage.sleep(GREETED_MS);
+  return { victim, witnesses: others, late };
+}
+
+export async function copyOutlivesWitness(site: Site): Promise<void> {
+  const { victim, witnesses, late } = await revert(site);
+  takeDown(site, witnesses);
+  await bringUp(site, late);
+  await site.restart(victim);
+  demand(!(await site.writesWithin(late[0] as Node, 4_000)), `an old copy of ${victim.name} is part of a quorum`);
+  await bringUp(site, witnesses);
+  await site.mount(victim);
+}
+
+/** The witnesses have restarted too often for the copy to recognize them, so it stores no verdict. */
+export async function copyInRestartLoop(site: Site): Promise<void> {
+  const { victim, witnesses, late } = await revert(site, async (some) => {
+    for (const witness of some) for (let times = 0; times < RESTART_LOOP; times++) await site.restart(witness);
+  });
+  for (let times = 0; times < RESTART_LOOP; times++) await site.restart(victim);
+  demand(!(await site.writesWithin(witnesses[0] as Node, 2_000)), `an old copy of ${victim.name} is part of a quorum`);
+  await site.mount(victim);
+  await bringUp(site, late);
+}

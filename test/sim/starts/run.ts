@@ -1,0 +1,67 @@
+import { crc32c, seededRandom } from "../../../src/lib/base/index.js";
+import type { Release } from "../release.js";
+import type { ScenarioResult, SeedOptions } from "../scenario.js";
+import { bringUp } from "../scene.js";
+import { drawWeather, pick } from "../weather.js";
+import { World } from "../world.js";
+import { HISTORIES, type History } from "./histories.js";
+import { Site } from "./site.js";
+
+const CHECK_EVERY_MS = 50;
+/** In virtual time. A history that waits for something that never comes is a violation too. */
+const SEED_MS_MAX = 600_000;
+
+/** The seeds take the histories in turn, so any run of this many seeds plays them all. */
+export const historyOf = (seed: number): string => Object.keys(HISTORIES)[seed % Object.keys(HISTORIES).length] as string;
+
+/**
+ * A cluster is founded or grows from one member, and then meets two histories of starts. After each, when its cause is gone and without any
+ * command, every member must serve every write that the cluster acknowledged.
+ */
+export async function runStartsSeed(seed: number, options: SeedOptions & { readonly release?: Release } = {}): Promise<ScenarioResult> {
+  const random = seededRandom(seed);
+  const weather = { ...drawWeather(random.fork("weather")), settingsDiffer: false };
+  const size = random.chance(1, 4) ? 5 : 3;
+  const isGrown = random.chance(1, 2);
+  const world = new World({ ...options, seed, members: isGrown ? 1 : size, weather, isGuarded: true });
+  const site = new Site(world);
+  site.operator.onStart = (node) => Object.assign(node, { release: options.release ?? node.release });
+  const names = [historyOf(seed), pick(random, Object.keys(HISTORIES))];
+  const counts = new Map<string, number>();
+  const play = async (): Promise<void> => {
+    await found(site, size);
+    for (const name of names) {
+      world.note(`history: ${name}`);
+      counts.set(name, 1);
+      if ((await (HISTORIES[name] as History)(site)) === "ended") return;
+      site.mayBeRefused.clear();
+      await site.demandAll(`after ${name}`);
+    }
+  };
+  let isOver = false;
+  site.stage.spawn(() => play().finally(() => (isOver = true)));
+  site.stage.spawn(async () => {
+    for (; ; await site.stage.sleep(CHECK_EVERY_MS)) site.checkLinks();
+  });
+  await world.run(SEED_MS_MAX, () => isOver);
+  if (!isOver) world.fail(new Error("the history does not end"));
+  for (const [rule, times] of world.decisions) counts.set(`rule ${rule}`, times);
+  const { trace, violation } = world;
+  return { seed, violation, trace, fingerprint: crc32c(Buffer.from(trace.join("\n"))), operations: 0, counts };
+}
+
+/** Some units have had --force-new-cluster from the beginning, where it is spent without effect. */
+async function found(site: Site, size: number): Promise<void> {
+  const { random } = site;
+  for (const node of site.nodes) node.isForced = random.chance(1, 4);
+  await bringUp(site, site.nodes);
+  await site.demandAll("at first");
+  for (let at = site.nodes.length; at < size; at++) {
+    const isLearner = random.chance(1, 2);
+    const node = await site.add(at, { isLearner });
+    node.isForced = random.chance(1, 4);
+    await bringUp(site, [node]);
+    if (isLearner) await site.promote(node);
+    await site.demandAll("while the cluster grows");
+  }
+}

@@ -1,0 +1,200 @@
+import { type Random, utf8, utf8Text } from "../../../src/lib/base/index.js";
+import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
+import * as damage from "../damage.js";
+import type { Unit } from "../guarded.js";
+import { Operator } from "../operator.js";
+import { RaftRecord, Violation } from "../record.js";
+import { bringUp, demand, takeDown } from "../scene.js";
+import { AS_ROOT, Stage } from "../stage.js";
+import { pick } from "../weather.js";
+import type { Node, World } from "../world.js";
+
+/** Several elections, and a start that waits for a silent peer. */
+export const SERVICE_MS_MAX = 20_000;
+const REFUSALS = ["StartRefused", "CannotRecover", "MemberRemoved", "Error"];
+
+/** A cluster of machines with service managers, which start whatever has ended. It remembers the writes that the cluster acknowledged. */
+export class Site {
+  readonly world: World;
+  readonly stage: Stage;
+  readonly operator: Operator;
+  readonly random: Random;
+  /** Any other node that runs on its own directory must never be refused. */
+  readonly mayBeRefused = new Set<Node>();
+  /** The last refusal of each node. */
+  readonly refusals = new Map<Node, string>();
+  /** The directories of nodes that run on another one for now. */
+  readonly #unmounted = new Map<Node, damage.Copy>();
+  readonly #acknowledged: string[] = [];
+  #writes = 0;
+
+  constructor(world: World) {
+    this.world = world;
+    this.stage = new Stage(world);
+    this.random = world.random.fork("site");
+    this.operator = new Operator(this.stage, this.random.fork("operator"));
+    world.observer = {
+      started: (node) => this.stage.spawn(() => this.operator.publish(node)),
+      died: (node) => this.operator.restartLater(node),
+      refused: (node, error) => this.#refused(node, error),
+      removed: (node) => {
+        this.#refused(node, new Error("it stops as removed"));
+        takeDown(this, [node]);
+      },
+      reached: () => {},
+    };
+  }
+
+  get nodes(): readonly Node[] {
+    return this.world.nodes;
+  }
+
+  #refused(node: Node, error: Error): boolean {
+    if (!REFUSALS.includes(error.name)) return false;
+    this.refusals.set(node, error.message);
+    if (!this.mayBeRefused.has(node) && !this.#unmounted.has(node))
+      this.world.fail(new Violation(`the sound ${node.name} is refused: ${error.message}`));
+    return true;
+  }
+
+  /** Members of different foundings must never exchange an entry or a vote. */
+  checkLinks(): void {
+    for (const node of this.nodes)
+      for (const { url } of node.member?.peers.views() ?? []) {
+        const peer = this.nodes.find((each) => each.url === url);
+        if (peer?.member !== undefined && peer.otherRecord !== node.otherRecord && this.#isLinked(peer, node))
+          throw new Violation(`${node.name} is linked to ${peer.name}, which has another history`);
+      }
+  }
+  #isLinked(from: Node, to: Node): boolean {
+    return from.member?.peers.views().some(({ url }) => url === to.url) === true;
+  }
+
+  // ---------------------------------------------------------------- clients
+
+  /** Resolves with true if the write is acknowledged. Only those of the world's own cluster must last. */
+  async write(node: Node | undefined, bytes = 1): Promise<boolean> {
+    const key = `k${++this.#writes}`;
+    const mustLast = node?.otherRecord === undefined;
+    const answer = await this.stage.ask(node, (api) => api.put(AS_ROOT, putRequest({ key: utf8(key), value: new Uint8Array(bytes) })));
+    if (answer !== undefined && mustLast) this.#acknowledged.push(key);
+    return answer !== undefined;
+  }
+
+  /** Resolves with true if the node acknowledges a write within that time. */
+  async writesWithin(node: Node, ms: number): Promise<boolean> {
+    for (const endMs = this.world.nowMs + ms; !(await this.write(node)); await this.stage.sleep(100))
+      if (this.world.nowMs > endMs) return false;
+    return true;
+  }
+
+  async demandService(node: Node, when: string): Promise<void> {
+    const request = rangeRequest({ key: utf8("k"), rangeEnd: utf8("l"), keysOnly: true });
+    for (let tries = 0; ; tries++) {
+      const refusal = () => (node.member === undefined ? `: ${this.refusals.get(node)}` : "");
+      demand(tries < 10 && (await this.writesWithin(node, SERVICE_MS_MAX)), `${node.name} does not serve ${when}${refusal()}`);
+      const expected = [...this.#acknowledged];
+      const keys = (await this.stage.ask(node, (api) => api.range(AS_ROOT, request)))?.kvs.map(({ key }) => utf8Text(key));
+      if (keys === undefined) continue;
+      const lost = expected.find((key) => !keys.includes(key));
+      return demand(lost === undefined, `the write of ${lost} is lost at ${node.name} ${when}`);
+    }
+  }
+
+  /** Also waits until each has published itself, and has its peers' starts on record. */
+  async demandAll(when: string): Promise<void> {
+    for (const node of this.stage.nodes) await this.demandService(node, when);
+    await this.stage.sleep(1_200);
+  }
+
+  // ---------------------------------------------------------------- machines
+
+  /** The nodes go down, and will start with empty directories, or with these copies. */
+  unmount(nodes: readonly Node[], instead = damage.EMPTY_COPY): void {
+    const record = instead === damage.EMPTY_COPY ? new RaftRecord() : undefined;
+    takeDown(this, nodes);
+    for (const node of nodes) {
+      this.#unmounted.set(node, damage.copyOf(node));
+      damage.putBack(node, instead);
+      node.otherRecord = record;
+      this.world.note(`${node.name} lacks its disk, and has the flags ${node.unit.members} ${node.unit.initialState}`);
+    }
+  }
+
+  /** The node goes down, and will go on with a copy of its directory, which has a history of its own. */
+  branch(node: Node): void {
+    takeDown(this, [node]);
+    this.#unmounted.set(node, damage.copyOf(node));
+    node.otherRecord = new RaftRecord();
+  }
+
+  async mount(node: Node): Promise<void> {
+    takeDown(this, [node]);
+    damage.putBack(node, this.#unmounted.get(node) as damage.Copy);
+    this.#unmounted.delete(node);
+    node.otherRecord = undefined;
+    this.world.note(`${node.name} has its disk back`);
+    await bringUp(this, [node]);
+  }
+
+  /** Resolves when the process has opened its member and has had time to greet its peers, or has been refused. */
+  async restart(node: Node): Promise<void> {
+    takeDown(this, [node]);
+    await this.stage.sleep(10);
+    void this.world.start(node);
+    await this.stage.waitFor(SERVICE_MS_MAX, () => !node.isStarting);
+    await this.stage.sleep(100);
+    this.stage.gone.delete(node);
+    this.operator.start(node);
+  }
+
+  cutOff(node: Node, from: readonly Node[]): void {
+    for (const { name } of from) {
+      this.world.net.setHole(node.name, name, true);
+      this.world.net.setHole(name, node.name, true);
+    }
+  }
+
+  /** Flags that the node's unit could have had at some moment of a cluster that grew in the order of its names. */
+  anyUnit(node: Node): Unit {
+    const at = this.nodes.indexOf(node);
+    const members = this.nodes.slice(0, at + 1 + this.random.below(this.nodes.length - at)).map(({ name }) => name);
+    return { members, initialState: pick(this.random, members.length > 1 ? ["new", "existing"] : ["new"]) };
+  }
+
+  // ---------------------------------------------------------------- members
+
+  /** Adds the member, and does not start it. A node that was removed gets a new id and an empty directory. */
+  async add(at: number, { isLearner }: { readonly isLearner: boolean }): Promise<Node> {
+    const peerUrls = [`http://m${at + 1}:2380`];
+    let id: Node["id"] | undefined;
+    // An id follows from the address and the second.
+    await this.stage.sleep(1_000);
+    await this.operator.insist(
+      (members) => {
+        id = members.list().find((m) => m.peerUrls.join() === peerUrls.join())?.id;
+        return id !== undefined;
+      },
+      (api) => api.memberAdd(AS_ROOT, { peerUrls, isLearner }),
+    );
+    const node = this.nodes[at] ?? this.world.addJoiner(id as Node["id"], at);
+    this.stage.gone.add(node);
+    damage.putBack(node, damage.EMPTY_COPY);
+    Object.assign(node, { id, unit: { members: this.nodes.map(({ name }) => name), initialState: "existing" } });
+    await this.stage.waitFor(SERVICE_MS_MAX, () => this.stage.nodes.every(({ member }) => member?.state.members.get(node.id)));
+    this.world.note(`${node.name} is added${isLearner ? " as a learner" : ""}`);
+    return node;
+  }
+
+  promote(node: Node): Promise<void> {
+    return this.operator.insist(
+      (members) => members.get(node.id)?.isLearner === false,
+      (api) => api.memberPromote(AS_ROOT, node.id),
+    );
+  }
+
+  async remove(node: Node): Promise<void> {
+    takeDown(this, [node]);
+    await this.operator.remove(node);
+  }
+}

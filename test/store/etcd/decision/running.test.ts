@@ -1,0 +1,73 @@
+// What a member that is open does about its peers' words.
+import { describe, expect, test } from "vitest";
+import {
+  descentOf,
+  judgeDenial,
+  judgeNeighbours,
+  type Neighbourhood,
+  NO_REPLIES,
+  questionsTo,
+} from "../../../../src/store/etcd/decision/index.js";
+import { id, OTHER, OURS, type Peers, started, withAnswers } from "./situations.js";
+
+test.each([
+  ["the recorded start", { count: 5, nonce: 50, earlierNonces: [] }, "continues"],
+  ["a later one", { count: 7, nonce: 70, earlierNonces: [60, 50] }, "continues"],
+  ["another start with that number", { count: 5, nonce: 51, earlierNonces: [50] }, "contradicts"],
+  ["an earlier one", { count: 4, nonce: 50, earlierNonces: [] }, "contradicts"],
+  ["a later one with another past", { count: 7, nonce: 50, earlierNonces: [50, 51] }, "contradicts"],
+  ["one whose past does not go back so far", { count: 7, nonce: 70, earlierNonces: [60] }, "unknown"],
+])("a peer states %s", (_, stated, expected) => {
+  expect([descentOf({ count: 5, nonce: 50 }, stated), descentOf(undefined, stated)]).toEqual([expected, "unknown"]);
+});
+
+test.each([
+  { witness: "continues", isListed: true, holdsNothing: false, verdict: "stop oldCopy true" },
+  { witness: "continues", isListed: false, holdsNothing: false, verdict: "stop oldCopy true" },
+  { witness: "unknown", isListed: true, holdsNothing: false, verdict: "stop oldCopy false" },
+  { witness: "unknown", isListed: false, holdsNothing: false, verdict: "goOn otherFounding" },
+  { witness: "contradicts", isListed: true, holdsNothing: false, verdict: "goOn otherFounding" },
+  { witness: "unknown", isListed: false, holdsNothing: true, verdict: "stop ranBefore true" },
+  { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop ranBefore false" },
+] as const)("a denial by a witness that $witness, listed $isListed, of a member that holds nothing $holdsNothing: $verdict", (row) => {
+  expect(Object.values(judgeDenial(row)).join(" ")).toBe(row.verdict);
+});
+
+describe("a member without links", () => {
+  const voters = [1, 2, 3].map((n) => started(n));
+  const foreign = (more = {}) => ({ members: voters, clusterId: OTHER, ...more });
+  const [RESTORED, FOUNDED] = [{ standing: { isRestored: true } }, { standing: { isRestored: false } }];
+  const WITHOUT = { members: voters.slice(1), quorum: true } as const;
+
+  function judge(peers: Peers, more: Partial<Neighbourhood>): string {
+    const identity = { id: id(1), clusterId: OURS, members: [], founder: true, isRestored: false };
+    let replies = withAnswers(NO_REPLIES, peers, questionsTo(["u2", "u3"], "members"));
+    for (let round = 0; round < 3; round++) {
+      const verdict = judgeNeighbours({ identity, voters, removedBy: [], isDispensable: false, isStarting: true, replies, ...more });
+      if (verdict.kind === "goOn") return `goOn beside ${verdict.foreign.length}`;
+      if (verdict.kind === "stop") return verdict.rule;
+      replies = withAnswers(replies, peers, verdict.questions);
+    }
+    return "no verdict";
+  }
+
+  test.each<[string, Peers, Partial<Neighbourhood>, string]>([
+    ["its peers are down", {}, {}, "goOn beside 0"],
+    ["a restored cluster works at both", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(RESTORED) }, {}, "missedRestore"],
+    ["that cluster's release does not say", { 2: foreign({ quorum: true }), 3: foreign() }, {}, "missedRestore"],
+    ["that cluster has no quorum", { 2: foreign(RESTORED), 3: foreign(RESTORED) }, {}, "goOn beside 2"],
+    ["it works at one only", { 2: foreign({ quorum: true, ...RESTORED }) }, {}, "goOn beside 1"],
+    ["it was founded empty", { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(FOUNDED) }, {}, "goOn beside 2"],
+    [
+      "the same, and this member holds nothing",
+      { 2: foreign({ quorum: true, ...FOUNDED }), 3: foreign(FOUNDED) },
+      { isDispensable: true },
+      "missedRestore",
+    ],
+    ["a peer with a quorum merely does not list it", { 2: WITHOUT }, {}, "goOn beside 0"],
+    ["that peer has its removal on record", { 2: WITHOUT }, { removedBy: [id(2)] }, "leftBehind"],
+    ["the same without a quorum", { 2: { members: voters.slice(1) } }, { removedBy: [id(2)] }, "goOn beside 0"],
+    ["the same while it serves", { 2: WITHOUT }, { removedBy: [id(2)], isStarting: false }, "goOn beside 0"],
+    ["both have it, so it stops as any removed member does", { 2: WITHOUT, 3: WITHOUT }, { removedBy: [id(2), id(3)] }, "goOn beside 0"],
+  ])("%s", (_, peers, more, expected) => expect(judge(peers, more)).toBe(expected));
+});

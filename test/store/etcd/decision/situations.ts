@@ -1,0 +1,90 @@
+import { clusterId, memberId } from "../../../../src/lib/base/index.js";
+import type { Member } from "../../../../src/store/etcd/api/index.js";
+import {
+  type Answers,
+  type Decision,
+  decideStart,
+  type Evidence,
+  type MemberList,
+  NO_REPLIES,
+  type Question,
+  type Replies,
+  type Standing,
+} from "../../../../src/store/etcd/decision/index.js";
+
+/* Builds evidence for the tables. The member that decides is m1, and mN listens at "uN". */
+
+export const [OURS, OTHER] = [clusterId(0xc1n), clusterId(0xc2n)];
+export const id = (n: number) => memberId(BigInt(n));
+export const unstarted = (n: number, more: Partial<Member> = {}): Member => ({
+  ...{ id: id(n), name: `m${n}`, peerUrls: [`u${n}`], clientUrls: [], isLearner: false },
+  ...more,
+});
+export const started = (n: number, more: Partial<Member> = {}): Member => unstarted(n, { clientUrls: [`c${n}`], ...more });
+
+export interface Peer {
+  readonly members?: readonly Member[];
+  readonly clusterId?: MemberList["clusterId"];
+  /** Its cluster has a quorum. `true`: its own list is the current one. */
+  readonly quorum?: true | readonly Member[];
+  /** Absent for a release before 0.5.0. */
+  readonly standing?: Partial<Standing>;
+  readonly etcd?: string;
+}
+export type Peers = Readonly<Record<number, Peer>>;
+
+function answerOf(peers: Peers, { topic, url }: Question): Answers[keyof Answers] | undefined {
+  const n = Number(url.slice(1));
+  const peer = peers[n];
+  const list = (members: readonly Member[] | undefined) => members && { clusterId: peer?.clusterId ?? OURS, memberId: id(n), members };
+  const usual = { name: `m${n}`, clusterId: "c1", memberIds: ["1", "2", "3"], quorumAgeMs: 0, loss: "none", overruled: [] } as const;
+  if (topic === "standing") return peer?.standing && { ...usual, ...peer.standing };
+  if (topic === "etcd") return peer?.etcd;
+  return list(topic === "members" || peer?.quorum === true ? peer?.members : peer?.quorum);
+}
+
+export function withAnswers(replies: Replies, peers: Peers, questions: readonly Question[]): Replies {
+  const add = (all: Replies, one: Question) => ({
+    ...all,
+    [one.topic]: new Map<string, unknown>(all[one.topic]).set(one.url, answerOf(peers, one)),
+  });
+  return questions.reduce(add, replies);
+}
+
+export interface Situation extends Partial<Pick<Evidence, "record" | "survey" | "siblings">> {
+  readonly flags?: Partial<Evidence["flags"]>;
+  readonly directory?: Partial<Evidence["directory"]>;
+  readonly peers?: Peers;
+}
+
+const ROUNDS_MAX = 20;
+
+/** Answers the inquiries as the guard does. `steps` names each of them, and the last one is the decision. */
+export function play({ peers = {}, survey, siblings = [], record, ...given }: Situation): { steps: string[]; decision: Decision } {
+  const steps: string[] = [];
+  let evidence: Evidence = {
+    flags: {
+      ...{ id: id(1), clusterId: OURS, members: [1, 2, 3].map((n) => unstarted(n)), peerUrls: ["u1"], initialState: "new" },
+      ...{ identityFromData: false, forceNewCluster: false, refusesSpentForce: false, ...given.flags },
+    },
+    directory: {
+      ...{ owner: undefined, identityFile: "absent", hasData: false, hasLog: false, hasLogDisk: false, isRemoved: false },
+      ...{ wasEmptied: false, hasForceActed: false, replacedBy: [], ...given.directory },
+    },
+    ...{ record, replies: NO_REPLIES, mayWait: true },
+  };
+  while (steps.length < ROUNDS_MAX) {
+    const decision = decideStart(evidence);
+    if ("effects" in decision) return { steps, decision };
+    if (decision.kind === "ask") {
+      steps.push(...new Set(decision.questions.map(({ topic }) => topic)));
+      evidence = { ...evidence, replies: withAnswers(evidence.replies, peers, decision.questions) };
+      continue;
+    }
+    steps.push(decision.kind === "wait" ? `wait for ${decision.rule}` : decision.kind);
+    if (decision.kind === "survey" && survey === undefined) throw new Error("the directory is surveyed without need");
+    const more = { survey: { survey }, readSiblings: { siblings }, wait: { replies: NO_REPLIES, mayWait: false } }[decision.kind];
+    evidence = { ...evidence, ...more } as Evidence;
+  }
+  throw new Error(`no decision after ${steps}`);
+}

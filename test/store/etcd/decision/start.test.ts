@@ -1,0 +1,274 @@
+// The table of starts: what the directory, the flags and the peers show, and what follows.
+import { describe, expect, test } from "vitest";
+import type { Decision, Surveyed } from "../../../../src/store/etcd/decision/index.js";
+import { id, OTHER, OURS, type Peer, play, type Situation, started, unstarted } from "./situations.js";
+
+const ALL = [1, 2, 3].map((n) => started(n));
+const NEW = [1, 2, 3].map((n) => unstarted(n));
+const OWN = { id: id(1), clusterId: OURS };
+const LATER = { id: id(7), clusterId: OURS };
+const USED = { owner: OWN, hasData: true, hasLog: true };
+const WITHOUT_LOG = { ...USED, hasLog: false };
+const RESTORED = { id: id(1), clusterId: OTHER, founders: OURS };
+const sibling = (clusterId: bigint) => ({ directory: "d/m2", clusterId, hasIdentityFile: false });
+const found = (more: Partial<Surveyed> = {}): Surveyed => ({
+  ...{ kind: "used", members: ALL, loss: "none", isChanging: false, lacksEntries: false },
+  ...more,
+});
+const sound = (more: Peer = {}): Peer => ({ members: ALL, standing: {}, ...more });
+const lossy = (loss: "possible" | "proven", more: Peer = {}): Peer => sound({ standing: { loss }, ...more });
+
+function summaryOf(decision: Decision): string {
+  if (!("effects" in decision)) throw new Error("no decision");
+  const effects = decision.effects.map(({ kind }) => `, ${kind}`).join("");
+  if (decision.kind === "refuse") {
+    const { rule, says, lists, finding } = decision.refusal as Record<string, unknown>;
+    return `refuse ${[rule, says ?? lists ?? finding].filter(Boolean).join(" ")}${effects}`;
+  }
+  const { identity } = decision;
+  const role = `${identity.founder ? " founder" : ""}${identity.isRestored ? " restored" : ""}`;
+  return `${decision.kind} ${identity.id}/${identity.clusterId.toString(16)}${role}${effects}`;
+}
+
+function table(name: string, base: Situation, rows: readonly (readonly [string, Situation, string])[]): void {
+  describe(name, () => {
+    test.each(rows)("%s", (_, row, expected) => {
+      const merged = { ...base, ...row, flags: { ...base.flags, ...row.flags }, directory: { ...base.directory, ...row.directory } };
+      expect(summaryOf(play(merged).decision)).toBe(expected);
+    });
+  });
+}
+
+table("an empty directory with the state new", {}, [
+  ["no peer answers", {}, "birth 1/c1 founder"],
+  ["the other founders wait for it", { peers: { 2: { members: NEW } } }, "birth 1/c1 founder"],
+  ["a peer has no state, and so lists nobody", { peers: { 2: { members: [] } } }, "birth 1/c1 founder"],
+  ["force has nothing to act on", { flags: { forceNewCluster: true } }, "birth 1/c1 founder, warnOfIdleForce"],
+  ["a first start was interrupted", { directory: { hasData: true }, survey: { kind: "blank" } }, "birth 1/c1 founder"],
+  ["a sibling has its cluster id", { siblings: [sibling(OURS)] }, "birth 1/c1 founder"],
+  ["the machine has a record of it", { record: {} }, "refuse ranBefore machine"],
+  ["only the promise record is left", { record: {}, directory: { owner: OWN } }, "refuse ranBefore machine"],
+  [
+    "the machine has a record, and files that mean nothing",
+    { record: {}, directory: { hasData: true }, survey: { kind: "blank" } },
+    "refuse ranBefore machine",
+  ],
+  ["it was restored", { directory: { identityFile: RESTORED } }, "refuse ranBefore restore"],
+  ["one peer lags, and one has seen it start", { peers: { 2: { members: NEW }, 3: { members: ALL } } }, "refuse ranBefore peer"],
+  [
+    "only a peer that the flags lack has seen it start",
+    { peers: { 2: { members: [...NEW, started(4)] }, 4: { members: ALL } } },
+    "refuse ranBefore peer",
+  ],
+  ["a peer belongs to another cluster", { peers: { 2: { members: ALL, clusterId: OTHER } } }, "refuse otherClusterExists"],
+  ["a peer goes on without it", { peers: { 2: { members: ALL.slice(1) } } }, "refuse otherClusterExists"],
+  ["a sibling belongs to another cluster", { siblings: [sibling(OURS), sibling(OTHER)] }, "refuse otherClusterExists"],
+  ["a peer is an etcd", { peers: { 3: { etcd: "3.7.1", members: NEW } } }, "refuse etcdAmongMembers"],
+  ["its identity file is damaged", { directory: { identityFile: "damaged" } }, "refuse identityUnknown"],
+  [
+    "rejoin has stored a new id",
+    { directory: { identityFile: LATER }, record: { id: "1" }, siblings: [sibling(OTHER)], peers: { 2: sound() } },
+    "join 7/c1",
+  ],
+  ["the machine has a record of that id too", { directory: { identityFile: LATER }, record: { id: "7" } }, "refuse ranBefore machine"],
+]);
+
+const added = (n: number, more = {}) => [unstarted(n, { peerUrls: ["u1"], ...more }), started(2), started(3)];
+const JOINED = "join 7/c1, storeIdentity";
+table("an empty directory with the state existing", { flags: { initialState: "existing" } }, [
+  ["the only peer that answers has its entry, and no quorum", { peers: { 2: { members: added(7) } } }, JOINED],
+  ["its entry has a second address", { peers: { 2: { members: added(7, { peerUrls: ["u0", "u1"] }) } } }, JOINED],
+  ["a peer has not applied the addition", { peers: { 2: { members: ALL.slice(1), quorum: added(7) } } }, JOINED],
+  ["a peer still lists its predecessor", { peers: { 2: { members: ALL }, 3: { members: added(7) } } }, JOINED],
+  [
+    "a peer lists an earlier addition, and one has a quorum",
+    { peers: { 2: { members: added(6) }, 3: { members: added(7), quorum: true } } },
+    JOINED,
+  ],
+  [
+    "the peers list two additions, and have no quorum",
+    { peers: { 2: { members: added(6) }, 3: { members: added(7) } } },
+    "refuse notAdded stale",
+  ],
+  [
+    "a peer lags, and one has seen it start",
+    { peers: { 2: { members: added(7) }, 3: { members: added(7, { clientUrls: ["c"] }) } } },
+    "refuse ranBefore peer",
+  ],
+  ["only the current list has seen it start", { peers: { 2: { members: ALL.slice(1), quorum: ALL } } }, "refuse ranBefore peer"],
+  [
+    "the current list lacks it",
+    { peers: { 2: { members: ALL.slice(1), quorum: true }, 3: { members: added(7) } } },
+    "refuse notAdded current",
+  ],
+  ["no list has it, and none is current", { peers: { 2: { members: ALL.slice(1) } } }, "refuse notAdded stale"],
+  ["no peer answers", {}, "refuse notAdded none"],
+  ["a peer is an etcd", { peers: { 2: { etcd: "3.4.0" } } }, "refuse etcdAmongMembers"],
+  ["the flags name no peer", { flags: { members: [unstarted(1)] } }, "join 1/c1"],
+]);
+
+const MARK = { id: "f0", what: "", urls: ["u2", "u3"] };
+table("a directory with data", { directory: USED }, [
+  ["nothing is in the way", {}, "restart 1/c1 founder"],
+  ["the data names it, and the flags agree", { flags: { identityFromData: true } }, "restart 1/c1 founder"],
+  ["the data names a member that joined", { flags: { initialState: "existing" }, directory: { owner: LATER } }, "restart 7/c1"],
+  ["the flags give another cluster id", { flags: { identityFromData: true, clusterId: OTHER } }, "restart 1/c1"],
+  ["the flags decide, and the member compares them with the data", { directory: { owner: LATER } }, "restart 1/c1 founder"],
+  ["its identity file is damaged", { directory: { identityFile: "damaged", owner: LATER } }, "restart 7/c1, storeIdentity"],
+  ["it was restored with these flags", { directory: { identityFile: RESTORED } }, "restart 1/c2 restored"],
+  ["it was restored with other founders", { directory: { identityFile: { ...RESTORED, founders: OTHER } } }, "refuse otherConfiguration"],
+  ["it was restored as another member", { directory: { identityFile: { ...RESTORED, id: id(2) } } }, "refuse otherConfiguration"],
+  [
+    "etcd's flags do not bind a restored one",
+    { flags: { identityFromData: true }, directory: { owner: undefined, identityFile: { ...RESTORED, id: id(2) } } },
+    "restart 2/c2 restored",
+  ],
+  ["it was removed", { directory: { isRemoved: true } }, "refuse removed"],
+  [
+    "it was removed, and force has acted",
+    { flags: { forceNewCluster: true }, directory: { isRemoved: true, hasForceActed: true } },
+    "refuse removed",
+  ],
+  ["it was begun in the place of another", { directory: { wasEmptied: true } }, "refuse ranBefore directory"],
+  [
+    "it is older than a restored sibling",
+    { record: { clusterId: "c2" }, siblings: [sibling(OURS), sibling(OTHER)] },
+    "refuse olderDirectory",
+  ],
+  ["all directories were put back", { record: { clusterId: "c2" }, siblings: [sibling(OURS)] }, "restart 1/c1 founder"],
+  ["the record is its own", { record: { clusterId: "c1" }, siblings: [sibling(OURS)] }, "restart 1/c1 founder"],
+  [
+    "its configuration is wrong",
+    { record: { clusterId: "c2" }, siblings: [sibling(OTHER)], directory: { owner: { ...OWN, clusterId: OTHER } } },
+    "restart 1/c1 founder",
+  ],
+  ["it was replaced", { directory: { replacedBy: [MARK] }, peers: { 2: sound({ standing: { overruled: ["f1"] } }) } }, "refuse replaced"],
+  [
+    "a fellow has overruled that",
+    { directory: { replacedBy: [MARK] }, peers: { 3: sound({ standing: { overruled: ["f0"] } }) } },
+    "restart 1/c1 founder, overrule",
+  ],
+  [
+    "a member that does not list it has",
+    { directory: { replacedBy: [MARK] }, peers: { 3: sound({ standing: { overruled: ["f0"], memberIds: ["3"] } }) } },
+    "refuse replaced",
+  ],
+  [
+    "a member of another cluster has",
+    { directory: { replacedBy: [MARK] }, peers: { 3: sound({ standing: { overruled: ["f0"], clusterId: "c2" } }) } },
+    "refuse replaced",
+  ],
+]);
+
+const ALONE = [started(1), started(2, { isLearner: true })];
+table("a directory whose log is absent", { directory: WITHOUT_LOG, survey: found({ loss: "proven", lacksEntries: true }) }, [
+  ["the others can elect a leader", { peers: { 2: sound(), 3: { members: ALL } } }, "restart 1/c1 founder"],
+  ["they can with this member's vote", { peers: { 2: sound(), 3: lossy("possible") } }, "restart 1/c1 founder"],
+  ["they have a leader already", { peers: { 2: sound({ quorum: true }) } }, "restart 1/c1 founder"],
+  ["one of them has lost entries too", { peers: { 2: sound(), 3: lossy("proven") } }, "refuse logAbsent"],
+  ["one of them is down", { peers: { 2: sound() } }, "refuse logAbsent"],
+  [
+    "they are another cluster",
+    { peers: { 2: sound({ clusterId: OTHER, quorum: true }), 3: sound({ clusterId: OTHER }) } },
+    "refuse logAbsent",
+  ],
+  ["the log has a disk of its own", { directory: { hasLogDisk: true }, peers: { 2: sound(), 3: sound() } }, "refuse logAbsent"],
+  [
+    "it is the only voter, and lacks entries",
+    { survey: found({ members: ALONE, lacksEntries: true }), peers: { 2: sound({ quorum: true }) } },
+    "refuse logAbsent",
+  ],
+  ["it is the only voter, and had stopped cleanly", { survey: found({ members: ALONE }) }, "restart 1/c1 founder"],
+  [
+    "its state is gone too, so the flags name the peers",
+    { directory: { hasData: false }, survey: found({ members: undefined }) },
+    "refuse logAbsent",
+  ],
+  ["the member will refuse to open, and say why", { survey: found({ loss: undefined }) }, "restart 1/c1 founder"],
+]);
+
+const TWO = [started(1), started(2), started(3, { isLearner: true })];
+const CAN_ELECT = "refuse quorumNotLost canElect";
+const FORCED = "force 1/c1 founder, warnOfLoss";
+table("force", { flags: { forceNewCluster: true }, directory: USED, survey: found() }, [
+  ["no peer answers", {}, FORCED],
+  ["it is alone already", { survey: found({ members: [started(1)] }) }, "force 1/c1 founder"],
+  ["it was removed, replaced and emptied", { directory: { isRemoved: true, replacedBy: [MARK], wasEmptied: true } }, FORCED],
+  ["the peers are another cluster", { peers: { 2: sound({ clusterId: OTHER, quorum: true }) } }, FORCED],
+  ["one peer makes a majority with it", { peers: { 2: sound() } }, CAN_ELECT],
+  ["that peer is of an earlier release", { peers: { 2: { members: ALL } } }, CAN_ELECT],
+  ["that peer is known only to the state", { flags: { members: [unstarted(1)] }, peers: { 2: sound() } }, CAN_ELECT],
+  ["that peer has a torn write", { peers: { 2: lossy("possible") } }, FORCED],
+  ["all have a torn write", { survey: found({ loss: "possible" }), peers: { 2: lossy("possible"), 3: lossy("possible") } }, CAN_ELECT],
+  ["all answer, and two have lost entries", { peers: { 2: lossy("proven"), 3: lossy("proven") } }, FORCED],
+  ["this member would not open", { survey: found({ loss: undefined }), peers: { 2: sound() } }, FORCED],
+  ["its own log is absent", { directory: WITHOUT_LOG, peers: { 2: sound() } }, FORCED],
+  ["a peer has a leader all the same", { peers: { 2: lossy("possible", { quorum: true }) } }, "refuse quorumNotLost hasLeader"],
+  [
+    "another member was forced first",
+    { peers: { 2: { members: [started(2)], quorum: true } } },
+    "refuse quorumNotLost goesOnWithout, spendForce",
+  ],
+  ["a peer lacks it, and has no quorum", { peers: { 2: { members: ALL.slice(1) } } }, FORCED],
+  ["one of two voters has lost entries", { peers: { 2: lossy("proven", { members: TWO }) } }, CAN_ELECT],
+  [
+    "the same during a change that only this member knows",
+    { survey: found({ isChanging: true }), peers: { 2: lossy("proven", { members: TWO }) } },
+    FORCED,
+  ],
+  [
+    "the same while a learner that answers is promoted",
+    { peers: { 2: lossy("proven", { members: TWO }), 3: { members: TWO, standing: { nextVoters: ["1", "2", "3"] } } } },
+    CAN_ELECT,
+  ],
+  [
+    "the same while a voter is added",
+    { peers: { 2: lossy("proven", { members: TWO }), 3: { members: TWO, standing: { nextVoters: ["1", "2", "4"] } } } },
+    FORCED,
+  ],
+  ["the same during several changes", { peers: { 2: { members: TWO, standing: { loss: "proven", nextVoters: "unknown" } } } }, FORCED],
+  ["it has acted, with etcd's flags", { directory: { hasForceActed: true } }, "restart 1/c1 founder"],
+  [
+    "it has acted, and there are others again",
+    { flags: { refusesSpentForce: true }, directory: { hasForceActed: true } },
+    "refuse forceSpent",
+  ],
+  [
+    "it has acted, and the member is still alone",
+    { flags: { refusesSpentForce: true }, directory: { hasForceActed: true }, survey: found({ members: [started(1)] }) },
+    "restart 1/c1 founder",
+  ],
+]);
+
+describe("what a start waits for", () => {
+  test.each<[string, Situation, readonly string[]]>([
+    [
+      "a restart asks nobody, and reads nothing twice",
+      { directory: USED, flags: { refusesSpentForce: true }, record: { clusterId: "c1" } },
+      [],
+    ],
+    ["a single founder asks nobody", { flags: { members: [unstarted(1)] } }, ["readSiblings"]],
+    ["founders ask once", { peers: { 2: { members: NEW } } }, ["readSiblings", "members", "etcd"]],
+    ["a new member needs no quorum", { flags: { initialState: "existing" }, peers: { 2: { members: added(7) } } }, ["members", "etcd"]],
+    [
+      "it waits for peers that are down",
+      { flags: { initialState: "existing" } },
+      ["members", "etcd", "wait for notAdded", "members", "etcd"],
+    ],
+    [
+      "so does a member without its log",
+      { directory: WITHOUT_LOG, survey: found() },
+      ["survey", "members", "wait for logAbsent", "members"],
+    ],
+  ])("%s", (_, situation, steps) => expect(play(situation).steps).toEqual(steps));
+});
+
+test("a member that joined finds its own id among the members that its flags name", () => {
+  const { decision } = play({ directory: { ...USED, identityFile: LATER } });
+  expect(decision).toMatchObject({ identity: { members: [{ id: 7n }, { id: 2n }, { id: 3n }] } });
+});
+
+test("force names the members whose writes may be lost, and those of them that are silent", () => {
+  const { decision } = play({ flags: { forceNewCluster: true }, directory: USED, survey: found(), peers: { 2: lossy("proven") } });
+  expect(decision).toMatchObject({ effects: [{ removed: [{ name: "m2" }, { name: "m3" }], silent: [{ name: "m3" }] }] });
+});
