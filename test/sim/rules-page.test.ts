@@ -1,0 +1,21 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { START_RULES } from "../../src/store/etcd/decision/index.js";
+import { RULES } from "../../src/store/etcd/member/index.js";
+import { ACCIDENTS } from "./accidents.js";
+import { BUGS } from "./bugs.js";
+import { ENDINGS } from "./endings.js";
+
+const rows = readFileSync("docs/start-rules.md", "utf8")
+  .split("\n")
+  .flatMap((line) => (line.startsWith("| `") ? [line.split("|").map((cell) => cell.trim())] : []));
+
+test("the page has one row for each rule", () => {
+  expect(rows.map(([, rule]) => rule?.replaceAll("`", "")).sort()).toEqual(Object.keys({ ...START_RULES, ...RULES }).sort());
+});
+
+test("the bugs and accidents that it names exist", () => {
+  const named = rows.flatMap(([, , , history = ""]) => history.match(/(?<=`)[a-z]+[A-Z]\w+(?=`)/g) ?? []);
+  expect(named.length).toBeGreaterThan(rows.length / 2);
+  expect(named.filter((name) => !(name in { ...BUGS, ...ACCIDENTS, ...ENDINGS }))).toEqual([]);
+});
