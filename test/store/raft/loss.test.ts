@@ -1,11 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { index, term } from "../../../src/lib/base/index.js";
-import { type Effects, type Objection, UNKNOWN_INDEX } from "../../../src/store/raft/index.js";
+import { type Objection, UNKNOWN_INDEX } from "../../../src/store/raft/index.js";
 import { type Ballot, tally } from "../../../src/store/raft/quorum.js";
-import { ELECTION_TICKS, id, ids, kinds, log, Single } from "./single.js";
+import { ELECTION_TICKS, floorAt, id, ids, kinds, log, Single, sent, snapshotAt } from "./single.js";
 
-const floorAt = (t: number, i: number, isProven = true) => ({ term: term(t), index: index(i), isProven });
-const sent = (effects: Effects) => [...effects.sendNow, ...effects.sendAfterPersist];
 const askVote = (s: Single, lastTerm: number, lastIndex: number, preVote = false) =>
   sent(s.hear("vote", 2, 9, { preVote, transfer: false, lastTerm: term(lastTerm), lastIndex: index(lastIndex) }))[0];
 const heartbeat = (s: Single, atTerm: number, commit = 0, more = {}) =>
@@ -91,6 +89,8 @@ test.each<[readonly (Ballot | undefined)[], string]>([
   [["loss", "loss"], "lost"],
   [["doubt"], "won"],
   [["loss"], "lost"],
+  [[false, false, undefined], "lost"],
+  [[], "lost"],
 ])("an election with the ballots %j is %s", (ballots, outcome) => {
   const voters = ids(...ballots.map((_, i) => i + 1));
   expect(tally(voters, new Map(ballots.flatMap((ballot, i) => (ballot === undefined ? [] : [[id(i + 1), ballot] as const]))))).toBe(
@@ -99,7 +99,6 @@ test.each<[readonly (Ballot | undefined)[], string]>([
 });
 
 describe("a member that lost its state", () => {
-  const snapshotAt = (i: number) => ({ snapshot: { index: index(i), term: term(1), membership: { voters: ids(1, 2, 3), learners: [] } } });
   /** It had applied up to 2. */
   function lost(): Single {
     const s = new Single({ entries: log(1, 1, 1, 1), commit: 2 });
@@ -123,14 +122,48 @@ describe("a member that lost its state", () => {
     expect(effects.sendNow[0]).toMatchObject({ kind: "appendRejected", hintIndex: 0 });
   });
 
+  test("asks an idle leader for a snapshot by rejecting an index that it never acknowledged, so that the rejection is not stale", () => {
+    expect(heartbeat(lost(), 1, 2).sendNow[0]).toMatchObject({ kind: "appendRejected", rejected: 5, hintIndex: 0 });
+  });
+
+  test("keeps its leader if it follows", () => {
+    const s = new Single({ entries: log(1) });
+    heartbeat(s, 1);
+    s.do({ kind: "stateLost" });
+    expect(s.raft.status().leader).toBe(id(2));
+  });
+
+  test("gives up its campaign", () => {
+    const s = new Single();
+    s.tick(ELECTION_TICKS * 2);
+    s.hear("voteAnswer", 2, 1, { preVote: true, granted: true });
+    s.do({ kind: "stateLost" });
+    s.hear("voteAnswer", 2, 1, { preVote: false, granted: true });
+    expect(s.raft.status().role).toBe("follower");
+  });
+
+  test("steps down immediately if it leads and no follower has answered", () => {
+    const s = new Single();
+    s.lead();
+    expect(s.do({ kind: "stateLost" }).status).toMatchObject({ role: "follower", term: 1 });
+  });
+
+  test("takes no commit index from a heartbeat while it installs a snapshot", () => {
+    const s = lost();
+    s.append(2, 1, { prev: [4, 1] });
+    s.hear("snapshot", 2, 1, snapshotAt(3, 1));
+    heartbeat(s, 1, 4);
+    expect(s.raft.status().commit).toBe(3);
+  });
+
   test("takes no snapshot that is older than what it had applied", () => {
-    expect(lost().hear("snapshot", 2, 1, snapshotAt(1)).installSnapshot).toBeNull();
+    expect(lost().hear("snapshot", 2, 1, snapshotAt(1, 1)).installSnapshot).toBeNull();
   });
 
   test("keeps the log that continues the snapshot, and applies it", () => {
     const s = lost();
-    expect(s.hear("snapshot", 2, 1, snapshotAt(3))).toMatchObject({ installSnapshot: { index: 3 }, keepsLog: true });
-    s.do({ kind: "snapshotInstalled", ...snapshotAt(3) });
+    expect(s.hear("snapshot", 2, 1, snapshotAt(3, 1))).toMatchObject({ installSnapshot: { index: 3 }, keepsLog: true });
+    s.do({ kind: "snapshotInstalled", ...snapshotAt(3, 1) });
     expect(s.append(2, 1, { prev: [4, 1], commit: 4 }).apply).toMatchObject([{ index: 4 }]);
   });
 

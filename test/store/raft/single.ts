@@ -4,11 +4,13 @@ import {
   DEFAULT_RAFT_LIMITS,
   type Effects,
   type Entry,
+  type Floor,
   type Message,
   type Raft,
   type RaftConfig,
   type RaftEvent,
   type RaftStart,
+  type SnapshotMeta,
 } from "../../../src/store/raft/index.js";
 import type { Faults } from "../../../src/store/raft/state.js";
 
@@ -68,9 +70,11 @@ type Body<K extends Message["kind"]> = WithoutAddress<Extract<Message, { kind: K
 
 export class Single {
   readonly raft: Raft;
+  readonly #id: MemberId;
 
   constructor(over: Start = {}, overConfig: Partial<RaftConfig> = {}, faults: Faults = {}) {
     this.raft = createCore(config(overConfig), start(over), faults);
+    this.#id = config(overConfig).id;
   }
 
   do(event: RaftEvent): Effects {
@@ -80,7 +84,7 @@ export class Single {
     return this.do({ kind: "tick", ticks });
   }
   hear<K extends Message["kind"]>(kind: K, from: number, atTerm: number, body: Body<K>): Effects {
-    return this.do({ kind: "receive", message: { kind, from: id(from), to: id(1), term: term(atTerm), ...body } as unknown as Message });
+    return this.do({ kind: "receive", message: { kind, from: id(from), to: this.#id, term: term(atTerm), ...body } as unknown as Message });
   }
   propose(...texts: readonly string[]): Effects {
     return this.do({ kind: "propose", entries: texts.map((t) => ({ kind: "command", data: utf8(t) })) });
@@ -133,3 +137,9 @@ export const entry = (at: number, atTerm: number): Entry => ({
 });
 
 export const kinds = (messages: readonly Message[]): readonly string[] => messages.map((m) => `${m.kind}>${m.to}`);
+
+export const sent = (effects: Effects): readonly Message[] => [...effects.sendNow, ...effects.sendAfterPersist];
+export const floorAt = (t: number, i: number, isProven = true): Floor => ({ term: term(t), index: index(i), isProven });
+export const snapshotAt = (i: number, t: number): { readonly snapshot: SnapshotMeta } => ({
+  snapshot: { index: index(i), term: term(t), membership: { voters: ids(1, 2, 3), learners: [] } },
+});

@@ -15,6 +15,7 @@ import { encodeChange, SimMember } from "../../sim/raft/member.js";
  *   hold 1 | sync 1                     1's disk gets slow | works off what waits
  *   drop append 1>2 | pass              that kind of message is lost on that way | nothing is any more
  *   crash 1 | restart 1 | lost 2 1      (2 loses its connection to 1)
+ *   lose 3 2                            while 3 is down, its log loses the last 2 entries; with 0, its last write looks torn
  *   checkpoint 1 0                      durable, and the log is cut to so many entries behind it
  *   show                                one line a member
  *   all | few                           also the heartbeats | without
@@ -78,6 +79,7 @@ export class Stage {
     },
     crash: ([id]) => this.#member(id).crash(0),
     restart: ([id]) => this.#member(id).restart(),
+    lose: ([id, count]) => this.#member(id).lose(Number(count)),
     lost: ([id, peer]) => this.#give(id, { kind: "connectionLost", peer: this.#id(peer) }),
     checkpoint: ([id, keep]) => {
       this.#member(id).checkpoint(Number(keep));
