@@ -1,0 +1,121 @@
+# Mutants that no test of `targets.ts` kills, each with the reason why it changes nothing. `npm run mutate` prints the lines to add or remove.
+
+src/store/raft/election.ts:
+  - why: "The remaining role here is follower, whose `election` is undefined too."
+    mutants:
+      - "askPreVotes: const election = role.kind === \"candidate\" ? role.votes : «role.kind === \"preCandidate\" → true» ? role.election : undefined;"
+  - why: "Only the switch of a planted bug is affected. Its canary in test/sim/recovery-bugs.ts tests the switch."
+    mutants:
+      - "ownVote: const objection = «s.faults.ownVoteIgnoresFloor === true → false» ? undefined : floorObjection(s, { term: s.log.lastTerm, index: s.log.last });"
+      - "ownVote: const objection = s.faults.ownVoteIgnoresFloor === «true → false» ? undefined : floorObjection(s, { term: s.log.lastTerm, index: s.log.last });"
+      - "onVoteRequest: if («ballot === true → false» || (ballot !== false && s.faults.objectionKeepsVote !== true)) castVote(s, m.from);"
+      - "onVoteRequest: if (ballot === true || (ballot !== false && «s.faults.objectionKeepsVote !== true → true»)) castVote(s, m.from);"
+      - "onVoteRequest: if (ballot === true || (ballot !== false && s.faults.objectionKeepsVote !== «true → false»)) castVote(s, m.from);"
+  - why: "The assertion holds in every history, so neither its condition nor its message shows."
+    mutants:
+      - "castVote: check(«s.vote === NO_MEMBER || s.vote === candidate → true», `a second vote in term ${s.term}`);"
+      - "castVote: check(s.vote === NO_MEMBER || s.vote === candidate, «`a second vote in term ${s.term}` → ``»);"
+      - "becomeLeader: check(«s.role.kind === \"candidate\" → true», `a ${s.role.kind} cannot become leader`);"
+      - "becomeLeader: check(s.role.kind === \"candidate\", «`a ${s.role.kind} cannot become leader` → ``»);"
+      - "becomeLeader: check(«s.vote === s.id → true», \"a leader without its own vote\");"
+      - "becomeLeader: check(s.vote === s.id, «\"a leader without its own vote\" → \"\"»);"
+  - why: "Only the switch of a planted bug is affected. Its canary in test/sim/raft tests the switch."
+    mutants:
+      - "judgeLog: if (s.log.isUpToDate(m) || «s.faults.grantAnyLog === true → false») return floorObjection(s, candidate) ?? true;"
+      - "judgeLog: if (s.log.isUpToDate(m) || s.faults.grantAnyLog === «true → false») return floorObjection(s, candidate) ?? true;"
+      - "outcomeOf: const outcome = tally(voters, votes, «s.faults.lossesUnlimited === true → false» ? Number.POSITIVE_INFINITY : lossesMax(s));"
+      - "outcomeOf: const outcome = tally(voters, votes, s.faults.lossesUnlimited === «true → false» ? Number.POSITIVE_INFINITY : lossesMax(s));"
+  - why: "`receive` drops vote requests from the member's own id."
+    mutants:
+      - "onVoteRequest: } else if (s.role.kind === \"candidate\" && «m.from < s.id → m.from <= s.id» && s.log.isUpToDate(m)) {"
+  - why: "A leader has itself as `leader`, so the next condition excludes it too."
+    mutants:
+      - "answerPreVote: if (granted && «s.role.kind !== \"leader\" → true» && s.leader === NO_MEMBER) s.campaignAt = Math.max(s.campaignAt, s.now + retryDelay(s, 0));"
+      - "answerPreVote: if (granted && s.role.kind !== «\"leader\" → \"\"» && s.leader === NO_MEMBER) s.campaignAt = Math.max(s.campaignAt, s.now + retryDelay(s, 0));"
+  - why: "`commitTo` never lowers the commit index."
+    mutants:
+      - "learnCommit: if (commit === undefined || «commit <= s.log.committed → false» || commit > s.log.last) return;"
+      - "learnCommit: if (commit === undefined || «commit <= s.log.committed → commit < s.log.committed» || commit > s.log.last) return;"
+  - why: "A granted vote carries no commit index, so `learnCommit` returns immediately."
+    mutants:
+      - "onVoteAnswer: if («!m.granted → true») learnCommit(s, m);"
+  - why: "Every caller is a candidate or a pre-candidate. The line only narrows the type."
+    mutants:
+      - "countVotes: if («role.kind !== \"preCandidate\" && role.kind !== \"candidate\" → false») return true;"
+      - "countVotes: if (role.kind !== \"preCandidate\" && role.kind !== \"candidate\") return «true → false»;"
+  - why: "This orders messages to different peers, which the network may reorder anyway. Without the sort the order is still deterministic."
+    mutants:
+      - "othersOf: return «all.sort((a, b) => (a < b ? -1 : 1)) → all»;"
+      - "othersOf: return all.sort(«(a, b) => (a < b ? -1 : 1) → () => undefined»);"
+      - "othersOf: return all.sort((a, b) => («a < b → false» ? -1 : 1));"
+      - "othersOf: return all.sort((a, b) => («a < b → a <= b» ? -1 : 1));"
+      - "othersOf: return all.sort((a, b) => (a < b ? «-1 → +1» : 1));"
+  - why: "Only a follower has another member as its leader, which the next condition requires."
+    mutants:
+      - "onTimeoutNow: if («s.role.kind !== \"follower\" → false» || s.leader !== from || !mayCampaign(s)) return;"
+
+src/store/raft/floor.ts:
+  - why: "The terms differ in this branch."
+    mutants:
+      - "reaches: log.term === floor.term ? log.index >= floor.index : «log.term > floor.term → log.term >= floor.term»;"
+  - why: "Only the switch of a planted bug is affected. Its canary in test/sim/recovery-bugs.ts tests the switch."
+    mutants:
+      - "hasWholeTerm: if («faults.anyCandidateHasWholeTerm === true → false») return true;"
+      - "hasWholeTerm: if (faults.anyCandidateHasWholeTerm === «true → false») return true;"
+      - "hasWholeTerm: if (faults.anyCandidateHasWholeTerm === true) return «true → false»;"
+      - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || «s.faults.revealedLossIgnored === true → false») return;"
+      - "checkAcknowledged: if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === «true → false») return;"
+  - why: "`askLeaderForFloor` and `receive` treat an absent context and an absent time as they treat 0."
+    mutants:
+      - "onFloorAnswer: s.floorRequest = «{ context: 0, notBefore: 0 } → {}»;"
+
+src/store/raft/lost-state.ts:
+  - why: "Any other role has no heir. The condition only narrows the type."
+    mutants:
+      - "onStateLost: if («s.role.kind !== \"leader\" → false» || heir === undefined) return becomeFollower(s, { term: s.term, leader: NO_MEMBER });"
+
+src/store/raft/core.ts:
+  - why: "The sync of a removed leader changes no voter's match, so `advanceCommit` finds nothing new."
+    mutants:
+      - "onPersisted: if («isVoter(s, s.id) → true») advanceCommit(s, s.role);"
+
+src/store/raft/replication.ts:
+  - why: "A repeated acknowledgement then stores the same match again. During a snapshot that match is compacted, so the state stays too."
+    mutants:
+      - "onAppendAccepted: const advanced = «match > progress.match → match >= progress.match»;"
+  - why: "This is a shortcut: a match up to the commit index cannot raise the majority's match beyond it."
+    mutants:
+      - "onAppendAccepted: if («match > s.log.committed → true») advanceCommit(s, leading);"
+      - "onAppendAccepted: if («match > s.log.committed → match >= s.log.committed») advanceCommit(s, leading);"
+  - why: "A leader has a peer for every other voter."
+    mutants:
+      - "matchOf: return id === s.id ? s.log.persisted : («leading.peers.get(id)?.progress → leading.peers.get(id).progress».match ?? 0);"
+  - why: "This is a shortcut: up to the commit index no bytes are counted, `commitTo` does nothing, and no read is parked."
+    mutants:
+      - "advanceCommit: if («reached <= log.committed → false») return;"
+      - "advanceCommit: if («reached <= log.committed → reached < log.committed») return;"
+  - why: "Only the switch of a planted bug is affected. Its canary in test/sim/raft tests the switch."
+    mutants:
+      - "advanceCommit: if (log.termAt(reached) !== s.term && «s.faults.commitOldTerm !== true → true») return;"
+      - "advanceCommit: if (log.termAt(reached) !== s.term && s.faults.commitOldTerm !== «true → false») return;"
+  - why: "The assertion holds in every history, so neither its condition nor its message shows."
+    mutants:
+      - "advanceCommit: check(«leading.uncommittedBytes >= 0 → true», \"committed more bytes than were proposed\");"
+      - "advanceCommit: check(leading.uncommittedBytes >= 0, «\"committed more bytes than were proposed\" → \"\"»);"
+  - why: "An entry of the leader's own term is never before `opened`. Only the planted bug `commitOldTerm` gets here with an earlier one."
+    mutants:
+      - "advanceCommit: if («reached >= leading.opened → true») unparkReads(leading);"
+
+src/store/raft/follower.ts:
+  - why: "This is a shortcut: the general path appends the same entries."
+    mutants:
+      - "take: if («m.prevIndex === log.last → false») appendFrom(s, entries, 0);"
+  - why: "`verified` is never beyond the end of the log."
+    mutants:
+      - "take: if (at <= log.committed || (at <= s.verified && «at <= log.last → true»)) return;"
+  - why: "`at` is at most one beyond the end of the log, where truncating does nothing."
+    mutants:
+      - "take: if («at <= log.last → true») log.truncate(at);"
+  - why: "Assigning an equal value changes nothing."
+    mutants:
+      - "take: if («last > s.verified → last >= s.verified») s.verified = last;"

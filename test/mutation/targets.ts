@@ -1,0 +1,24 @@
+export interface Target {
+  /** The files to mutate, each with "all" or with the names of its top-level functions to mutate. */
+  readonly sources: Readonly<Record<string, "all" | readonly string[]>>;
+  /**
+   * Patterns of the test files that must notice. They run once for each mutant, so they must take milliseconds. Leave properties out: they
+   * are slow, and with random values they would kill a mutant on one night and miss it on the next.
+   */
+  readonly tests: readonly string[];
+}
+
+export const TARGETS: Readonly<Record<string, Target>> = {
+  raft: {
+    sources: {
+      "src/store/raft/election.ts": "all",
+      "src/store/raft/floor.ts": "all",
+      "src/store/raft/quorum.ts": "all",
+      "src/store/raft/lost-state.ts": "all",
+      "src/store/raft/core.ts": ["onPersisted"],
+      "src/store/raft/replication.ts": ["onAppendAccepted", "matchOf", "advanceCommit"],
+      "src/store/raft/follower.ts": ["take", "commitVerified", "onHeartbeat"],
+    },
+    tests: ["test/store/raft/*.test.ts", "!test/store/raft/{any-events,log}.test.ts"],
+  },
+};
