@@ -73,17 +73,26 @@ test("an alarm that people raised stays, though there is room", async () => {
   expect(await put(world)).toBe("etcdserver: mvcc: database space exceeded");
 });
 
-test("a member that catches up does not raise the quota's alarm again after it was disarmed", async () => {
-  const { world, leader, follower, other, outcome, put: write } = await cluster({ quotaBytes: 10_000 });
-  world.crash(follower, "kill");
-  const puts = ["a", "b", "c"].map((key) => leader.api.put({}, putRequest({ key: utf8(key), value: new Uint8Array(4_000) })));
-  await outcome(Promise.allSettled(puts));
-  await world.run(world.nowMs + START_MS);
-  expect(leader.member.mvcc.alarms()).toHaveLength(2);
-  await outcome(leader.api.deleteRange({}, { kind: "deleteRange", key: utf8("a"), rangeEnd: utf8("d"), prevKv: false }));
-  await outcome(leader.api.compact({}, { kind: "compact", revision: leader.member.mvcc.revision(), physical: true }));
-  for (const { id } of [leader, other]) await outcome(leader.api.alarm({}, { action: "deactivate", memberId: id, alarm: "nospace" }));
-  void world.start(follower);
-  await world.run(world.nowMs + START_MS);
-  expect(await write(leader, "k")).not.toHaveProperty("error");
-});
+test.each(["killed", "paused"])(
+  "a member that was %s and catches up does not raise the quota's alarm again after it was disarmed",
+  async (how) => {
+    const { world, leader, follower, other, outcome, put: write } = await cluster({ quotaBytes: 10_000 });
+    // The follower is healthy and up to date when it stops.
+    await write(leader, "k");
+    await world.run(world.nowMs + START_MS);
+    if (how === "killed") world.crash(follower, "kill");
+    else follower.clock.pause();
+    const puts = ["a", "b", "c"].map((key) => leader.api.put({}, putRequest({ key: utf8(key), value: new Uint8Array(4_000) })));
+    await outcome(Promise.allSettled(puts));
+    await world.run(world.nowMs + START_MS);
+    expect(leader.member.mvcc.alarms()).toHaveLength(2);
+    await outcome(leader.api.deleteRange({}, { kind: "deleteRange", key: utf8("a"), rangeEnd: utf8("d"), prevKv: false }));
+    await outcome(leader.api.compact({}, { kind: "compact", revision: leader.member.mvcc.revision(), physical: true }));
+    for (const { id } of [leader, other]) await outcome(leader.api.alarm({}, { action: "deactivate", memberId: id, alarm: "nospace" }));
+    if (how === "killed") void world.start(follower);
+    else follower.clock.resume();
+    await world.run(world.nowMs + START_MS);
+    expect(follower.member.mvcc.revision()).toBe(leader.member.mvcc.revision());
+    expect(await write(leader, "k")).not.toHaveProperty("error");
+  },
+);

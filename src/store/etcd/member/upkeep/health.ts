@@ -57,7 +57,6 @@ export class Health implements MemberHealth {
   /** Set from a sickness until a probe has ended in time. */
   #needsProof = false;
   #lastProbeMs = 0;
-  #hasCaughtUp = false;
 
   constructor(member: HealthPort, writer: Pick<LogWriter, "writingMs">, log: Log) {
     this.#member = member;
@@ -69,10 +68,6 @@ export class Health implements MemberHealth {
 
   get sickness(): Sickness | undefined {
     return this.#sickness;
-  }
-  /** What it applies is news: it has caught up since its start, and is not known to be behind again. */
-  get isCurrent(): boolean {
-    return this.#hasCaughtUp && !this.#needsProof;
   }
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
@@ -146,7 +141,6 @@ export class Health implements MemberHealth {
     member.readable({}).tell({
       done: () => {
         this.#probes.delete(probe);
-        this.#hasCaughtUp = true;
         this.#lastProbeMs = this.#nowMs() - probe.sinceMs;
         if (!this.#needsProof || this.#lastProbeMs > member.times.sickMs) return;
         this.#needsProof = false;

@@ -1,8 +1,6 @@
 import type { LeadershipPort, ProposePort, ReadPort, StatePort } from "../ports.js";
 
-export interface QuotaPort extends Pick<StatePort, "mvcc">, Pick<LeadershipPort, "id">, ProposePort, ReadPort {
-  readonly health: { readonly isCurrent: boolean };
-}
+export interface QuotaPort extends Pick<StatePort, "mvcc">, Pick<LeadershipPort, "id">, ProposePort, ReadPort {}
 
 export const hasNoSpaceAlarm = ({ mvcc, id }: Pick<QuotaPort, "mvcc" | "id">): boolean =>
   mvcc.alarms().some(({ memberId, alarm }) => memberId === id && alarm === "nospace");
@@ -14,7 +12,10 @@ function raiseNoSpace(member: Pick<QuotaPort, "id" | "mvcc" | "propose">): void 
     member.propose({ kind: "alarm", action: "activate", memberId: member.id, alarm: "nospace" }, {}).catch(() => {});
 }
 
-/** Raises NOSPACE when an applied write exceeds the quota. A member that replays or catches up first sees whether a later entry disarms it. */
+/**
+ * Raises NOSPACE when an applied write exceeds the quota. It first waits for a linearizable read: a member cannot tell that it is behind,
+ * for example after a pause, and a later entry may have disarmed the alarm.
+ */
 export class QuotaAlarm {
   readonly #member: QuotaPort;
   /** The state in which the quota was exceeded: a snapshot that replaces it may have skipped the disarming. */
@@ -26,7 +27,6 @@ export class QuotaAlarm {
 
   exceeded(): void {
     const member = this.#member;
-    if (member.health.isCurrent) return raiseNoSpace(member);
     this.#pendingIn = member.mvcc;
     const done = (): void => {
       if (this.#pendingIn === member.mvcc) raiseNoSpace(member);
