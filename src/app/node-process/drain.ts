@@ -1,12 +1,12 @@
 import { type Node, type PersistentVolume, type Pod, RESOURCES } from "../../kube/api/index.js";
 import {
+  changeOnce,
   type HttpsOptions,
   isConflict,
   isNotFound,
   isTooManyRequests,
   outcomeOf,
   type RestClient,
-  repeatIfUnknown,
 } from "../../kube/client/index.js";
 import { withClient } from "./with-client.js";
 
@@ -18,18 +18,28 @@ const DRAIN_MS_MAX = 60_000;
 /** Moves a node's pods elsewhere, as `kubectl drain` does. Returns why that is not possible, and the node is then as it was; undefined: they are gone. */
 export async function drainNode(access: HttpsOptions, name: string): Promise<string | undefined> {
   return withClient(access, "trimast", async (client) => {
-    const close = (unschedulable: true | null): Promise<Node> =>
-      repeatIfUnknown(() => client.resource<Node>(RESOURCES.nodes).patch(name, "merge", { spec: { unschedulable } }));
+    let hasCordoned: boolean;
     try {
-      await close(true);
+      hasCordoned = await setCordon(client, name, true);
     } catch (error) {
       // It never joined.
       if (isNotFound(error)) return undefined;
       throw error;
     }
     const reason = await moveAll(client, name);
-    if (reason !== undefined) await close(null);
+    if (reason !== undefined && hasCordoned) await setCordon(client, name, false);
     return reason;
+  });
+}
+
+/** Resolves with false if the node already was as wanted. */
+export function setCordon(client: RestClient, name: string, isCordoned: boolean): Promise<boolean> {
+  const nodes = client.resource<Node>(RESOURCES.nodes);
+  return changeOnce({
+    read: () => nodes.get(name),
+    isDone: ({ spec }) => (spec?.unschedulable ?? false) === isCordoned,
+    write: ({ metadata: { resourceVersion } }) =>
+      nodes.patch(name, "merge", { metadata: { resourceVersion }, spec: { unschedulable: isCordoned || null } }),
   });
 }
 

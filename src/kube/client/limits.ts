@@ -129,3 +129,5 @@ export const CERTIFICATE_FILES_MS = 5 * 60_000;
 /** `apply` waits so long for a CRD to be served, as Helm does. */
 export const DEFINITION_WAIT_MS_MAX = 60_000;
 export const DEFINITION_POLL_MS = 50;
+/** How often `changeOnce` reads again because another write came first. */
+export const CHANGE_CONFLICTS_MAX = 10;

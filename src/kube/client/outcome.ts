@@ -1,7 +1,7 @@
 import type { ApiObject } from "../api/index.js";
 import { StatusError } from "../meta/index.js";
 import { isAlreadyExists, isConflict, isNotFound, reasonOf } from "./errors.js";
-import { UNKNOWN_REPEATS_MAX } from "./limits.js";
+import { CHANGE_CONFLICTS_MAX, UNKNOWN_REPEATS_MAX } from "./limits.js";
 import type { ResourceClient } from "./resource-client.js";
 import { NotSentError, TransportError } from "./transport.js";
 
@@ -37,6 +37,35 @@ export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promis
       // A failing webhook or a full store: the next try would meet the same.
       if (reasonOf(error) === "InternalError" || repeats >= UNKNOWN_REPEATS_MAX) throw error;
       unknown = error;
+    }
+  }
+}
+
+export interface ConditionalChange<T> {
+  read(): Promise<T>;
+  isDone(current: T): boolean;
+  /** Must be refused unless the object is still `current`: by its resourceVersion, or as a create. */
+  write(current: T): Promise<unknown>;
+}
+
+/**
+ * Makes a change that must not be made twice, because the second one could undo what another client did in between. After an unknown outcome
+ * it repeats only the same conditional write. Resolves with false if there was nothing to change.
+ */
+export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T>): Promise<boolean> {
+  const isOutdated = (error: unknown): boolean => isConflict(error) || isAlreadyExists(error);
+  for (let conflicts = 0; ; conflicts++) {
+    const current = await read();
+    if (isDone(current)) return false;
+    try {
+      await repeatIfUnknown((mayBeStored) =>
+        write(current).catch(async (error: unknown) => {
+          if (!(mayBeStored && isOutdated(error) && isDone(await read()))) throw error;
+        }),
+      );
+      return true;
+    } catch (error) {
+      if (!isOutdated(error) || conflicts >= CHANGE_CONFLICTS_MAX) throw error;
     }
   }
 }

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { freeName } from "../../../src/app/machine/join/node-names.js";
+import { setCordon } from "../../../src/app/node-process/drain.js";
 import { requestCertificate } from "../../../src/app/node-process/identity/certificates.js";
+import { applyRbac } from "../../../src/app/node-process/identity/token.js";
 import { createNamed } from "../../../src/control-plane/controllers/shared/create.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { deleteByName, NotSentError, outcomeOf, RestClient, repeatIfUnknown, TransportError } from "../../../src/kube/client/index.js";
@@ -57,6 +59,38 @@ test("a delete that is repeated spares the object's successor", async () => {
   expect(await deleteByName(maps, "a")).toBe(true);
   expect(bodies()).toMatchObject([{ preconditions: { uid: "uid-a" } }, { preconditions: { uid: "uid-a" } }]);
   expect(await deleteByName(scripted(refusal(404, "NotFound")).maps, "a")).toBe(false);
+});
+
+const CONFLICT = refusal(409, "Conflict");
+const node = (version: number, unschedulable?: true): Answer => ({
+  body: { metadata: { name: "a", resourceVersion: `${version}` }, spec: { unschedulable } },
+});
+test.each<[string, readonly Answer[], boolean | "unknown", readonly string[]]>([
+  ["that is there already is not written", [node(1, true)], false, []],
+  ["is computed again after a conflict", [node(1), CONFLICT, node(2), node(3, true)], true, ["1", "2"]],
+  ["of unknown outcome is repeated on the same version", [node(1), UNKNOWN, node(2, true)], true, ["1", "1"]],
+  ["of unknown outcome is recognized when it was stored", [node(1), UNKNOWN, CONFLICT, node(2, true)], true, ["1", "1"]],
+  ["of unknown outcome does not undo a later uncordon", [node(1), UNKNOWN, CONFLICT, node(3)], "unknown", ["1", "1"]],
+])("a cordon %s", async (_, answers, outcome, versions) => {
+  const { client, bodies } = scripted(...answers);
+  expect(await setCordon(client, "a", true).catch(outcomeOf)).toBe(outcome);
+  expect(bodies()).toEqual(versions.map((resourceVersion) => ({ metadata: { resourceVersion }, spec: { unschedulable: true } })));
+});
+
+test("a role for tokens is written only if it differs, and a repetition does not overwrite a later edit", async () => {
+  const role = (version: number, rules: readonly string[]): Answer => ({
+    body: { metadata: { name: "a", resourceVersion: `${version}` }, rules },
+  });
+  const apply = async (...answers: readonly Answer[]) => {
+    const { client, methods, bodies } = scripted(...answers);
+    const outcome = await applyRbac(client, "clusterroles", { ...A, rules: ["wanted"] }).catch(outcomeOf);
+    return [outcome, methods(), bodies()];
+  };
+  expect(await apply(role(1, ["wanted"]))).toEqual([false, "GET", []]);
+  expect(await apply(refusal(404, "NotFound"), UNKNOWN, EXISTS, role(1, ["wanted"]))).toMatchObject([true, "GET POST POST GET", [A, A]]);
+  const onFirst = { metadata: { resourceVersion: "1" } };
+  const edited = await apply(role(1, ["old"]), UNKNOWN, CONFLICT, role(3, ["edited"]));
+  expect(edited).toMatchObject(["unknown", "GET PATCH PATCH GET", [onFirst, onFirst]]);
 });
 
 test("a node gets its certificate with one request, although the outcome was unknown", async () => {

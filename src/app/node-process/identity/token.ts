@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
-import { createOnce, type HttpsOptions, type RestClient, repeatIfUnknown } from "../../../kube/client/index.js";
+import { isDeepStrictEqual } from "node:util";
+import { changeOnce, createOnce, type HttpsOptions, isNotFound, type RestClient } from "../../../kube/client/index.js";
 import { JOIN_PATH } from "../../cluster/index.js";
 import { withClient } from "../with-client.js";
 
@@ -77,16 +78,30 @@ interface Named {
   readonly metadata: { readonly name: string };
   readonly [key: string]: unknown;
 }
-const applyRbac = (client: RestClient, resource: string, object: Named): Promise<unknown> =>
-  repeatIfUnknown(() =>
-    client.json({
-      method: "PATCH",
-      path: `/apis/${RBAC}/v1/${resource}/${object.metadata.name}`,
-      query: { fieldManager: MANAGER, force: true },
-      contentType: "application/apply-patch+yaml",
-      body: { apiVersion: `${RBAC}/v1`, ...object },
-    }),
-  );
+interface Stored extends Named {
+  readonly metadata: { readonly name: string; readonly resourceVersion: string };
+}
+
+export function applyRbac(client: RestClient, resource: string, { metadata, ...fields }: Named): Promise<unknown> {
+  const all = `/apis/${RBAC}/v1/${resource}`;
+  const path = `${all}/${metadata.name}`;
+  const body = { apiVersion: `${RBAC}/v1`, ...fields, metadata };
+  return changeOnce({
+    read: () =>
+      client.json<Stored>({ method: "GET", path }).catch((error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error))),
+    isDone: (current) => Object.entries(fields).every(([field, value]) => isDeepStrictEqual(current?.[field], value)),
+    write: (current) =>
+      current === undefined
+        ? client.json({ method: "POST", path: all, query: { fieldManager: MANAGER }, body })
+        : client.json({
+            method: "PATCH",
+            path,
+            query: { fieldManager: MANAGER, force: true },
+            contentType: "application/apply-patch+yaml",
+            body: { ...body, metadata: { ...metadata, resourceVersion: current.metadata.resourceVersion } },
+          }),
+  });
+}
 
 /** Each value ends its line. */
 export const kubeconfigText = (server: string, ca: string, token: string): string => `apiVersion: v1
