@@ -30,9 +30,9 @@ export function admissionParts({ clock, admission, authorizers, send }: ServerPa
     const { kind, reason } = await decide(authorizers, { ...right, isResource: true, path: "" });
     return { isAllowed: kind === "allow", reason };
   };
-  const mayUseSigner: AsksSigners = async (user, verb, name) => {
+  const mayUseSigner: AsksSigners = async ({ user, work }, verb, name) => {
     const signers = { group: "certificates.k8s.io", version: "*", resource: "signers", subresource: "", namespace: "" };
-    return (await mayDo({ ...signers, user, verb, name })).isAllowed;
+    return (await mayDo({ ...signers, user, verb, name, work })).isAllowed;
   };
   const createNamespace = async (name: string): Promise<void> => {
     const body = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
@@ -54,5 +54,5 @@ function imageAsker(admission: Admission | undefined, clock: Clock): AsksImages 
   if (images === undefined || settings?.imagePolicy === undefined) return undefined;
   const reviewer = new Reviewer(images);
   const patience = { timeoutMs: REVIEW_MS_MAX, clock, pauseMs: settings.imagePolicy.retryMs };
-  return (review) => reviewer.reviewAgain(review, patience);
+  return (review, isWanted) => reviewer.reviewAgain(review, { ...patience, isWanted });
 }

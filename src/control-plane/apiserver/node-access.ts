@@ -28,7 +28,7 @@ export function nodeAccess({ reader, cacher, table, authorizers }: NodeAccessPar
   const role = roleOfNodes();
   const rules = role === undefined ? [] : rulesIn(role);
   const { decode } = storedObjects(table.row("", "pods") as ResourceRow);
-  const mayRequestAudience = (user: User, audience: string, account: Pick<Attributes, "namespace" | "name">): Soon<boolean> => {
+  const mayRequestAudience = (user: User, audience: string, account: Pick<Attributes, "namespace" | "name" | "work">): Soon<boolean> => {
     const question = { isResource: true, path: "", group: "", version: "v1", resource: audience, subresource: "" };
     const decision = decide(authorizers(), { ...question, ...account, user, verb: "request-serviceaccounts-token-audience" });
     return decision instanceof Promise ? decision.then(({ kind }) => kind === "allow") : decision.kind === "allow";

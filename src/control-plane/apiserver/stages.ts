@@ -106,10 +106,10 @@ const beginAudit: Stage = (passage, { audit }) => {
 };
 
 const impersonateUser: Stage = async (passage, { authorizers }) => {
-  const { request, info, user } = passage;
+  const { request, info, user, work } = passage;
   try {
     let constraint = "";
-    passage.user = await impersonate(request, info, user, authorizers, (verb) => {
+    passage.user = await impersonate({ request, info, user, work }, authorizers, (verb) => {
       constraint = verb;
     });
     if (passage.user !== user) passage.trail?.impersonates(passage.user, constraint);
@@ -132,7 +132,7 @@ const queueRequest: Stage = (passage, { fairness }) => {
 };
 
 const authorizeRequest: Stage = (passage, { authorizers, api }) => {
-  const attributes = attributesOf(passage.info, passage.user);
+  const attributes = attributesOf(passage.info, passage.user, passage.work);
   const settle = ({ kind, reason }: { readonly kind: string; readonly reason: string }): ApiResponse | undefined => {
     passage.trail?.decided(kind === "allow" ? "allow" : "forbid", reason);
     if (kind === "allow") return undefined;

@@ -192,8 +192,8 @@ function versionOf(cacher: Cacher, resources: readonly string[]): () => number {
 
 const authorizing =
   (authorizers: readonly Authorizer[]): NonNullable<Api["authorize"]> =>
-  async ({ info, user }, verb) => {
-    const attributes = attributesOf({ ...info, verb }, user);
+  async ({ info, user, work }, verb) => {
+    const attributes = attributesOf({ ...info, verb }, user, work);
     const decision = await decide(authorizers, attributes);
     if (decision.kind !== "allow") throw refusal(attributes, decision.reason);
   };

@@ -88,7 +88,7 @@ function checkRules(x: Exchange, object: KubeObject): void {
 async function accessReview(x: Exchange, object: KubeObject, { authorizers }: ReviewParts): Promise<JsonObject> {
   const spec = specOf(object);
   const user = x.found.row.resource === "selfsubjectaccessreviews" ? x.user : userOfSpec(spec);
-  const decision = await decide(authorizers, attributes(spec, user));
+  const decision = await decide(authorizers, { ...attributes(spec, user), work: x.work });
   const failed = decision.kind === "none" && decision.error !== undefined ? [decision.error] : [];
   const remarks = [...failed, ...selectorRemarks(spec["resourceAttributes"])];
   return {

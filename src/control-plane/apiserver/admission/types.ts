@@ -39,6 +39,7 @@ export interface AdmissionRequest {
 
 export interface AdmittedWork {
   readonly dueMs: number;
+  readonly hasEnded: boolean;
   /** Throws if the request has ended. */
   check(): void;
   /** Aborts with the same error. Costly: read it only for something that has to wait. */

@@ -43,8 +43,11 @@ export class WebhookAuthorizer implements Authorizer {
       return this.#undecided(error as Error);
     }
     try {
+      attributes.work?.check();
       return await this.#decisionOn(attributes);
     } catch (error) {
+      // The failure policy is for the webhook's failures, and the end of a request is not one.
+      attributes.work?.check();
       if (!deniesWithoutAnswer) measures.passedOver(name, error as Error);
       return this.#undecided(error as Error);
     }
@@ -61,9 +64,15 @@ export class WebhookAuthorizer implements Authorizer {
     const spec = specOf(attributes);
     const review = reviewOf(reviewVersion, spec);
     const tried = (seconds: number, error: Error | undefined): void => measures.asked(name, seconds, error);
-    const ask = async (): Promise<Decision> => decisionIn(await this.#reviewer.reviewAgain(review, { timeoutMs, clock, tried }));
+    const ask = async (isWanted: () => boolean): Promise<Decision> =>
+      decisionIn(await this.#reviewer.reviewAgain(review, { timeoutMs, clock, tried, isWanted }));
     const isSmall = charactersOf(attributes) < REMEMBERED_CHARACTERS_MAX;
-    return this.#known.of(JSON.stringify(spec), ask, ({ kind }) => (isSmall ? (kind === "allow" ? allowedMs : refusedMs) : 0));
+    return this.#known.of(
+      JSON.stringify(spec),
+      ask,
+      ({ kind }) => (isSmall ? (kind === "allow" ? allowedMs : refusedMs) : 0),
+      attributes.work,
+    );
   }
   /** It knows no rules, only answers. */
   rulesFor(): Rules {

@@ -1,27 +1,49 @@
 import type { Clock } from "../../../lib/host/index.js";
 import { REMEMBERED_MAX } from "./limits.js";
 
+/** undefined: a call that has no request, and waits in any case. */
+type Asker = { readonly hasEnded: boolean } | undefined;
+interface Entry<T> {
+  readonly answer: Promise<T>;
+  /** Those that wait for the answer. Emptied when it has come. */
+  readonly askers: Set<Asker>;
+  untilMs: number;
+}
+
 /** Answers by what was asked, for a while each. A question that is on its way is not asked twice. */
 export class Remembered<T> {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #known = new Map<string, { readonly answer: Promise<T>; untilMs: number }>();
+  readonly #known = new Map<string, Entry<T>>();
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
   }
-  /** `ttlMs`: how long an answer is cached; 0: it is shared by concurrent calls only. Failures are not cached. */
-  of(question: string, ask: () => Promise<T>, ttlMs: (answer: T) => number): Promise<T> {
+  /**
+   * `ttlMs`: how long an answer is cached; 0: it is shared by concurrent calls only. Failures are not cached.
+   * `isWanted` turns false when all requests that share the question have ended. A later request then starts its own.
+   */
+  of(question: string, ask: (isWanted: () => boolean) => Promise<T>, ttlMs: (answer: T) => number, asker?: Asker): Promise<T> {
     const known = this.#known.get(question);
-    if (known !== undefined && known.untilMs > this.#clock.monotonicMs()) return known.answer;
+    if (known !== undefined && known.untilMs > this.#clock.monotonicMs()) {
+      if (known.askers.size > 0) known.askers.add(asker);
+      return known.answer;
+    }
     const [oldest] = this.#known.keys();
     if (this.#known.size >= REMEMBERED_MAX && oldest !== undefined) this.#known.delete(oldest);
-    const entry = { answer: ask(), untilMs: Number.POSITIVE_INFINITY };
+    const askers = new Set([asker]);
+    const forget = (): void => {
+      if (this.#known.get(question)?.askers === askers) this.#known.delete(question);
+    };
+    const isWanted = (): boolean => {
+      if ([...askers].some((each) => each?.hasEnded !== true)) return true;
+      forget();
+      return false;
+    };
+    const entry = { answer: ask(isWanted), askers, untilMs: Number.POSITIVE_INFINITY };
     this.#known.delete(question);
     this.#known.set(question, entry);
-    const forget = (): void => {
-      if (this.#known.get(question) === entry) this.#known.delete(question);
-    };
     entry.answer.then((answer) => {
+      askers.clear();
       const ttl = ttlMs(answer);
       if (ttl > 0) entry.untilMs = this.#clock.monotonicMs() + ttl;
       else forget();

@@ -8,6 +8,8 @@ interface Patience {
   readonly timeoutMs: number;
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
   readonly tried?: (seconds: number, error: Error | undefined) => void;
+  /** Checked before each attempt: false if no request waits for the answer any more. */
+  readonly isWanted: () => boolean;
   /** Before the second attempt. */
   readonly pauseMs?: number;
 }
@@ -30,8 +32,12 @@ export class Reviewer {
     return status;
   }
   /** As `review`, but asks again after failures that may pass: one bad moment of a server must not decide about a request. */
-  async reviewAgain(object: JsonObject, { timeoutMs, clock, tried, pauseMs: firstPauseMs = PAUSE_MS }: Patience): Promise<JsonObject> {
+  async reviewAgain(
+    object: JsonObject,
+    { timeoutMs, clock, tried, isWanted, pauseMs: firstPauseMs = PAUSE_MS }: Patience,
+  ): Promise<JsonObject> {
     for (let attempt = 1, pauseMs = firstPauseMs; ; attempt++, pauseMs *= PAUSE_FACTOR) {
+      if (!isWanted()) throw new Error("the request has ended");
       const sinceMs = clock.monotonicMs();
       const secondsSince = (): number => (clock.monotonicMs() - sinceMs) / 1_000;
       try {

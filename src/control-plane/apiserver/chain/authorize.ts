@@ -25,9 +25,9 @@ export const healthPaths: Authorizer = {
   rulesFor: () => NO_RULES,
 };
 
-export function attributesOf(info: RequestInfo, user: User): Attributes {
+export function attributesOf(info: RequestInfo, user: User, work?: Attributes["work"]): Attributes {
   const { verb, isResource, path, group, version, resource, subresource, namespace, name, query } = info;
-  const one = { user, verb, isResource, path, group, version, resource, subresource, namespace, name };
+  const one = { user, verb, isResource, path, group, version, resource, subresource, namespace, name, work };
   // The deprecated watch paths ignore some selectors, so they do not count for authorization.
   if (!SELECTING.has(verb) || info.isVerbInPath) return one;
   return { fieldSelector: query.get("fieldSelector") ?? "", labelSelector: query.get("labelSelector") ?? "", ...one };

@@ -24,9 +24,7 @@ const MODES: readonly Mode[] = ["associated-node", "arbitrary-node", "serviceacc
  * constrained verb that allows it, or "".
  */
 export async function impersonate(
-  request: ApiRequest,
-  info: RequestInfo,
-  user: User,
+  { request, info, user, work }: { readonly request: ApiRequest; readonly info: RequestInfo } & Pick<Attributes, "user" | "work">,
   authorizers: readonly Authorizer[],
   allowedBy: (constraint: string) => void = () => {},
 ): Promise<User> {
@@ -34,7 +32,7 @@ export async function impersonate(
   if (wanted === undefined) return user;
   let first: StatusError | undefined;
   for (const mode of MODES.filter((m) => fits(m, wanted, user))) {
-    const why = await refusalOf(questionsOf(mode, wanted, info, user), authorizers);
+    const why = await refusalOf(questionsOf(mode, wanted, info, user), authorizers, work);
     if (why === undefined) {
       allowedBy(mode === "any" ? "" : `impersonate:${mode}`);
       return identityOf(wanted, mode);
@@ -138,10 +136,14 @@ function identityQuestions(verb: string, group: string, wanted: Wanted, user: Us
   return all.map((attributes) => ({ attributes }));
 }
 
-async function refusalOf(questions: readonly Question[], authorizers: readonly Authorizer[]): Promise<StatusError | undefined> {
+async function refusalOf(
+  questions: readonly Question[],
+  authorizers: readonly Authorizer[],
+  work: Attributes["work"],
+): Promise<StatusError | undefined> {
   for (const { attributes, never } of questions) {
     if (never !== undefined) return refusal(attributes, never);
-    const decision = await decide(authorizers, attributes);
+    const decision = await decide(authorizers, { ...attributes, work });
     if (decision.kind !== "allow") return refusal(attributes, decision.reason);
   }
   return undefined;

@@ -29,6 +29,7 @@ export interface ApiRequest extends IncomingRequest {
 export interface RequestWork {
   /** On the monotonic clock; infinite for a long-running request. */
   readonly dueMs: number;
+  readonly hasEnded: boolean;
   /** Throws a StatusError if it has ended. Cheap. */
   check(): void;
   /** Aborts with that error. Costly: read it only for something that has to wait. */
@@ -116,6 +117,8 @@ export interface Attributes {
   readonly name: string;
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
+  /** The request that asks. No webhook is called for it after its end. */
+  readonly work?: Pick<RequestWork, "hasEnded" | "check"> | undefined;
 }
 export type Decision =
   | { readonly kind: "allow"; readonly reason: string }

@@ -42,6 +42,9 @@ export class Work implements RequestWork {
     this.#why ??= why;
     this.#controller?.abort(this.#why);
   }
+  get hasEnded(): boolean {
+    return this.#endedBy() !== undefined;
+  }
   check(): void {
     const why = this.#endedBy();
     if (why !== undefined) throw why;

@@ -9,7 +9,7 @@ import { claimOf } from "./references.js";
 export type RequestsAudience = (
   user: User,
   audience: string,
-  account: { readonly namespace: string; readonly name: string },
+  account: Pick<AdmissionRequest, "namespace" | "name" | "work">,
 ) => Soon<boolean>;
 
 interface Parts {
@@ -45,12 +45,12 @@ async function isNamedBy(pod: Pod, audience: string, parts: Parts): Promise<bool
 export async function audienceFault(
   audiences: readonly string[],
   pod: Pod,
-  { user, namespace, name }: AdmissionRequest,
+  { user, namespace, name, work }: AdmissionRequest,
   parts: Parts,
 ): Promise<string | undefined> {
   const [audience = "", ...others] = audiences;
   if (others.length > 0) return "node may only request 0 or 1 audiences";
   if (await isNamedBy(pod, audience, parts)) return undefined;
-  if (await parts.mayRequestAudience(user, audience, { namespace, name })) return undefined;
+  if (await parts.mayRequestAudience(user, audience, { namespace, name, work })) return undefined;
   return `audience ${JSON.stringify(audience)} not found in pod spec volume, ${user.name} is not authorized to request tokens for this audience`;
 }

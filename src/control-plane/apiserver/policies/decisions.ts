@@ -13,9 +13,11 @@ const UNKNOWN: AuthorizationDecision = { allowed: false, reason: "" };
 export class Decisions {
   readonly #authorizers: readonly Authorizer[];
   readonly #user: User;
+  readonly #work: Attributes["work"];
   readonly #known = new Map<string, AuthorizationDecision>();
   readonly #missing = new Map<string, Attributes>();
-  constructor(authorizers: readonly Authorizer[], user: User) {
+  constructor(authorizers: readonly Authorizer[], { user, work }: Pick<Attributes, "user" | "work">) {
+    this.#work = work;
     this.#authorizers = authorizers;
     this.#user = user;
   }
@@ -38,7 +40,7 @@ export class Decisions {
   }
   async #decide(): Promise<void> {
     for (const [key, attributes] of this.#missing) {
-      const { kind, reason } = await decide(this.#authorizers, attributes);
+      const { kind, reason } = await decide(this.#authorizers, { ...attributes, work: this.#work });
       this.#known.set(key, { allowed: kind === "allow", reason });
     }
     this.#missing.clear();

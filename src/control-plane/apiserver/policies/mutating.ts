@@ -106,7 +106,7 @@ class Dispatch {
     this.#request = request;
     this.#parts = parts;
     this.rounds = rounds;
-    this.#decisions = new Decisions(parts.authorizers, request.user);
+    this.#decisions = new Decisions(parts.authorizers, request);
     this.#turns = new TimeSlicer(parts.clock);
   }
 

@@ -55,7 +55,7 @@ class Dispatch {
     this.#request = request;
     this.#parts = parts;
     this.#selection = new Selection(request, parts);
-    this.#decisions = new Decisions(parts.authorizers, request.user);
+    this.#decisions = new Decisions(parts.authorizers, request);
     this.#turns = new TimeSlicer(parts.clock);
   }
 

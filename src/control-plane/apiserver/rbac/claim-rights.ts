@@ -40,6 +40,7 @@ const isSame = (a: Json | undefined, b: Json | undefined): boolean => equalJson(
 const question = (request: AdmissionRequest, more: Pick<Attributes, "verb" | "subresource" | "namespace" | "name">): Attributes => ({
   ...{ user: request.user, isResource: true, path: "", group: GROUP, version: request.version ?? "v1", resource: RESOURCE },
   ...more,
+  work: request.work,
 });
 /** Why not; undefined: it is allowed. */
 async function refusalOf(authorizers: readonly Authorizer[], attributes: Attributes): Promise<string | undefined> {

@@ -62,9 +62,10 @@ async function may(
   resource: string,
   name: string,
 ): Promise<boolean> {
-  const { user, namespace } = request;
+  const { user, namespace, work } = request;
   const decision = await decide(authorizers, {
     user,
+    work,
     verb,
     isResource: true,
     path: "",

@@ -169,13 +169,13 @@ export class ObjectStore {
     }
   }
 
-  /** The store gets the request's deadline, so that it does not propose a write for a request that has timed out meanwhile. */
+  /** The store gets the request's deadline and learns of its end, so that it does not propose the write after either. */
   async #transact({ work, tally }: WriteOptions, request: TxnRequest): Promise<WithHeader<TxnResult>> {
     work?.check();
     const deadlineMonotonicMs = Math.min(this.clock.monotonicMs() + this.callMs, work?.dueMs ?? Number.POSITIVE_INFINITY);
     tally?.sent();
     try {
-      const result = await this.etcd.txn({ deadlineMonotonicMs }, request);
+      const result = await this.etcd.txn({ deadlineMonotonicMs, caller: work }, request);
       if (!result.succeeded) tally?.refused();
       return result;
     } catch (error) {

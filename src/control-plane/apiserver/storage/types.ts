@@ -51,6 +51,7 @@ export interface Parent {
 export interface WriteWork {
   /** On the monotonic clock. */
   readonly dueMs: number;
+  readonly hasEnded: boolean;
   /** Throws if the request has ended. */
   check(): void;
   /** Aborts with the same error. Costly: read it only for something that has to wait. */

@@ -32,7 +32,7 @@ export async function tunnelAction(x: Exchange, kind: Kind, parts: StreamParts):
  */
 async function mayCreate(x: Exchange, { authorizers }: StreamParts): Promise<void> {
   if (x.info.verb === "create") return;
-  const decision = await decide(authorizers, attributesOf({ ...x.info, verb: "create" }, x.user));
+  const decision = await decide(authorizers, attributesOf({ ...x.info, verb: "create" }, x.user, x.work));
   if (decision.kind !== "allow") throw forbidden({ group: "", resource: x.info.resource }, x.info.name, decision.reason);
 }
 

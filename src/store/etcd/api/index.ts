@@ -4,6 +4,6 @@ export { ETCD_ERRORS, EtcdError, etcdCodeOf, GRPC, isUnavailable, RemoteError } 
 export type { EtcdApi } from "./etcd-api.js";
 export { changed, Later, type Listener } from "./later.js";
 export { TXN_DEPTH_MAX } from "./limits.js";
-export { asUnsent, type FailedOutcome, outcomeOf } from "./outcome.js";
+export { asUnsent, type FailedOutcome, hasEnded, outcomeOf } from "./outcome.js";
 export { prefixEnd, putRequest, rangeRequest } from "./requests.js";
 export type * from "./types.js";

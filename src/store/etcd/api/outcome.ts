@@ -1,4 +1,5 @@
 import { EtcdError, GRPC, RemoteError } from "./errors.js";
+import type { CallContext } from "./types.js";
 
 /** What a failed write did. A write that is stored does not fail. */
 export type FailedOutcome = "notStored" | "unknown";
@@ -21,6 +22,10 @@ export function outcomeOf(error: unknown): FailedOutcome {
   const isRefused = REFUSALS.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
   return isRefused || error.isUnsent ? "notStored" : "unknown";
 }
+
+/** True if the request must start nothing more. Its deadline is not considered, because that needs a clock. */
+export const hasEnded = ({ signal, caller }: Pick<CallContext, "signal" | "caller">): boolean =>
+  caller?.hasEnded === true || signal?.aborted === true;
 
 /** The same error, for a write that is known to be in no log. */
 export function asUnsent<E>(error: E): E {

@@ -14,12 +14,20 @@ export interface CallContext {
   /** On the host's monotonic clock. */
   readonly deadlineMonotonicMs?: number;
   readonly signal?: AbortSignal;
+  /** Reports the request's end as `signal` does. Servers use it for writes, because a signal for each would cost more than a put. */
+  readonly caller?: Caller | undefined;
   /** `hasleader: true` in the metadata: fail with noLeader instead of waiting for one. */
   readonly requireLeader?: boolean;
   /** The client's own protobuf bytes of this very request: what goes into the log, so that nothing is encoded twice. */
   readonly encoded?: Bytes;
   /** Back pressure: a read that turns out to be long calls this once, and begins when it resolves. */
   readonly admitLongRead?: () => Promise<void>;
+}
+
+/** The sender of a request. It is polled before each step that the request would start, so `hasEnded` must be cheap. */
+export interface Caller {
+  /** True from the moment at which the request was cancelled or answered, or its client disconnected. */
+  readonly hasEnded: boolean;
 }
 
 export interface ResponseHeader {

@@ -2,6 +2,7 @@ import { NO_BYTES, NO_LEASE, NO_MEMBER } from "../../../lib/base/index.js";
 import {
   type AlarmRequest,
   type CallContext,
+  type Caller,
   type CompactRequest,
   type Compare,
   type CompareTarget,
@@ -52,6 +53,8 @@ const signal: Read<AbortSignal> = (value, path) => {
     ? (value as AbortSignal)
     : refuse(path, "an AbortSignal", value);
 };
+const caller: Read<Caller> = (value, path) =>
+  typeof fieldsOf(value, path)["hasEnded"] === "boolean" ? (value as Caller) : refuse(path, "an object with the flag hasEnded", value);
 const counter: Read<number> = (value, path) => (integer(value, path) >= 0 ? integer(value, path) : refuse(path, "0 or more", value));
 
 export const context = record({
@@ -62,6 +65,7 @@ export const context = record({
   commonName: optional(text),
   deadlineMonotonicMs: optional(number),
   signal: optional(signal),
+  caller: optional(caller),
   requireLeader: optional(flag),
   // It only saves encoding the request, and would enter the log unchecked: the checked request is encoded instead.
   encoded: (): CallContext["encoded"] => undefined,

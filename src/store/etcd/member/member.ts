@@ -445,9 +445,9 @@ export class StoreMember {
     this.#loop.enqueue({ kind: "transferLeadership", to, ...how });
   }
   /** Makes the learner a voter; only the leader knows how far its log is. */
-  promoteHere(id: MemberId): Promise<void> {
+  promoteHere(id: MemberId, context: CallContext = {}): Promise<void> {
     if (!this.isLeader) return Promise.reject(new EtcdError("notLeader"));
-    return promote(this, id);
+    return promote(this, id, context);
   }
   spotCheckHere(call: Call): AnswerInit {
     if (!this.hasState) throw new EtcdError("unhealthy");

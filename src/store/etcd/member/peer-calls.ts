@@ -1,6 +1,6 @@
 import { leaseId, type MemberId, memberId, NO_BYTES, NO_MEMBER } from "../../../lib/base/index.js";
 import { Answer, type AnswerInit, type Call, type CallInit, CallKind } from "../../../lib/wire/gen/trimast-peer.js";
-import { type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult } from "../api/index.js";
+import { type CallContext, type EtcdCode, EtcdError, etcdCodeOf, type HashKvResult, hasEnded } from "../api/index.js";
 import type { CallOutcome, Peers } from "../peer/index.js";
 import { HASH_RECORDS } from "./limits.js";
 import type { MemberParts } from "./options.js";
@@ -108,6 +108,7 @@ function callWhileLeading(member: AskLeaderPort, leader: MemberId, call: CallIni
 }
 
 export interface LeaderQuestion<T> {
+  readonly context: CallContext;
   readonly deadlineMs: number;
   readonly here: () => Promise<T>;
   readonly read: (answer: Answer) => T;
@@ -115,9 +116,10 @@ export interface LeaderQuestion<T> {
   readonly isDone?: (code: EtcdCode) => boolean;
 }
 
-/** Asks the leader, whichever member that is, until the deadline; the question must be one that may be asked twice. */
+/** Asks the leader, whichever member that is, until the request ends; the question must be one that may be asked twice. */
 export async function askLeader<T>(member: AskLeaderPort, call: CallInit, options: LeaderQuestion<T>): Promise<T> {
   for (let isRepeated = false; ; ) {
+    if (hasEnded(options.context)) throw new EtcdError("requestCanceled");
     const leader = member.status.leader;
     try {
       if (leader === member.id) return await options.here();

@@ -225,7 +225,10 @@ async function call(options: GatewayOptions, method: RpcMethod, at: Row, request
     switch (method.kind) {
       case "unary": {
         const bytes = requestBytes(at, text);
-        const answer = await settled(async () => withDeadline(method.handle(context, bytes), context, options.nowMs), ended);
+        // The answer at the deadline ends the call, and a timer may fire before the member's clock has reached it.
+        const caller = { hasEnded: false };
+        const answering = settled(async () => withDeadline(method.handle({ ...context, caller }, bytes), context, options.nowMs), ended);
+        const answer = await answering.finally(() => Object.assign(caller, { hasEnded: true }));
         return await unaryResponse(at, answer, request);
       }
       case "serverStream":

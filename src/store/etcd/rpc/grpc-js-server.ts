@@ -1,6 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import { asBuffer, type Bytes } from "../../../lib/base/index.js";
-import type { CallContext, Soon } from "../api/index.js";
+import type { CallContext, Caller, Soon } from "../api/index.js";
 import type { GrpcServer, GrpcServerOptions } from "./grpc-server.js";
 import type { RpcMethod, RpcStreamHandlers } from "./method.js";
 import { statusOf } from "./status.js";
@@ -96,6 +96,17 @@ function contextOf(call: AnyCall, serving: Serving): CallContext {
   };
 }
 
+/** grpc-js marks a call as cancelled at its deadline, at a reset of its stream, and when its connection closes. */
+class UnaryCaller implements Caller {
+  readonly #call: { readonly cancelled: boolean };
+  constructor(call: { readonly cancelled: boolean }) {
+    this.#call = call;
+  }
+  get hasEnded(): boolean {
+    return this.#call.cancelled;
+  }
+}
+
 function cancelSignal(call: AnyCall): AbortSignal {
   const controller = new AbortController();
   call.on("cancelled", () => controller.abort());
@@ -108,7 +119,7 @@ function handlerOf(method: RpcMethod, serving: Serving): unknown {
   switch (method.kind) {
     case "unary":
       return (call: grpc.ServerUnaryCall<Buffer, Buffer>, done: grpc.sendUnaryData<Buffer>) => {
-        const context = contextOf(call, serving);
+        const context = { ...contextOf(call, serving), caller: new UnaryCaller(call) };
         answerOf(() => method.handle(method.cancellable ? { ...context, signal: cancelSignal(call) } : context, call.request)).then(
           (answer) => {
             observe(0);

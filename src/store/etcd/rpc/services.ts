@@ -96,10 +96,10 @@ function unaryBytes<Q, A>(
   };
 }
 
-/** A literal where nothing else is known of the call, which is the common case: spreading costs as much as the request. */
+/** A literal if only the caller is known of the call, which is the common case: spreading costs as much as the request. */
 function withBytes(context: CallContext, encoded: Bytes): CallContext {
-  for (const _ in context) return { ...context, encoded };
-  return { encoded };
+  for (const name in context) if (name !== "caller") return { ...context, encoded };
+  return { caller: context.caller, encoded };
 }
 
 export function streamed<Q, A>(codec: Codec<Q, A>, run: (context: CallContext, request: Q) => AsyncIterable<A>): RpcMethod {

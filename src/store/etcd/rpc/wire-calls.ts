@@ -1,6 +1,6 @@
 import type { Bytes } from "../../../lib/base/index.js";
 import type { CallHandler, GrpcCall, RequestHead } from "../../../lib/wire/grpc/index.js";
-import { type CallContext, GRPC, type Soon } from "../api/index.js";
+import { type CallContext, type Caller, GRPC, type Soon } from "../api/index.js";
 import type { Expiring } from "./deadlines.js";
 import type { RpcMethod, RpcStatus, RpcStreamHandlers } from "./method.js";
 import { ReadCall, type ReadParts } from "./read-call.js";
@@ -35,6 +35,10 @@ export function contextOf(head: RequestHead, nowMs: () => number, commonName: st
   return head.timeoutMs === undefined ? context : { ...context, deadlineMonotonicMs: nowMs() + head.timeoutMs };
 }
 
+/** A literal in the common case, because spreading costs as much as decoding a put. */
+export const withCaller = (context: CallContext, caller: Caller): CallContext =>
+  context === NO_CONTEXT ? { caller } : { ...context, caller };
+
 const TOO_MANY = { code: GRPC.internal, message: "grpc: a unary call has one request" } as const;
 const NO_REQUEST = { code: GRPC.internal, message: "grpc: a unary call needs a request" } as const;
 
@@ -44,7 +48,7 @@ function keep(call: GrpcCall, bytes: Bytes): Bytes {
   return Buffer.from(bytes);
 }
 
-export class UnaryCall implements CallHandler {
+export class UnaryCall implements CallHandler, Caller {
   readonly #call: GrpcCall;
   readonly #parts: ReadParts;
   #request: Bytes | undefined;
@@ -53,6 +57,10 @@ export class UnaryCall implements CallHandler {
   constructor(call: GrpcCall, parts: ReadParts) {
     this.#call = call;
     this.#parts = parts;
+  }
+
+  get hasEnded(): boolean {
+    return !this.#call.isOpen;
   }
 
   message(bytes: Bytes, last: boolean): void {
@@ -64,7 +72,7 @@ export class UnaryCall implements CallHandler {
     if (this.#request === undefined) return this.#call.end(NO_REQUEST);
     const { method, context } = this.#parts;
     if (method.rereadable) return new ReadCall(this.#call, this.#parts, this.#request).start();
-    if (!method.cancellable) return this.#run(context, this.#request);
+    if (!method.cancellable) return this.#run(withCaller(context, this), this.#request);
     this.#abort = new AbortController();
     this.#run({ ...context, signal: this.#abort.signal }, this.#request);
   }

@@ -5,7 +5,7 @@ import type { Bytes } from "../../../lib/base/index.js";
 import { type CallHandler, type GrpcCall, GrpcServerSession, type RequestHead } from "../../../lib/wire/grpc/index.js";
 import { type HttpExchange, type HttpHandler, UNHEARD } from "../../../lib/wire/http/index.js";
 import { type Http2Socket, Http2Sockets, type SessionEvents } from "../../../lib/wire/socket/index.js";
-import { type CallContext, GRPC, Later, type Listener, type Soon } from "../api/index.js";
+import { type CallContext, type Caller, GRPC, Later, type Listener, type Soon } from "../api/index.js";
 import { AnswerLine } from "./answer-line.js";
 import { CallClock } from "./call-clock.js";
 import { Deadlines } from "./deadlines.js";
@@ -13,7 +13,7 @@ import { DEFAULT_KEEP_ALIVE, type GrpcServer, type GrpcServerOptions, type KeepA
 import type { RpcMethod, RpcStatus } from "./method.js";
 import { ReadCall } from "./read-call.js";
 import { statusOf } from "./status.js";
-import { BidiCall, contextOf, ServerStreamCall, TimedCall, UnaryCall } from "./wire-calls.js";
+import { BidiCall, contextOf, ServerStreamCall, TimedCall, UnaryCall, withCaller } from "./wire-calls.js";
 
 /** Requests over HTTP/2 that are not gRPC; `serverName`: what the client called us in its TLS handshake. */
 export type HttpService = (exchange: HttpExchange, serverName?: string) => HttpHandler;
@@ -76,21 +76,24 @@ export const serverNameOf = (socket: Socket): string | undefined =>
   ("servername" in socket && (socket as TLSSocket).servername) || undefined;
 
 /** A call whose answer comes later. */
-class Answering implements Listener<Bytes> {
-  readonly #call: GrpcCall;
+class Answering implements Listener<Bytes>, Caller {
+  /** Set before any answer, but after the method has begun: a call that is answered immediately needs none. */
+  call: GrpcCall | undefined;
   readonly #observe: (code: number) => void;
-  constructor(call: GrpcCall, observe: (code: number) => void) {
-    this.#call = call;
+  constructor(observe: (code: number) => void) {
     this.#observe = observe;
+  }
+  get hasEnded(): boolean {
+    return this.call?.isOpen === false;
   }
   done(bytes: Bytes): void {
     this.#observe(0);
-    this.#call.finish(bytes);
+    this.call?.finish(bytes);
   }
   failed(error: unknown): void {
     const status = statusOf(error);
     this.#observe(status.code);
-    this.#call.end(status);
+    this.call?.end(status);
   }
 }
 
@@ -144,12 +147,12 @@ class WireConnection {
       new ReadCall(session.adopt(streamId, head), { method, context, observe, line }, request).start();
       return true;
     }
+    const answering = method.rereadable ? undefined : new Answering(observe);
     let answer: Soon<Bytes>;
     try {
-      answer = method.handle(context, request);
+      answer = method.handle(answering === undefined ? context : withCaller(context, answering), request);
     } catch (error) {
-      new Answering(session.adopt(streamId, head), observe).failed(error);
-      return true;
+      answer = Later.failed(error);
     }
     if (answer instanceof Uint8Array) {
       this.#shared.clock.refresh();
@@ -157,11 +160,11 @@ class WireConnection {
       session.answer(streamId, head, answer);
       return true;
     }
-    if (method.rereadable) {
+    if (answering === undefined) {
       new ReadCall(session.adopt(streamId, head), { method, context, observe, line }, request).follow(answer);
       return true;
     }
-    const answering = new Answering(session.adopt(streamId, head), observe);
+    answering.call = session.adopt(streamId, head);
     if (answer instanceof Later) answer.tell(answering);
     else
       answer.then(

@@ -1,8 +1,8 @@
 import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js";
 import { type AuthenticateResponse, AuthService } from "../../../lib/wire/gen/etcd-rpc.js";
 import { Reader } from "../../../lib/wire/index.js";
-import { asUnsent, type CallContext, type Credentials, Later } from "../api/index.js";
-import { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../rpc/stub/index.js";
+import { asUnsent, type CallContext, type Credentials, EtcdError, hasEnded, Later } from "../api/index.js";
+import { type Calls, type ClientMethod, type Duplex, errorOf, RequestEnds, type StreamEnds } from "../rpc/stub/index.js";
 import { type Frame, openNumber } from "./frames.js";
 import { TAKEN_BYTES_MIN } from "./limits.js";
 import { eachFrame, Outbox, type Port } from "./outbox.js";
@@ -32,6 +32,7 @@ export class ThreadCalls implements Calls {
   readonly #nowMs: () => number;
   readonly #indexes: ReadonlyMap<string, number>;
   readonly #calls = new Map<number, Receiver>();
+  readonly #ends = new RequestEnds();
   #last = 0;
 
   constructor({ port, paths, nowMs }: CallerOptions) {
@@ -43,15 +44,20 @@ export class ThreadCalls implements Calls {
   }
 
   unary<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q): Promise<A> {
+    if (hasEnded(context)) return Later.failed(asUnsent(new EtcdError("requestCanceled")));
     const answer = new Later<Bytes>();
     const call = this.#open(method, context, method.request.bytes(request), {
       data: (bytes) => {
         this.#calls.delete(call);
+        unfollow();
         answer.resolve(bytes);
       },
-      closed: (error) => answer.reject(error ?? new Error(`${method.path} ended without an answer`)),
+      closed: (error) => {
+        unfollow();
+        answer.reject(error ?? new Error(`${method.path} ended without an answer`));
+      },
     });
-    context.signal?.addEventListener("abort", () => this.#outbox.add("cancel", call, 0, NO_BYTES), { once: true });
+    const unfollow = this.#ends.follow(context, () => this.#outbox.add("cancel", call, 0, NO_BYTES));
     return answer.as((bytes) => method.response.decode(Reader.create(bytes)));
   }
 

@@ -15,7 +15,7 @@ import { asBuffer, type Bytes, NO_BYTES } from "../../../lib/base/index.js";
  * | unsent  | store  | the same, of a write that is in no log  | message of the error |
  * | taken   | caller | bytes of the stream that were handled   | -                    |
  *
- * A unary call is answered by one `data`, `fail` or `unsent`.
+ * A unary call is answered by one `data`, `fail` or `unsent`, also after `cancel`.
  */
 export const KINDS = ["token", "open", "openLed", "data", "end", "cancel", "fail", "unsent", "taken"] as const;
 export type FrameKind = (typeof KINDS)[number];

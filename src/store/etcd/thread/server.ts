@@ -1,5 +1,5 @@
 import { type Bytes, NO_BYTES, utf8, utf8Text } from "../../../lib/base/index.js";
-import { type CallContext, Later, outcomeOf } from "../api/index.js";
+import { type CallContext, type Caller, Later, outcomeOf } from "../api/index.js";
 import type { RpcMethod, RpcStatus, RpcStream, RpcStreamHandlers } from "../rpc/index.js";
 import { type Frame, openedBy } from "./frames.js";
 import { STREAM_WINDOW_BYTES } from "./limits.js";
@@ -27,16 +27,17 @@ export function serveThread({ port, methods, nowMs, statusOf }: ServeThreadOptio
   const open = (frame: Frame): void => {
     const { method: index, waitMs } = openedBy(frame.number);
     const method = methods[index] as RpcMethod;
+    const over = (): void => void running.delete(frame.call);
+    const call = new OpenCall(frame.call, { outbox, over, statusOf });
     const context: CallContext = {
+      caller: call,
       ...(waitMs === undefined ? {} : { deadlineMonotonicMs: nowMs() + waitMs }),
       ...(frame.kind === "openLed" ? { requireLeader: true } : {}),
       ...(token === undefined ? {} : { token }),
     };
     token = undefined;
-    const over = (): void => void running.delete(frame.call);
-    const call = new OpenCall(frame.call, { outbox, over, statusOf });
     const begun = BEGIN[method.kind](call, method as never, context, frame.body);
-    if (begun !== undefined && call.isOpen) running.set(frame.call, begun);
+    if (call.isOpen) running.set(frame.call, begun);
   };
   eachFrame(port, (frame) => {
     if (frame.kind === "token") token = utf8Text(frame.body);
@@ -47,12 +48,14 @@ export function serveThread({ port, methods, nowMs, statusOf }: ServeThreadOptio
 }
 
 /** The store's end of a call: after its end nothing more is sent. */
-class OpenCall {
+class OpenCall implements Caller {
   readonly #id: number;
   readonly #outbox: Outbox;
   readonly #over: () => void;
   readonly #statusOf: ServeThreadOptions["statusOf"];
   isOpen = true;
+  /** A cancelled unary call stays open, because its answer tells whether the write is in a log. */
+  hasEnded = false;
 
   constructor(id: number, parts: { readonly outbox: Outbox; readonly over: () => void } & Pick<ServeThreadOptions, "statusOf">) {
     this.#id = id;
@@ -84,12 +87,7 @@ class OpenCall {
 }
 
 type MethodOf<K extends RpcMethod["kind"]> = Extract<RpcMethod, { readonly kind: K }>;
-type Begin<K extends RpcMethod["kind"]> = (
-  call: OpenCall,
-  method: MethodOf<K>,
-  context: CallContext,
-  request: Bytes,
-) => Running | undefined;
+type Begin<K extends RpcMethod["kind"]> = (call: OpenCall, method: MethodOf<K>, context: CallContext, request: Bytes) => Running;
 
 const BEGIN: { readonly [K in RpcMethod["kind"]]: Begin<K> } = {
   unary: (call, method, context, request) => {
@@ -103,7 +101,13 @@ const BEGIN: { readonly [K in RpcMethod["kind"]]: Begin<K> } = {
     } catch (error) {
       call.fail(error);
     }
-    return abort && { frame: ({ kind }) => kind === "cancel" && abort.abort() };
+    return {
+      frame: ({ kind }) => {
+        if (kind !== "cancel") return;
+        call.hasEnded = true;
+        abort?.abort();
+      },
+    };
   },
   serverStream: (call, method, context, request) => {
     const abort = new AbortController();

@@ -1,10 +1,17 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { imagePolicy as imagePolicyPlugin } from "../../../../src/control-plane/apiserver/admission/optional/image-policy.js";
+import type { AdmissionRequest } from "../../../../src/control-plane/apiserver/admission/types.js";
+import { admissionParts } from "../../../../src/control-plane/apiserver/admission-parts.js";
+import { Work } from "../../../../src/control-plane/apiserver/chain/index.js";
 import { admissionSettings, parseAdmission } from "../../../../src/control-plane/apiserver/index.js";
 import type { RestClient } from "../../../../src/kube/client/index.js";
 import type { JsonObject, KubeObject, StatusError } from "../../../../src/kube/meta/index.js";
+import { present } from "../../../../src/lib/base/index.js";
+import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
+import { serveWebhook } from "../../../kit/webhook.js";
 
 /** Plugins that a cluster's file enables, with their settings, in a whole apiserver. What kube-apiserver answers was compared. */
 const CONFIG = `
@@ -168,6 +175,34 @@ describe("the server of image policies", () => {
     policy = undefined;
     await expect(pod({}, "default", admin, { image: "unknown" })).rejects.toThrow("answers 404");
   });
+});
+
+test("a failing server of image policies is not asked again after the request's end", async () => {
+  const client = new AbortController();
+  const failing = await serveWebhook((_asked, response) => {
+    client.abort();
+    return void response.writeHead(500).end();
+  });
+  const imagePolicy = { allowedMs: 0, refusedMs: 0, retryMs: 1, allowsWithoutAnswer: true };
+  const admission = {
+    settings: { ...admissionSettings({ enabled: [], disabled: [] }), imagePolicy },
+    images: { server: failing.url, ca: atob(failing.caBundle) },
+  };
+  const clock = createNodeClock();
+  const { askImages } = admissionParts({ clock, admission, authorizers: [], send: (request) => api.api.server.handle(request) });
+  const plugin = imagePolicyPlugin(present(askImages, "the image server"), imagePolicy, () => clock.monotonicMs());
+  const request = {
+    object: { metadata: {}, spec: { containers: [{ image: "i" }] } },
+    subresource: "",
+    namespace: "default",
+    work: new Work(client),
+  };
+  try {
+    await expect(plugin.validate?.(request as unknown as AdmissionRequest)).rejects.toThrow("the client went away");
+    expect(failing.asked).toHaveLength(1);
+  } finally {
+    await failing.stop();
+  }
 });
 
 test("a namespace is made when something is created in it", async () => {

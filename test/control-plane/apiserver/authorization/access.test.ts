@@ -2,7 +2,7 @@ import type { ServerResponse } from "node:http";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { WebhookAuthorizer, WebhookMeasures } from "../../../../src/control-plane/apiserver/authorization/index.js";
-import { type Attributes, userOf } from "../../../../src/control-plane/apiserver/chain/index.js";
+import { type Attributes, userOf, Work } from "../../../../src/control-plane/apiserver/chain/index.js";
 import { parseAuthorization } from "../../../../src/control-plane/apiserver/index.js";
 import type { Json } from "../../../../src/kube/meta/index.js";
 import { familiesText } from "../../../../src/lib/base/index.js";
@@ -137,6 +137,22 @@ test.each<[string, (response: ServerResponse) => void, number]>([
     clearInterval(running);
   }
   expect(webhook.asked.length).toBe(attempts);
+});
+
+test.each<[string, number, number]>([
+  ["all requests that share a question have ended", 2, 1],
+  ["one of them still waits", 1, 5],
+])("a failing webhook's attempts if %s", async (_name, leaving, attempts) => {
+  const clients = [new AbortController(), new AbortController()];
+  webhook.answer = (_asked, response) => {
+    for (const client of clients.slice(0, leaving)) client.abort();
+    return void response.writeHead(500).end();
+  };
+  const authorizer = authorizerWith({ failurePolicy: "Deny", timeout: "30s" });
+  const running = setInterval(() => clock.advance(2_000), 5);
+  const ends = await Promise.allSettled(clients.map(({ signal }) => authorizer.authorize({ ...NODES, work: new Work({ signal }) })));
+  clearInterval(running);
+  expect([ends.filter(({ status }) => status === "rejected").length, webhook.asked.length]).toEqual([leaving, attempts]);
 });
 
 test("what comes of questions is counted, and requests that went on without an answer", async () => {

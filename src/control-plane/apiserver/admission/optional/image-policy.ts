@@ -14,7 +14,7 @@ export interface ImagePolicySettings {
   readonly allowsWithoutAnswer: boolean;
 }
 /** Returns the status of the reviewed ImageReview. Rejects if there is none. */
-export type AsksImages = (review: JsonObject) => Promise<JsonObject>;
+export type AsksImages = (review: JsonObject, isWanted: () => boolean) => Promise<JsonObject>;
 
 const GROUP = ".image-policy.k8s.io/";
 const AUDIT = "imagepolicywebhook.image-policy.k8s.io/";
@@ -23,11 +23,11 @@ const FAILED_OPEN = "alpha.image-policy.k8s.io/failed-open";
 /** Asks a server whether a pod may use its images. */
 export function imagePolicy(ask: AsksImages, settings: ImagePolicySettings, monotonicMs: () => number): AdmissionPlugin {
   const answers = new Map<string, { readonly status: JsonObject; readonly untilMs: number }>();
-  const answerTo = async (spec: JsonObject): Promise<JsonObject> => {
+  const answerTo = async (spec: JsonObject, isWanted: () => boolean): Promise<JsonObject> => {
     const key = JSON.stringify(spec);
     const known = answers.get(key);
     if (known !== undefined && known.untilMs > monotonicMs()) return known.status;
-    const status = await ask({ apiVersion: "imagepolicy.k8s.io/v1alpha1", kind: "ImageReview", spec });
+    const status = await ask({ apiVersion: "imagepolicy.k8s.io/v1alpha1", kind: "ImageReview", spec }, isWanted);
     answers.delete(key);
     answers.set(key, { status, untilMs: monotonicMs() + (status["allowed"] === true ? settings.allowedMs : settings.refusedMs) });
     const [oldest] = answers.keys();
@@ -40,8 +40,9 @@ export function imagePolicy(ask: AsksImages, settings: ImagePolicySettings, mono
     validate: async (request) => {
       let status: JsonObject;
       try {
-        status = await answerTo(reviewed(request));
+        status = await answerTo(reviewed(request), () => request.work?.hasEnded !== true);
       } catch (error) {
+        request.work?.check();
         if (!settings.allowsWithoutAnswer) throw refuse(request, (error as Error).message);
         request.annotate?.(`${AUDIT}failed-open`, "true");
         const { metadata } = request.object as KubeObject;

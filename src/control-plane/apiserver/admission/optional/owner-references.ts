@@ -14,6 +14,7 @@ export interface AskedRight {
   readonly subresource: string;
   readonly namespace: string;
   readonly name: string;
+  readonly work: AdmissionRequest["work"];
 }
 export type AsksRight = (right: AskedRight) => Soon<{ readonly isAllowed: boolean; readonly reason: string }>;
 
@@ -33,7 +34,7 @@ export function ownerPermissions(mayDo: AsksRight, table: Pick<ResourceTable, "b
       const was = new Map(before.map((owner) => [owner.uid, isBlocking(owner)]));
       const blocking = now.filter((owner) => isBlocking(owner) && was.get(owner.uid) !== true);
       const anything = { user: request.user, verb: "update", group: "*", version: "*", resource: "*", subresource: "finalizers" };
-      if (blocking.length === 0 || (await mayDo({ ...anything, namespace: "", name: "*" })).isAllowed) return;
+      if (blocking.length === 0 || (await mayDo({ ...anything, namespace: "", name: "*", work: request.work })).isAllowed) return;
       for (const owner of blocking) await checkBlocking(mayDo, request, owner, table);
     },
   };
@@ -41,7 +42,17 @@ export function ownerPermissions(mayDo: AsksRight, table: Pick<ResourceTable, "b
 async function checkDeletion(mayDo: AsksRight, { user, row, subresource, namespace, name, ...request }: AdmissionRequest): Promise<void> {
   const { group, resource } = row;
   const version = request.version ?? row.versions[0]?.name ?? "";
-  const { isAllowed, reason } = await mayDo({ user, verb: "delete", group, version, resource, subresource, namespace, name });
+  const { isAllowed, reason } = await mayDo({
+    user,
+    verb: "delete",
+    group,
+    version,
+    resource,
+    subresource,
+    namespace,
+    name,
+    work: request.work,
+  });
   if (isAllowed) return;
   const whole = { user, row, subresource, namespace, name, ...request };
   throw refuse(whole, `cannot set an ownerRef on a resource you can't delete: ${reason}, <nil>`);
@@ -65,6 +76,7 @@ async function checkBlocking(
   const { isAllowed, reason } = await mayDo({
     ...owner,
     user: request.user,
+    work: request.work,
     verb: "update",
     namespace: row.namespaced ? request.namespace : "",
   });

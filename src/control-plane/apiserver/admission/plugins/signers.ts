@@ -1,7 +1,6 @@
 import { equalJson, isObject, type Json, type JsonObject, type KubeObject } from "../../../../kube/meta/index.js";
 import type { Soon } from "../../../../lib/host/index.js";
 import { hasPlainSubject, parseRequest, requestedNames } from "../../../../lib/pki/codec/index.js";
-import type { User } from "../../resources/index.js";
 import { among } from "../chain.js";
 import { refuse } from "../requests.js";
 import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
@@ -9,7 +8,7 @@ import type { AdmissionPlugin, AdmissionRequest } from "../types.js";
 const GROUP = "certificates.k8s.io";
 const RESOURCE = "certificatesigningrequests";
 /** Whether a user has permission for a signer, by its name or by "DOMAIN/*". */
-export type AsksSigners = (user: User, verb: "approve" | "sign", signer: string) => Soon<boolean>;
+export type AsksSigners = (request: Pick<AdmissionRequest, "user" | "work">, verb: "approve" | "sign", signer: string) => Soon<boolean>;
 
 const part = (object: KubeObject | undefined, field: string): JsonObject =>
   isObject(object?.[field] as Json) ? (object?.[field] as JsonObject) : {};
@@ -18,7 +17,7 @@ async function checkSigner(request: AdmissionRequest, mayUse: AsksSigners, verb:
   // Use the stored object: the new one could name a signer for which the user has permission.
   const signer = String(part(request.old, "spec")["signerName"] ?? "");
   const [domain = ""] = signer.split("/");
-  if ((await mayUse(request.user, verb, signer)) || (await mayUse(request.user, verb, `${domain}/*`))) return;
+  if ((await mayUse(request, verb, signer)) || (await mayUse(request, verb, `${domain}/*`))) return;
   const why = `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`;
   throw refuse(request, why);
 }

@@ -36,7 +36,7 @@ export function dispatched(
     const match = matchParts(table, reader);
     const found = fitting(hooks, request, match);
     if (found.length === 0) return undefined;
-    return dispatch(found, { table, match, decisions: new Decisions(authorizers, request.user), turns: new TimeSlicer(clock) });
+    return dispatch(found, { table, match, decisions: new Decisions(authorizers, request), turns: new TimeSlicer(clock) });
   });
 }
 

@@ -145,11 +145,11 @@ export interface PromotionPort extends MembershipPort, LeadershipPort {
 }
 
 /** On the leader: a learner that has nearly all of the log becomes a voter. */
-export async function promote(store: PromotionPort, id: MemberId): Promise<void> {
+export async function promote(store: PromotionPort, id: MemberId, context: CallContext): Promise<void> {
   const target = memberOf(store, id);
   if (!target.isLearner) throw new EtcdError("notLearner");
   const progress = store.raft.progress().get(id);
   if (!progress || progress.match < store.status.commit * LEARNER_READY_RATIO) throw new EtcdError("learnerNotReady");
   checkStarted(store, started(store).length + 1, voters(store).length + 1);
-  await changeMembers(store, {}, { kind: "promote", id });
+  await changeMembers(store, context, { kind: "promote", id });
 }

@@ -85,7 +85,7 @@ export interface ApiPort extends MembershipPort, AskLeaderPort, RenewalPort, Aut
   compacted(): Promise<void>;
   checkpointNow(): Promise<void>;
   transferLeadership(to: MemberId): void;
-  promoteHere(id: MemberId): Promise<void>;
+  promoteHere(id: MemberId, context: CallContext): Promise<void>;
   finishUpgrade(): Promise<boolean>;
   observe(run: (status: RaftStatus) => void): { stop(): void };
 }
@@ -254,7 +254,7 @@ export class MemberApi implements EtcdApi {
     const ttl = await askLeader(
       this.#member,
       { kind: CallKind.LEASE_RENEW, id },
-      { deadlineMs: this.#deadline(context), here: () => renewHere(this.#member, id), read: (a) => a.ttl },
+      { context, deadlineMs: this.#deadline(context), here: () => renewHere(this.#member, id), read: (a) => a.ttl },
     );
     return { header, id, ttl };
   }
@@ -273,7 +273,7 @@ export class MemberApi implements EtcdApi {
     const ttl = await askLeader(
       this.#member,
       { kind: CallKind.LEASE_TIME_TO_LIVE, id },
-      { deadlineMs: this.#deadline(context), here: () => remainingHere(this.#member, id), read: (a) => a.ttl },
+      { context, deadlineMs: this.#deadline(context), here: () => remainingHere(this.#member, id), read: (a) => a.ttl },
     );
     this.#gate.stillAt(identity);
     const keys = request.keys ? this.#member.mvcc.leaseKeys(id) : [];
@@ -321,7 +321,7 @@ export class MemberApi implements EtcdApi {
     await askLeader(
       this.#member,
       { kind: CallKind.PROMOTE, id },
-      { deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id), read: () => undefined, isDone },
+      { context, deadlineMs: this.#deadline(context), here: () => this.#member.promoteHere(id, context), read: () => undefined, isDone },
     );
     await this.#member.readable(context);
     return this.#members();

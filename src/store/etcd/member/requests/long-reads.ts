@@ -1,7 +1,7 @@
 import type { Steps } from "../../../../lib/base/index.js";
 import { JobQueue } from "../../../../lib/host/index.js";
 import type { Mvcc } from "../../../mvcc/types.js";
-import { type CallContext, EtcdError, type WithHeader } from "../../api/index.js";
+import { type CallContext, EtcdError, hasEnded, type WithHeader } from "../../api/index.js";
 import type { MemberParts } from "../options.js";
 import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
 import { forClient } from "../state-store.js";
@@ -57,10 +57,11 @@ export class LongReads {
     }
   }
 
-  #checkWanted({ signal, deadlineMonotonicMs = Number.POSITIVE_INFINITY }: CallContext, mvcc: Mvcc): void {
+  #checkWanted(context: CallContext, mvcc: Mvcc): void {
+    const { deadlineMonotonicMs = Number.POSITIVE_INFINITY } = context;
     // After a snapshot was installed, the old index would point into another database.
     if (!this.#member.hasState || this.#member.mvcc !== mvcc) throw new EtcdError("unhealthy");
-    if (signal?.aborted) throw new EtcdError("requestCanceled");
+    if (hasEnded(context)) throw new EtcdError("requestCanceled");
     if (this.#member.nowMs() >= deadlineMonotonicMs) throw new EtcdError("contextDeadline");
   }
 }

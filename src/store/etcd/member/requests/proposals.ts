@@ -1,7 +1,7 @@
 import { type Bytes, NO_MEMBER, type Term } from "../../../../lib/base/index.js";
 import type { Clock } from "../../../../lib/host/index.js";
 import type { Effects, Proposal, Raft, RaftEvent, RaftStatus } from "../../../raft/types.js";
-import { type CallContext, type EtcdCode, EtcdError, Later } from "../../api/index.js";
+import { asUnsent, type CallContext, type EtcdCode, EtcdError, hasEnded, Later } from "../../api/index.js";
 import type { Applied } from "../applier.js";
 import { encodeCommand, headOf, type LogCommand } from "../commands.js";
 import { PROPOSAL_BATCH_BYTES, PROPOSAL_BATCH_ENTRIES, PROPOSALS_BEFORE_TURN, PROPOSALS_WAITING_MAX, TICK_MS } from "../limits.js";
@@ -62,7 +62,7 @@ export class Proposals {
     // The entry that raises the version has the new one: a member of an earlier release stops at it.
     const version = command.kind === "clusterVersion" ? command.version : this.#options.version();
     if (version !== this.#head.version) this.#head = { version, bytes: headOf(this.#options.origin, version) };
-    return new Waiter(sequence, command, encodeCommand(command, this.#head.bytes, sequence, context), deadlineMs, onlyIn);
+    return new Waiter(sequence, command, encodeCommand(command, this.#head.bytes, sequence, context), context, deadlineMs, onlyIn);
   }
 
   // ---------------------------------------------------------------- from the turn
@@ -80,11 +80,19 @@ export class Proposals {
       bytes += this.#queue[count]?.data.length ?? 0;
       count++;
     }
-    const batch = this.#queue.splice(0, count);
+    const nowMs = this.#options.clock.monotonicMs();
+    const batch = this.#queue.splice(0, count).filter((waiter) => !this.#dropIfEnded(waiter, nowMs));
     const entries: Proposal[] = batch.map((w) => ({ kind: w.command.kind === "membership" ? "membership" : "command", data: w.data }));
-    events.push({ kind: "propose", entries });
+    if (entries.length > 0) events.push({ kind: "propose", entries });
     if (this.#queue.length > 0) this.#options.loop.wake();
     return batch;
+  }
+
+  /** Every proposal and every repetition passes the queue, and what is queued is in no log. So an ended request is stopped here. */
+  #dropIfEnded(waiter: Waiter<Applied>, nowMs: number): boolean {
+    const code = waiter.deadlineMs <= nowMs ? "timeout" : hasEnded(waiter.context) ? "requestCanceled" : undefined;
+    if (code !== undefined) this.waiters.take(waiter.sequence)?.reject(asUnsent(new EtcdError(code)));
+    return code !== undefined;
   }
 
   /** The decisions of this member as the leader, where it still leads in their term; the others are rejected. */
@@ -120,7 +128,7 @@ export class Proposals {
     });
   }
 
-  /** Entries of `term` begin: what went out in an earlier term and was not applied never will be, and is proposed again. */
+  /** Entries of `term` begin: what went out in an earlier term and was not applied never will be, and is queued again. */
   retryLost(term: Term): void {
     for (const waiter of this.waiters.lostBefore(term)) {
       if (waiter.onlyIn === undefined) this.#queue.push(waiter);
@@ -130,6 +138,8 @@ export class Proposals {
 
   expire(nowMs: number, code: EtcdCode): void {
     this.waiters.expire(nowMs, code);
+    // A rejection may submit the next request, so the queue is not replaced before all are done.
+    for (const waiter of [...this.#queue]) this.#dropIfEnded(waiter, nowMs);
     this.#queue = this.#queue.filter((w) => this.waiters.get(w.sequence) === w);
   }
 

@@ -1,4 +1,4 @@
-import { type CallContext, type EtcdCode, EtcdError } from "../../api/index.js";
+import { type CallContext, type Caller, type EtcdCode, EtcdError, hasEnded } from "../../api/index.js";
 import type { Health } from "../upkeep/health.js";
 
 export interface RequireLeaderPort {
@@ -20,6 +20,22 @@ export interface CallRow {
 }
 
 type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
+
+/** A request that this rule has answered with an error has ended, even if its client stays connected. */
+class RuledCaller implements Caller {
+  readonly #context: CallContext;
+  #isAnswered = false;
+
+  constructor(context: CallContext) {
+    this.#context = context;
+  }
+  get hasEnded(): boolean {
+    return this.#isAnswered || hasEnded(this.#context);
+  }
+  answered(): void {
+    this.#isAnswered = true;
+  }
+}
 
 /**
  * The checks that etcd makes before every call (v3rpc/interceptor.go), in its order: a learner serves almost nothing, and with
@@ -65,9 +81,10 @@ export class LeaderRule {
     const { shape, endsWith = "timeoutConnectionLost" } = row;
     const checked: Method = (context, first, second) => {
       this.#refuse(row, context, first);
-      const result = method(context, first, second);
-      if (!context.requireLeader || shape === "stream") return result;
-      return shape === "chunks" ? this.#chunks(result as AsyncGenerator<unknown>, endsWith) : this.#untilSick(result, endsWith);
+      if (!context.requireLeader || shape === "stream") return method(context, first, second);
+      if (shape === "chunks") return this.#chunks(method(context, first, second) as AsyncGenerator<unknown>, endsWith);
+      const caller = new RuledCaller(context);
+      return this.#untilSick(method({ ...context, caller }, first, second), endsWith, caller);
     };
     return shape === undefined ? async (context, first, second) => checked(context, first, second) : checked;
   }
@@ -79,9 +96,12 @@ export class LeaderRule {
     if (context.requireLeader && (leaderless || health.isLeftBehind)) throw new EtcdError("noLeader");
   }
 
-  #untilSick<T>(answer: T | PromiseLike<T>, code: EtcdCode): Promise<T> {
+  #untilSick<T>(answer: T | PromiseLike<T>, code: EtcdCode, caller?: RuledCaller): Promise<T> {
     return new Promise((resolve, reject) => {
-      const { stop } = this.monitor(() => reject(new EtcdError(code)));
+      const { stop } = this.monitor(() => {
+        caller?.answered();
+        reject(new EtcdError(code));
+      });
       Promise.resolve(answer).then(resolve, reject).finally(stop);
     });
   }

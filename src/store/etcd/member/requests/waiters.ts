@@ -1,5 +1,5 @@
 import { Bug, type Bytes, NumberMap, type Term } from "../../../../lib/base/index.js";
-import { asUnsent, type EtcdCode, EtcdError, Later } from "../../api/index.js";
+import { asUnsent, type CallContext, type EtcdCode, EtcdError, Later } from "../../api/index.js";
 import type { LogCommand } from "../commands.js";
 
 /** A request that waits for its entry to be applied, and the answer that it waits for: one object, because there is one a write. */
@@ -7,17 +7,19 @@ export class Waiter<R> extends Later<R> {
   readonly sequence: number;
   readonly command: LogCommand;
   readonly data: Bytes;
+  readonly context: CallContext;
   readonly deadlineMs: number;
   /** Means something only while this member leads in this term: never forwarded, never proposed again. */
   readonly onlyIn: Term | undefined;
   /** undefined: not handed to raft, or raft said it sent it nowhere. */
   sentIn: Term | undefined;
 
-  constructor(sequence: number, command: LogCommand, data: Bytes, deadlineMs: number, onlyIn: Term | undefined) {
+  constructor(sequence: number, command: LogCommand, data: Bytes, context: CallContext, deadlineMs: number, onlyIn: Term | undefined) {
     super();
     this.sequence = sequence;
     this.command = command;
     this.data = data;
+    this.context = context;
     this.deadlineMs = deadlineMs;
     this.onlyIn = onlyIn;
     this.sentIn = undefined;

@@ -4,7 +4,7 @@ import type { Clock } from "../../../../lib/host/index.js";
 import { type AuthenticateResponse, AuthService, KVService } from "../../../../lib/wire/gen/etcd-rpc.js";
 import { Reader as ReaderClass } from "../../../../lib/wire/index.js";
 import { asUnsent, type CallContext, type Credentials, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
-import { type Calls, type ClientMethod, type Duplex, errorOf, type StreamEnds } from "../stub/index.js";
+import { type Calls, type ClientMethod, type Duplex, errorOf, RequestEnds, type StreamEnds } from "../stub/index.js";
 import { type ChannelOptions, clientOf } from "./channel.js";
 import { Endpoints } from "./endpoints.js";
 import { PROBE_MS_MAX, STREAM_SILENCE_MS, TRIES_PER_ENDPOINT } from "./limits.js";
@@ -44,6 +44,7 @@ interface Request<Q, A> {
 export class Connection implements Calls {
   readonly #endpoints: Endpoints<grpc.Client>;
   readonly #probes = new Set<{ cancel(): void }>();
+  readonly #ends = new RequestEnds();
   readonly #nowMs: () => number;
   readonly #login: Login | undefined;
 
@@ -97,15 +98,13 @@ export class Connection implements Calls {
   #anywhere<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q, isRepeatable: boolean): Promise<A> {
     return new Promise((resolve, reject) => {
       const send = (client: grpc.Client, done: (outcome: Outcome<A>) => void) => this.#once(client, { method, context, request }, done);
-      const options = {
-        endpoints: this.#endpoints,
-        clock: CLOCK,
-        isRepeatable,
-        signal: context.signal,
-        leftMs: this.#leftMs(context),
-        send,
-      };
-      new UnaryCall(options, (outcome) => ("answer" in outcome ? resolve(outcome.answer) : reject(outcome.error)));
+      const options = { endpoints: this.#endpoints, clock: CLOCK, isRepeatable, context, leftMs: this.#leftMs(context), send };
+      const unfollow = this.#ends.follow(context, () => call.cancel());
+      const call = new UnaryCall(options, (outcome) => {
+        unfollow();
+        if ("answer" in outcome) resolve(outcome.answer);
+        else reject(outcome.error);
+      });
     });
   }
 

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
-import { asUnsent, EtcdError, GRPC, isUnavailable, RemoteError } from "../../api/index.js";
+import { asUnsent, type CallContext, EtcdError, GRPC, hasEnded, isUnavailable, RemoteError } from "../../api/index.js";
 import type { Endpoints } from "./endpoints.js";
 import { LINGER_MS, TRIES_PER_ENDPOINT, WRITE_HOLD_MS_MAX, WRITE_SILENCE_MS_MAX } from "./limits.js";
 
@@ -10,7 +10,8 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
   readonly clock: Pick<Clock, "after">;
   /** A read. A write is sent again only if it surely never left. */
   readonly isRepeatable: boolean;
-  readonly signal: AbortSignal | undefined;
+  /** Checked before each try. An end during a try is reported with `cancel`. */
+  readonly context: Pick<CallContext, "signal" | "caller">;
   /** Until the call's deadline. */
   readonly leftMs: number | undefined;
   /** Sends the request once. `done` is called later, once. */
@@ -27,7 +28,6 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #settle: (outcome: Outcome<A>) => void;
   /** What ends each try that is under way. */
   readonly #running = new Set<() => void>();
-  readonly #abort = (): void => this.#end({ error: new RemoteError(GRPC.cancelled, "Cancelled on client") });
   #deadline: Timer | undefined;
   #tries = 0;
   /** Tries that never left. */
@@ -37,8 +37,11 @@ export class UnaryCall<Channel extends { close(): void }, A> {
   constructor(options: UnaryOptions<Channel, A>, settle: (outcome: Outcome<A>) => void) {
     this.#options = options;
     this.#settle = settle;
-    options.signal?.addEventListener("abort", this.#abort, { once: true });
     this.#next();
+  }
+
+  cancel(): void {
+    this.#end({ error: new RemoteError(GRPC.cancelled, "Cancelled on client") });
   }
 
   get #mayTryAgain(): boolean {
@@ -47,7 +50,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
 
   #next(): void {
     const { endpoints, isRepeatable, leftMs, clock } = this.#options;
-    if (isRepeatable) return this.#send();
+    if (isRepeatable || hasEnded(this.#options.context)) return this.#send();
     endpoints.whenVetted(() => this.#send());
     // gRPC keeps the deadline of a request that was sent, but not of one that is held.
     if (this.#running.size > 0 || this.#isOver || leftMs === undefined || leftMs > WRITE_HOLD_MS_MAX) return;
@@ -56,6 +59,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
 
   #send(): void {
     if (this.#isOver) return;
+    if (hasEnded(this.#options.context)) return this.cancel();
     this.#deadline?.cancel();
     this.#deadline = undefined;
     try {
@@ -105,7 +109,6 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#deadline?.cancel();
-    this.#options.signal?.removeEventListener("abort", this.#abort);
     for (const stop of [...this.#running]) stop();
     const isUnsent = "error" in outcome && !this.#options.isRepeatable && this.#unsent === this.#tries;
     this.#settle(isUnsent ? { error: asUnsent(outcome.error) } : outcome);

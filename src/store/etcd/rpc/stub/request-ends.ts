@@ -1,0 +1,39 @@
+import type { CallContext, Caller } from "../../api/index.js";
+
+/** How late the end of a request may be noticed. Most writes are answered sooner, and are never looked at. */
+const POLL_MS = 10;
+const ignore = (): void => {};
+
+/** Notices when the requests behind open calls end, so that their carrier can cancel them. One timer polls all callers. */
+export class RequestEnds {
+  /** What cancels each call, with its caller. */
+  readonly #open = new Map<() => void, Caller>();
+  #isPolling = false;
+
+  /** Calls `cancel` when the request ends, unless the returned function was called before. */
+  follow({ signal, caller }: CallContext, cancel: () => void): () => void {
+    if (signal === undefined && caller === undefined) return ignore;
+    signal?.addEventListener("abort", cancel, { once: true });
+    if (caller !== undefined) this.#open.set(cancel, caller);
+    this.#pollLater();
+    return () => {
+      signal?.removeEventListener("abort", cancel);
+      this.#open.delete(cancel);
+    };
+  }
+
+  #pollLater(): void {
+    if (this.#isPolling || this.#open.size === 0) return;
+    this.#isPolling = true;
+    setTimeout(this.#poll, POLL_MS);
+  }
+  readonly #poll = (): void => {
+    this.#isPolling = false;
+    for (const [cancel, caller] of this.#open) {
+      if (!caller.hasEnded) continue;
+      this.#open.delete(cancel);
+      cancel();
+    }
+    this.#pollLater();
+  };
+}
