@@ -28,7 +28,7 @@ async function outcome(headers: Headers, refuse = "", url = "/api/v1/namespaces/
   };
   const { request, info } = asked(url, headers);
   try {
-    return { as: await impersonate(request, info, ROOT, [authorizer]), code: 200, message: "", questions };
+    return { as: await impersonate({ request, info, user: ROOT }, [authorizer]), code: 200, message: "", questions };
   } catch (error) {
     const { code, message = "" } = (error as StatusError).status;
     return { as: undefined, code, message, questions };
@@ -118,7 +118,7 @@ describe("users, and whom they can impersonate", () => {
     };
     const headers = { "impersonate-user": name, ...more };
     const { request, info } = asked("/apis/authentication.k8s.io/v1/selfsubjectreviews", headers, "POST");
-    return impersonate(request, info, who, [authorizer]).then(
+    return impersonate({ request, info, user: who }, [authorizer]).then(
       ({ groups, extra }) => groups.join(" ") + [...extra].map(([key, values]) => ` ${key}=${values.join("|")}`).join(""),
       (error: StatusError) => error.message,
     );

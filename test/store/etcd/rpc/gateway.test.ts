@@ -99,5 +99,5 @@ test.each([
   const handle = vi.fn(() => RangeResponse.bytes({}));
   const serve = createGateway({ methods: [{ kind: "unary", path: KVService.range.path, cancellable: false, handle }], nowMs: () => 0 });
   await serve({ method: "POST", path: "/v3/kv/range", headers, body: Buffer.from("{}"), signal });
-  expect(handle).toHaveBeenCalledWith({ signal, ...context }, expect.anything());
+  expect(handle).toHaveBeenCalledWith({ signal, caller: { hasEnded: true }, ...context }, expect.anything());
 });
