@@ -10,6 +10,8 @@ export const SLOW_LINK_MS = 400;
 export interface Harms {
   leader(): Promise<number>;
   begin(harm: Harm, master: number): Promise<void>;
+  /** Called when a fault has begun, with the master that led until then. */
+  struck?(leader: number): void;
   /** Resolves when all masters run again, without faults. */
   heal(): Promise<void>;
 }
@@ -46,6 +48,7 @@ export async function strike(around: Surroundings, harms: Harms, fault: Fault, r
   around.count(`fault: ${fault}`);
   around.note(`${fault}: ${chosen.map((master) => `m${master + 1}`).join(" ")}`);
   await Promise.all(chosen.map((master) => harms.begin(harm, master)));
+  harms.struck?.(leader);
   await sleep(around, victims === "followers" ? NO_QUORUM_MS : HARM_MS.min + random.below(HARM_MS.spread));
   await harms.heal();
   around.note("everything heals");

@@ -53,7 +53,21 @@ export interface Call {
   readonly mark: string;
   readonly verb: Verb;
   readonly kind: KindName;
+  /** What the request demands of the object that it replaces or deletes. */
+  readonly precondition?: Precondition | undefined;
   readonly attempts: Attempt[];
+}
+export type Precondition = Partial<Pick<State, "revision" | "uid">>;
+
+/** A member handed a write to Raft. A write whose entry was lost may be proposed several times. */
+export interface Proposal {
+  readonly kind: KindName;
+  readonly name: string;
+  /** The revision that the transaction requires of the object; 0 for a create. */
+  readonly base: number;
+  /** undefined: the key is to be deleted. */
+  readonly state: State | undefined;
+  readonly atMs: number;
 }
 
 /** One call of an admission webhook. A deletion leaves no mark in the store, so its review tells whose it is. */
@@ -79,6 +93,17 @@ export interface List {
   readonly items: readonly State[];
 }
 
+/** A GET of one object that was answered with 200 or 404. */
+export interface Get {
+  readonly kind: KindName;
+  readonly name: string;
+  /** The oldest revision of the store that the request allows. */
+  readonly min: number;
+  /** undefined: not found. */
+  readonly state: State | undefined;
+  readonly answeredMs: number;
+}
+
 export type WatchEvent =
   | { readonly type: "ADDED" | "MODIFIED" | "DELETED"; readonly revision: number; readonly state: State }
   | { readonly type: "BOOKMARK"; readonly revision: number };
@@ -87,12 +112,17 @@ export interface Watch {
   readonly kind: KindName;
   readonly selector: Selector;
   readonly after: number;
+  /** The watch begins with the existing objects, as of `after` or a later revision. */
+  readonly hasInitialEvents?: boolean;
   readonly events: WatchEvent[];
 }
 
 export interface History {
   readonly calls: readonly Call[];
   readonly reviews: readonly Review[];
+  /** Absent if the driver cannot look into the members. */
+  readonly proposals?: readonly Proposal[];
+  readonly gets: readonly Get[];
   readonly lists: readonly List[];
   readonly watches: readonly Watch[];
   /** In the order of their revisions, from the first object on. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Attempt, Call, Change, History, List, Outcome, Review, State, Verb, Watch, WatchEvent } from "./history.js";
+import type { Attempt, Call, Change, Get, History, List, Outcome, Proposal, Review, State, Verb, Watch, WatchEvent } from "./history.js";
 import { judge } from "./judge.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -31,6 +31,16 @@ const list = (revision: number, items: readonly State[], more: Partial<List> = {
 const watch = (after: number, events: WatchEvent[], selector = {}): Watch => ({ kind: "pods", selector, after, events });
 const event = (type: "ADDED" | "MODIFIED" | "DELETED", shown: State): WatchEvent => ({ type, revision: shown.revision, state: shown });
 const bookmark = (revision: number): WatchEvent => ({ type: "BOOKMARK", revision });
+
+const get = (min: number, shown: State | undefined): Get => ({ kind: "pods", name: "a", min, state: shown, answeredMs: 50 });
+const proposal = (base: number, to: State | undefined, atMs: number): Proposal => ({
+  kind: "pods",
+  name: to?.name ?? "a",
+  base,
+  state: to,
+  atMs,
+});
+const fromState = (after: number, events: WatchEvent[]): Watch => ({ ...watch(after, events), hasInitialEvents: true });
 
 /** Each history begins with this object. */
 const FIRST = state(1, "setup");
@@ -123,6 +133,82 @@ const CASES: readonly (Partial<History> & { readonly name: string; readonly brea
     changes: [put(Y)],
     reviewLagMs: 100,
   },
+  ...[20, 21].flatMap((atMs) =>
+    [
+      { what: "a create", calls: [call("x", "generate", [UNKNOWN])], proposals: [proposal(0, state(0, "x.0", { name: "b" }), atMs)] },
+      { what: "a status", calls: [call("x", "status", [UNKNOWN])], proposals: [proposal(1, { ...FIRST, statusMark: "x.0" }, atMs)] },
+      {
+        what: "a deletion",
+        calls: [call("x", "delete", [UNKNOWN])],
+        reviews: [deletion("x.0", 1)],
+        proposals: [proposal(1, undefined, atMs)],
+      },
+    ].map(({ what, ...given }) => ({
+      name: `${what} that is proposed ${atMs - 20} ms after its request's end`,
+      breaks: atMs > 20 ? ["late"] : [],
+      ...given,
+    })),
+  ),
+  ...[{ revision: 1, uid: "u1" }, { revision: 7 }, { uid: "u0" }].flatMap((precondition, i) => [
+    {
+      name: `an update that requires ${JSON.stringify(precondition)}`,
+      breaks: i === 0 ? [] : ["precondition"],
+      calls: [{ ...call("x", "update", [stored(X)]), precondition }],
+      changes: [put(X)],
+    },
+    {
+      name: `a deletion that requires ${JSON.stringify(precondition)}`,
+      breaks: i === 0 ? [] : ["precondition"],
+      calls: [{ ...call("x", "delete", [stored(FIRST)]), precondition }],
+      reviews: [deletion("x.0", 1)],
+      changes: [removal(2)],
+    },
+  ]),
+  {
+    name: "a patch on top of another version than its webhook saw",
+    breaks: ["precondition"],
+    calls: [call("x", "merge patch", [UNKNOWN]), call("y", "update", [UNKNOWN])],
+    reviews: [review("x.0", 1)],
+    changes: [put(Y), put(state(3, "x.0"))],
+  },
+  { name: "gets of each allowed version", breaks: [], ...TURNS_BLUE, gets: [get(1, FIRST), get(1, BLUE), get(2, BLUE), get(0, undefined)] },
+  { name: "a get of a replaced version", breaks: ["get"], ...TURNS_BLUE, gets: [get(2, FIRST)] },
+  { name: "a get of a version that was never stored", breaks: ["get"], ...TURNS_BLUE, gets: [get(1, X)] },
+  {
+    name: "a get that misses an object which is only deleted after the response",
+    breaks: ["get"],
+    calls: [call("x", "delete", [UNKNOWN])],
+    reviews: [deletion("x.0", 1)],
+    changes: [{ ...removal(2), notBeforeMs: 99 }],
+    gets: [get(1, undefined)],
+  },
+  {
+    name: "initial events, with a change before or after the first bookmark",
+    breaks: [],
+    ...TURNS_BLUE,
+    watches: [
+      fromState(1, [event("ADDED", FIRST), event("MODIFIED", BLUE), bookmark(2)]),
+      fromState(1, [event("ADDED", FIRST), bookmark(1), event("MODIFIED", BLUE)]),
+    ],
+  },
+  { name: "initial events that lack an object", breaks: ["list"], watches: [fromState(1, [bookmark(1)])] },
+  {
+    name: "a repeated initial event",
+    breaks: ["list"],
+    watches: [fromState(1, [event("ADDED", FIRST), event("ADDED", FIRST), bookmark(1)])],
+  },
+  {
+    name: "initial events of an older revision",
+    breaks: ["backwards"],
+    ...TURNS_BLUE,
+    watches: [fromState(2, [event("ADDED", FIRST), bookmark(1)])],
+  },
+  {
+    name: "a missed event after the initial ones",
+    breaks: ["watch"],
+    ...TURNS_BLUE,
+    watches: [fromState(1, [event("ADDED", FIRST), bookmark(1), bookmark(2)])],
+  },
   {
     name: "lists of each revision, with and without a selector",
     breaks: [],
@@ -149,6 +235,6 @@ const CASES: readonly (Partial<History> & { readonly name: string; readonly brea
 ];
 
 test.each(CASES.map((row) => [row.name, row.breaks, row] as const))("%s breaks %j", (_, breaks, { changes = [], ...given }) => {
-  const history = { calls: [], reviews: [], lists: [], watches: [], reviewLagMs: 0, ...given, changes: [put(FIRST), ...changes] };
+  const history = { calls: [], reviews: [], gets: [], lists: [], watches: [], reviewLagMs: 0, ...given, changes: [put(FIRST), ...changes] };
   expect(judge(history).map(({ rule }) => rule)).toEqual(breaks);
 });

@@ -1,7 +1,7 @@
-import { type Attempt, type Call, type Change, type History, type Review, SETUP_MARK, type State } from "./history.js";
-import { judgeReads } from "./judge-reads.js";
+import { type Attempt, type Call, type Change, type History, type Precondition, type Review, SETUP_MARK, type State } from "./history.js";
+import { judgeReads, stateText } from "./judge-reads.js";
 
-export const RULES = ["twice", "refused", "lost", "late", "unexplained", "list", "watch", "backwards"] as const;
+export const RULES = ["twice", "refused", "lost", "late", "precondition", "unexplained", "get", "list", "watch", "backwards"] as const;
 export interface Finding {
   readonly rule: (typeof RULES)[number];
   readonly text: string;
@@ -15,11 +15,12 @@ interface Author {
   readonly attempt: Attempt;
 }
 
-/** All that is wrong with a history of the API's writes, lists and watches. Pure. */
+/** All that is wrong with a history of the API's writes, reads and watches. Pure. */
 export function judge(history: History): readonly Finding[] {
   const steps = stepsOf(history.changes);
   const writes = new Writes(history, steps);
-  return [...writes.storedTwice(), ...writes.forbidden(), ...writes.lost(), ...writes.lateReviews(), ...judgeReads(history, steps)];
+  const late = [...writes.lateReviews(), ...writes.lateProposals()];
+  return [...writes.storedTwice(), ...writes.forbidden(), ...writes.lost(), ...late, ...judgeReads(history, steps)];
 }
 
 const FINDINGS_TOLD = 3;
@@ -47,6 +48,9 @@ const describe = ({ call, attempt }: Author): string => `${call.verb} ${attempt.
 /** A pod is first marked as terminating and then removed. The first of the two changes is the deletion; any later write may complete it. */
 const isDeletion = ({ before, state }: Step): boolean => before?.isTerminating === false && state?.isTerminating !== false;
 
+const meets = (state: State | undefined, { revision, uid }: Precondition): boolean =>
+  state !== undefined && (revision ?? state.revision) === state.revision && (uid ?? state.uid) === state.uid;
+
 function push<T>(map: Map<string, T[]>, key: string, value: T): void {
   const existing = map.get(key);
   if (existing === undefined) map.set(key, [value]);
@@ -66,6 +70,8 @@ class Writes {
   readonly #authors = new Map<string, Author>();
   /** Validating reviews, by the version that they would replace. */
   readonly #reviews = new Map<string, Review[]>();
+  /** The marks of all attempts that had a validating review. */
+  readonly #reviewed: ReadonlySet<string>;
   /** The attempts that may have made each change: one for a put, and for a deletion all that were reviewed for it. */
   readonly #suspects = new Map<Step, readonly Author[]>();
   readonly #versions = new Map<string, Step>();
@@ -74,14 +80,19 @@ class Writes {
   constructor(history: History, steps: readonly Step[]) {
     this.#history = history;
     for (const call of history.calls) for (const attempt of call.attempts) this.#authors.set(attempt.mark, { call, attempt });
-    for (const review of history.reviews) if (review.phase === "validating") push(this.#reviews, versionOf(review, review.base), review);
+    const validations = history.reviews.filter((review) => review.phase === "validating");
+    for (const review of validations) push(this.#reviews, versionOf(review, review.base), review);
+    this.#reviewed = new Set(validations.map((review) => review.mark));
     for (const step of steps) {
       this.#versions.set(versionOf(step, step.revision), step);
       if (step.state === undefined && step.before !== undefined) this.#removedUids.add(step.before.uid);
-      const marks = this.#marksOf(step);
-      const suspects = [...new Set(marks)].flatMap((mark) => this.#authors.get(mark) ?? []);
-      if (marks !== undefined) this.#suspects.set(step, suspects);
+      const suspects = this.#suspectsOf(step);
+      if (suspects !== undefined) this.#suspects.set(step, suspects);
     }
+  }
+  #suspectsOf(step: Step): readonly Author[] | undefined {
+    const marks = this.#marksOf(step);
+    return marks && [...new Set(marks)].flatMap((mark) => this.#authors.get(mark) ?? []);
   }
   #marksOf(step: Step): readonly string[] | undefined {
     if (isDeletion(step)) return this.#reviewsOf(step).flatMap((review) => (review.isDeletion ? [review.mark] : []));
@@ -120,7 +131,15 @@ class Writes {
     // As in Kubernetes, a deletecollection may be refused after it has deleted a part.
     if (outcome.kind === "notStored" && (outcome.isRepeatable || author.call.verb !== "deletecollection"))
       findings.push({ rule: "refused", text: `${made}, though it was answered with ${outcome.why}` });
+    const { precondition } = author.call;
+    if (precondition !== undefined && !meets(step.before, precondition))
+      findings.push({
+        rule: "precondition",
+        text: `${made}, though it required ${JSON.stringify(precondition)} of ${stateText(step.before)}`,
+      });
     const reviews = this.#reviewsOf(step).filter((review) => review.mark === mark);
+    if (reviews.length === 0 && this.#reviewed.has(mark))
+      findings.push({ rule: "precondition", text: `${made} on top of ${stateText(step.before)}, which its webhook has not seen` });
     // A create has no such base: its transaction requires only that the key is absent, and may be older than the last deletion.
     if (step.before !== undefined && this.#bornMs(step, step.before.revision) > endedMs)
       findings.push({ rule: "late", text: `${made} on top of revision ${step.before.revision}, which is newer than its request's end` });
@@ -158,6 +177,19 @@ class Writes {
     // An update of a terminating object removes it instead.
     if (step?.state === undefined) return isTerminating && this.#removedUids.has(uid);
     return this.#suspects.get(step)?.includes(author) === true;
+  }
+
+  /** An entry that is in a log may commit at any time, but an ended request must not get a new one. */
+  *lateProposals(): Iterable<Finding> {
+    for (const { base, atMs, ...change } of this.#history.proposals ?? []) {
+      const before = this.#versions.get(versionOf(change, base))?.state;
+      const suspects = this.#suspectsOf({ ...change, before, revision: 0, notBeforeMs: atMs }) ?? [];
+      if (suspects.some(({ attempt }) => atMs <= attempt.endedMs)) continue;
+      for (const suspect of suspects) {
+        const lateMs = Math.round(atMs - suspect.attempt.endedMs);
+        yield { rule: "late", text: `${describe(suspect)} was proposed ${lateMs} ms after its request's end` };
+      }
+    }
   }
 
   *lateReviews(): Iterable<Finding> {

@@ -1,4 +1,6 @@
-import { type Change, KIND_NAMES, type KindName, type Selector, type State } from "./history.js";
+import { type Bytes, utf8Text } from "../../../src/lib/base/index.js";
+import { decodeBody, decodeEnvelope } from "../../../src/store/etcd/member/commands.js";
+import { type Change, KIND_NAMES, type KindName, type Proposal, type Selector, type State } from "./history.js";
 
 export const NAMESPACE = "writes";
 export const GROUP = "example.com";
@@ -61,6 +63,18 @@ export function changesOf(
   });
 }
 
+/** The workload's write in an entry of the log, if it has one. */
+export function proposalsIn(data: Bytes, atMs: number): readonly Proposal[] {
+  const command = decodeBody(decodeEnvelope(data));
+  if (command.kind !== "txn") return [];
+  const [write, compare] = [command.success[0], command.compare[0]];
+  const target = compare?.result === "equal" ? compare.target : undefined;
+  if (target?.kind !== "mod" || (write?.kind !== "put" && write?.kind !== "deleteRange")) return [];
+  const value = write.kind === "put" ? utf8Text(write.value) : undefined;
+  const changes = changesOf([{ key: utf8Text(write.key), revision: 0, value }]);
+  return changes.map(({ kind, name, state }) => ({ kind, name, state, base: target.number, atMs }));
+}
+
 export interface Look {
   readonly kind: KindName;
   readonly role: "named" | "generated" | "crowd";
@@ -71,6 +85,9 @@ export interface Look {
 export const nameOf = ({ role, index }: Pick<Look, "role" | "index">): string => `${role}-${index}`;
 /** Names that the calls compete for. The first has no webhook but for its deletion, since such writes take a path that never waits. */
 export const NAMED = 3;
+
+/** This object is never deleted, and only the writes that meet the start of a fault change it. */
+export const steadyLook = (kind: KindName): Look => ({ kind, role: "crowd", index: 0, color: COLORS[0] });
 
 export function objectOf(look: Look, mark: string): object {
   const { kind, role, index, color } = look;

@@ -1,10 +1,10 @@
 import type { Random } from "../../../src/lib/base/index.js";
 import { pick } from "../weather.js";
-import { MASTERS, repeating, type Surroundings, sleep, within } from "./client.js";
-import type { KindName, List, Selector, Watch, WatchEvent } from "./history.js";
+import { MASTERS, type Reply, repeating, type Surroundings, sleep, within } from "./client.js";
+import type { Get, KindName, List, Selector, Watch, WatchEvent } from "./history.js";
 import { type ApiObject, COLORS, KINDS, NAMED, NODES, nameOf, selectorQuery, stateOf, withQuery } from "./objects.js";
 
-const LIST_MS_MAX = 4_000;
+const READ_MS_MAX = 4_000;
 const PAGE_ITEMS = [2, 100] as const;
 const PAGES_MAX = 8;
 /** The server sends a bookmark two seconds before a watch's end. */
@@ -28,8 +28,9 @@ interface ListRequest extends Pick<List, "kind" | "selector" | "allowed"> {
   readonly limit?: number;
 }
 
-/** Lists and watches. Each page and each resumed watch goes to any master. */
+/** Gets, lists and watches. Each page and each resumed watch goes to any master. */
 export class Readers {
+  readonly gets: Get[] = [];
   readonly lists: List[] = [];
   readonly watches: Watch[] = [];
   /** The highest revision that any client has been told. */
@@ -41,6 +42,25 @@ export class Readers {
   }
   saw(revision: number): void {
     this.newest = Math.max(this.newest, revision);
+  }
+
+  async getAnyhow(random: Random, kind: KindName, name: string): Promise<void> {
+    const around = this.#around;
+    const resourceVersion = pick(random, [undefined, undefined, undefined, this.newest, 0]);
+    const min = resourceVersion ?? this.newest;
+    const path = withQuery(`${KINDS[kind].path}/${name}`, resourceVersion === undefined ? {} : { resourceVersion: `${resourceVersion}` });
+    const reply = await this.#read(random, path);
+    if (reply.kind !== "response" || (reply.code !== 200 && reply.code !== 404)) return around.count("get: failed");
+    const state = reply.code === 200 ? stateOf(JSON.parse(reply.text)) : undefined;
+    this.gets.push({ kind, name, min, state, answeredMs: around.clock.monotonicMs() });
+    this.saw(state?.revision ?? 0);
+    around.count(state === undefined ? "get: not found" : "get: found");
+  }
+  #read(random: Random, path: string): Promise<Reply> {
+    const around = this.#around;
+    return within(around, READ_MS_MAX, (signal) =>
+      repeating(around, { random, signal }, (master) => around.send(master, { method: "GET", path, signal })),
+    );
   }
 
   /** undefined: the list failed. */
@@ -67,9 +87,7 @@ export class Readers {
       const token = pages.at(-1)?.metadata.continue;
       const paging = limit === undefined || pages.length === PAGES_MAX ? {} : { limit: String(limit) };
       const path = withQuery(KINDS[kind].path, { ...selectorQuery(selector), ...paging, ...(token ? { continue: token } : version) });
-      const reply = await within(around, LIST_MS_MAX, (signal) =>
-        repeating(around, { random, signal }, (master) => around.send(master, { method: "GET", path, signal })),
-      );
+      const reply = await this.#read(random, path);
       if (reply.kind !== "response" || reply.code !== 200) return void around.count("list: failed");
       pages.push(JSON.parse(reply.text));
     } while (pages.at(-1)?.metadata.continue);
@@ -89,10 +107,20 @@ export class Readers {
     }
   }
 
+  /** One watch that begins with the existing objects: as a streaming list, or in the older way, by naming no version. */
+  async watchFromState(random: Random, kind: KindName): Promise<void> {
+    const { newest } = this;
+    const streaming = { sendInitialEvents: "true", resourceVersionMatch: "NotOlderThan" };
+    const version = pick(random, [{}, streaming, { ...streaming, resourceVersion: `${newest}` }]);
+    const watch: Watch = { kind, selector: pick(random, SELECTORS)(random), after: newest, hasInitialEvents: true, events: [] };
+    await this.#watch(pick(random, MASTERS), watch, version);
+    if (watch.events[0]?.type === "ADDED") this.#around.count("watch: initial events");
+  }
+
   /** Resolves with the revision to resume from; 0 after an error event. */
-  async #watch(master: number, watch: Watch): Promise<number> {
+  async #watch(master: number, watch: Watch, version: ListRequest["version"] = { resourceVersion: `${watch.after}` }): Promise<number> {
     const around = this.#around;
-    const query = { watch: "true", allowWatchBookmarks: "true", resourceVersion: `${watch.after}`, timeoutSeconds: `${WATCH_SECONDS}` };
+    const query = { watch: "true", allowWatchBookmarks: "true", ...version, timeoutSeconds: `${WATCH_SECONDS}` };
     const path = withQuery(KINDS[watch.kind].path, { ...selectorQuery(watch.selector), ...query });
     let [rest, reached] = ["", watch.after];
     const onText = (text: string): void => {

@@ -12,9 +12,9 @@ import { CALM, pick } from "../weather.js";
 import { type Node, World } from "../world.js";
 import type { Reply, Sent, Surroundings } from "./client.js";
 import { calm, FAULT_NAMES, type Fault, type Harm, type Harms, SLOW_LINK_MS, strike } from "./faults.js";
-import { KIND_NAMES } from "./history.js";
+import { KIND_NAMES, type Proposal } from "./history.js";
 import { findingLines, judge } from "./judge.js";
-import { changesOf } from "./objects.js";
+import { changesOf, proposalsIn } from "./objects.js";
 import { setUp } from "./setup.js";
 import { Workload } from "./workload.js";
 
@@ -53,6 +53,8 @@ class Story implements Surroundings, Harms {
   readonly #masters: Masters;
   /** What breaks each open connection of a master. */
   readonly #connections = new Map<Node, Set<() => void>>();
+  readonly #proposals: Proposal[] = [];
+  readonly #volleys: Promise<void>[] = [];
 
   constructor(world: World, { bug = "none" }: SeedOptions) {
     this.#world = world;
@@ -65,6 +67,10 @@ class Story implements Surroundings, Harms {
       steppedAside: () => this.count("master: steps aside"),
     });
     world.record.nowMs = () => world.nowMs;
+    world.record.onStep = (_id, events) => {
+      const entries = events.flatMap((event) => (event.kind === "propose" ? event.entries : []));
+      this.#proposals.push(...entries.flatMap(({ data }) => proposalsIn(data, world.nowMs)));
+    };
     for (const node of world.nodes) this.#connections.set(node, new Set());
     const died = (node: Node): void => {
       for (const reset of this.#connections.get(node) ?? []) reset();
@@ -92,6 +98,7 @@ class Story implements Surroundings, Harms {
   async #attack(faults: readonly Fault[], random: Random): Promise<void> {
     await calm(this, random);
     for (const fault of faults) await strike(this, this, fault, random);
+    await Promise.all(this.#volleys);
     this.workload.stop();
   }
   #judge(): void {
@@ -103,7 +110,7 @@ class Story implements Surroundings, Harms {
       value: type === "put" ? value : undefined,
       notBeforeMs: record.committedMs.get(truth.indexes.get(revision) ?? 0) ?? 0,
     }));
-    const findings = judge({ ...this.workload.record, changes: changesOf(all), reviewLagMs: 0 });
+    const findings = judge({ ...this.workload.record, proposals: this.#proposals, changes: changesOf(all), reviewLagMs: 0 });
     if (findings.length > 0) throw new Violation(findingLines(findings).join("\n"));
   }
 
@@ -125,6 +132,9 @@ class Story implements Surroundings, Harms {
       "slow down": () => links.map(([from, to]) => world.net.shape(from, to, { delayMs: SLOW_LINK_MS })),
     };
     harms[harm]();
+  }
+  struck(leader: number): void {
+    this.#volleys.push(this.workload.volley(this.#world.random.fork(`volley ${this.#volleys.length}`), leader));
   }
   async heal(): Promise<void> {
     const { net, nodes } = this.#world;

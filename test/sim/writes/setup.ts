@@ -2,7 +2,7 @@ import { INDEXED_OBJECTS_MIN } from "../../../src/control-plane/apiserver/storag
 import type { ClientConfig } from "../../../src/control-plane/apiserver/webhooks/index.js";
 import { MASTERS, type Request, type Surroundings, sleep, within } from "./client.js";
 import { KIND_NAMES, type KindName, type Review, SETUP_MARK } from "./history.js";
-import { COLORS, GROUP, KINDS, NAMESPACE, objectOf } from "./objects.js";
+import { COLORS, GROUP, KINDS, NAMESPACE, objectOf, steadyLook } from "./objects.js";
 
 /** Unlike system:masters, this group goes through priority and fairness. */
 const WRITERS = "writers";
@@ -35,6 +35,7 @@ export async function setUp(around: Surroundings, { webhook, crowded }: SetupOpt
     const body = objectOf({ kind, role: "named", index: 1, color: COLORS[0] }, PROBE_MARK);
     const probe = { method: "POST", path: `${KINDS[kind].path}?dryRun=All`, headers: impersonating(PROBE_MARK), body };
     for (const master of MASTERS) await insist(around, master, probe, [400]);
+    await create(KINDS[kind].path, objectOf(steadyLook(kind), SETUP_MARK));
   }
   for (const kind of crowded)
     for (let first = 0; first < INDEXED_OBJECTS_MIN; first += CREATES_AT_ONCE) {

@@ -8,8 +8,8 @@ import { Writers } from "./writers.js";
 
 /** Calls begin at their own pace up to this number: clients that wait for a sick master must not keep the load from the others. */
 const OPEN_CALLS_MAX = 40;
-/** Calls for each list. */
-const CALLS_PER_LIST = 5;
+/** Writes for each list or watch that is not followed up. */
+const WRITES_PER_READ = 4;
 /** For the watchers to reach the last revision, after the last call. */
 const CATCH_UP_MS_MAX = 60_000;
 
@@ -27,11 +27,15 @@ export class Workload {
     this.#writers = new Writers(around, this.#readers);
   }
   get record(): Omit<History, "changes" | "reviewLagMs"> {
-    const [{ calls, reviews }, { lists, watches }] = [this.#writers, this.#readers];
-    return { calls, reviews, lists, watches };
+    const [{ calls, reviews }, { gets, lists, watches }] = [this.#writers, this.#readers];
+    return { calls, reviews, gets, lists, watches };
   }
   review(path: string, body: Json): Promise<Json> {
     return this.#writers.review(path, body);
+  }
+  /** See `Writers.volley`. It must have ended before `stop`. */
+  volley(random: Random, master: number): Promise<void> {
+    return this.#writers.volley(random, master);
   }
   stop(): void {
     this.#isStopping = true;
@@ -52,8 +56,7 @@ export class Workload {
     for (let i = 0; !this.#isStopping && failures.length === 0; i++) {
       await sleep(this.#around, random.below(2 * pauseMs));
       if (open.size >= OPEN_CALLS_MAX) continue;
-      const own = random.fork(`call ${i}`);
-      const work = own.chance(1, CALLS_PER_LIST + 1) ? this.#readers.listAnyhow(own, pick(own, KIND_NAMES)) : this.#writers.callAnyhow(own);
+      const work = this.#callAnyhow(random.fork(`call ${i}`));
       const call: Promise<void> = work.catch((error: unknown) => void failures.push(error)).finally(() => open.delete(call));
       open.add(call);
     }
@@ -61,6 +64,12 @@ export class Workload {
     for (const kind of KIND_NAMES) await this.#readers.listCurrent(random, kind, {});
     this.#end = { revision: this.#readers.newest, dueMs: this.#around.clock.monotonicMs() + CATCH_UP_MS_MAX };
     if (failures.length > 0) throw failures[0];
+  }
+
+  #callAnyhow(random: Random): Promise<void> {
+    if (!random.chance(1, WRITES_PER_READ + 1)) return this.#writers.callAnyhow(random);
+    const kind = pick(random, KIND_NAMES);
+    return random.chance(1, 4) ? this.#readers.watchFromState(random, kind) : this.#readers.listAnyhow(random, kind);
   }
 
   #isCaughtUp(reached: number): boolean {

@@ -2,21 +2,27 @@ import type { Json } from "../../../src/kube/meta/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
 import { pick } from "../weather.js";
 import { type Reply, type Request, repeating, retryAfterMs, type Surroundings, sleep, within } from "./client.js";
-import { type Attempt, type Call, KIND_NAMES, type KindName, type Outcome, type Review, type Verb } from "./history.js";
-import { type ApiObject, COLORS, KINDS, type Look, NAMED, nameOf, objectOf, stateOf, withQuery } from "./objects.js";
+import { type Attempt, type Call, KIND_NAMES, type KindName, type Outcome, type Precondition, type Review, type Verb } from "./history.js";
+import { type ApiObject, COLORS, KINDS, type Look, NAMED, nameOf, objectOf, stateOf, steadyLook, withQuery } from "./objects.js";
 import type { Readers } from "./readers.js";
 import { impersonating, PROBE_MARK, WEBHOOK_TIMEOUT_MS } from "./setup.js";
 
 /** Outlasts the loss of the quorum, so that a patient client sees the store's timeout and may repeat. */
 const PATIENCE_MS = 20_000;
 const IMPATIENCE_MS = [3, 30, 600, 3_000] as const;
+/** Shorter than any fault. */
+const VOLLEY_LIMIT_MS = 500;
 /** The last one is too slow for the server. */
 const SLOW_REVIEW_MS = [100, 700, 1_500, 3_000, WEBHOOK_TIMEOUT_MS + 200] as const;
 
-/** What a call is about. `read`: the object as its client has just read it, for an update. */
+/** What a call is about. */
 interface Subject extends Look {
-  readonly read: ApiObject | undefined;
+  /** The object as its client has read it, for an update. */
+  readonly read?: ApiObject;
+  readonly precondition?: Precondition | undefined;
 }
+/** The fields of a precondition are named alike in an object's metadata and in the options of a deletion. */
+const fieldsOf = ({ revision, uid }: Precondition = {}) => ({ resourceVersion: revision?.toString(), uid });
 const pathOf = (look: Look): string => `${KINDS[look.kind].path}/${nameOf(look)}`;
 const patch = (path: string, type: string, body: unknown): Request => ({
   method: "PATCH",
@@ -29,11 +35,14 @@ const REQUESTS: Readonly<Record<Verb, (subject: Subject, mark: string) => Reques
   create: (look, mark) => ({ method: "POST", path: KINDS[look.kind].path, body: objectOf(look, mark) }),
   generate: (look, mark) => ({ method: "POST", path: KINDS[look.kind].path, body: objectOf({ ...look, role: "generated" }, mark) }),
   update: ({ read, ...look }, mark) => {
-    const metadata = { ...read?.metadata, labels: { ...read?.metadata.labels, color: look.color }, annotations: { mark } };
+    const labels = { ...read?.metadata.labels, color: look.color };
+    const metadata = { ...read?.metadata, ...fieldsOf(look.precondition), labels, annotations: { mark } };
     return { method: "PUT", path: pathOf(look), body: { ...KINDS[look.kind].type, ...read, metadata } };
   },
   "merge patch": (look, mark) =>
-    patch(pathOf(look), "merge-patch+json", { metadata: { labels: { color: look.color }, annotations: { mark } } }),
+    patch(pathOf(look), "merge-patch+json", {
+      metadata: { ...fieldsOf(look.precondition), labels: { color: look.color }, annotations: { mark } },
+    }),
   // Not idempotent: applied again, it changes the object again.
   "JSON patch": (look, mark) =>
     patch(pathOf(look), "json-patch+json", [
@@ -42,7 +51,11 @@ const REQUESTS: Readonly<Record<Verb, (subject: Subject, mark: string) => Reques
     ]),
   apply: (look, mark) => patch(`${pathOf(look)}?fieldManager=writer&force=true`, "apply-patch+yaml", objectOf(look, mark)),
   status: (look, mark) => patch(`${pathOf(look)}/status`, "merge-patch+json", { status: { message: mark } }),
-  delete: (look) => ({ method: "DELETE", path: pathOf(look) }),
+  delete: (look) => ({
+    method: "DELETE",
+    path: pathOf(look),
+    body: look.precondition && { kind: "DeleteOptions", apiVersion: "v1", preconditions: fieldsOf(look.precondition) },
+  }),
   deletecollection: ({ kind, index, color }) => ({
     method: "DELETE",
     path: withQuery(KINDS[kind].path, { labelSelector: index === 0 ? `role!=crowd,color=${color}` : "role=generated" }),
@@ -57,6 +70,15 @@ interface Treatment {
   readonly slowPhase: Review["phase"] | undefined;
   readonly slowMs: number;
   readonly isDenied: boolean;
+}
+const NO_TREATMENT: Treatment = { slowPhase: undefined, slowMs: 0, isDenied: false };
+/** How one call goes. */
+interface Conduct {
+  readonly treatment: Treatment;
+  readonly givesUp: "never" | "by disconnecting" | "by timeout";
+  readonly limitMs: number;
+  /** Gets the first attempt. Default: any master. */
+  readonly first?: number;
 }
 interface AdmissionReview {
   readonly request: {
@@ -77,6 +99,8 @@ export class Writers {
   readonly #readers: Readers;
   /** By the attempt's mark. */
   readonly #treatments = new Map<string, Treatment>();
+  /** The last read of each object, by its path. */
+  readonly #lastReads = new Map<string, ApiObject>();
 
   constructor(around: Surroundings, readers: Readers) {
     this.#around = around;
@@ -84,19 +108,40 @@ export class Writers {
   }
 
   async callAnyhow(random: Random): Promise<void> {
-    const around = this.#around;
     const verb = pick(random, MIX);
     const subject = await this.#subjectOf(random, verb);
     if (subject === undefined) return;
-    const call: Call = { mark: `c${this.calls.length}`, verb, kind: subject.kind, attempts: [] };
-    this.calls.push(call);
     const slowPhase = random.chance(1, 3) ? pick<Review["phase"]>(random, ["mutating", "validating"]) : undefined;
     const treatment = { slowPhase, slowMs: pick(random, SLOW_REVIEW_MS), isDenied: random.chance(1, 12) };
     const givesUp = pick(random, ["never", "never", "by disconnecting", "by timeout"] as const);
-    const limitMs = 1 + random.below(pick(random, IMPATIENCE_MS));
+    await this.#call(random, verb, subject, { treatment, givesUp, limitMs: 1 + random.below(pick(random, IMPATIENCE_MS)) });
+    // A cache that lags shows best right after a write.
+    if (random.chance(1, 2)) await this.#readers.getAnyhow(random, subject.kind, nameOf(subject));
+  }
+
+  /**
+   * Writes that do harm if they are stored twice, all to one master. Sent when a fault begins, they enter a log that cannot commit them, and
+   * end in each way before their fate is known. Calls at their own pace seldom hit that moment.
+   */
+  async volley(random: Random, first: number): Promise<void> {
+    const calls = KIND_NAMES.flatMap((kind) => [
+      { kind, verb: "JSON patch", givesUp: "never" } as const,
+      ...(["never", "by disconnecting", "by timeout"] as const).map((givesUp) => ({ kind, verb: "generate", givesUp }) as const),
+    ]);
+    const conduct = { treatment: NO_TREATMENT, limitMs: VOLLEY_LIMIT_MS, first };
+    await Promise.all(
+      calls.map(({ kind, verb, givesUp }, i) => this.#call(random.fork(`${i}`), verb, steadyLook(kind), { ...conduct, givesUp })),
+    );
+  }
+
+  async #call(random: Random, verb: Verb, subject: Subject, { treatment, givesUp, limitMs, first }: Conduct): Promise<void> {
+    const around = this.#around;
+    const call: Call = { mark: `c${this.calls.length}`, verb, kind: subject.kind, precondition: subject.precondition, attempts: [] };
+    this.calls.push(call);
     const query = givesUp === "by timeout" ? { timeout: `${limitMs}ms` } : {};
     const last = await within(around, givesUp === "by disconnecting" ? limitMs : PATIENCE_MS, (signal) =>
-      repeating(around, { random, signal }, (master) => {
+      repeating(around, { random, signal }, (any) => {
+        const master = call.attempts.length === 0 ? (first ?? any) : any;
         const mark = `${call.mark}.${call.attempts.length}`;
         const request = REQUESTS[verb](subject, mark);
         this.#treatments.set(mark, treatment);
@@ -105,18 +150,31 @@ export class Writers {
     );
     if (call.attempts.length > 1) around.count("call: repeated");
     if (last.kind === "disconnected") around.count("gave up: by disconnecting");
-    if (givesUp === "by timeout" && last.kind === "response" && last.code === 504) around.count("gave up: by timeout");
+    if (last.kind !== "response") return;
+    if (givesUp === "by timeout" && last.code === 504) around.count("gave up: by timeout");
+    if (call.precondition !== undefined && (last.code === 200 || last.code === 409)) around.count(`precondition: ${verb} ${last.code}`);
   }
 
-  /** undefined: there is nothing to update. */
+  /** undefined: the call needs an object, and there is none. */
   async #subjectOf(random: Random, verb: Verb): Promise<Subject | undefined> {
     const look: Look = { kind: pick(random, KIND_NAMES), role: "named", index: random.below(NAMED), color: pick(random, COLORS) };
-    if (verb !== "update") return { ...look, read: undefined };
-    const read = (await this.#readers.listCurrent(random, look.kind, { name: nameOf(look) }))?.items?.[0];
-    if (read === undefined) return undefined;
-    // Only built-in kinds take an update without a precondition.
-    const { resourceVersion: _version, uid: _uid, ...metadata } = read.metadata;
-    return { ...look, read: look.kind === "pods" && random.chance(1, 2) ? { ...read, metadata } : read };
+    const isConditional = verb === "update" || ((verb === "delete" || verb === "merge patch") && random.chance(2, 3));
+    if (!isConditional) return look;
+    const current = (await this.#readers.listCurrent(random, look.kind, { name: nameOf(look) }))?.items?.[0];
+    if (current === undefined) return undefined;
+    // Many preconditions must be outdated: by a write that overtakes the client, or because it acts on an earlier read.
+    if (random.chance(1, 3)) await this.#call(random, "merge patch", look, { treatment: NO_TREATMENT, givesUp: "never", limitMs: 0 });
+    const read = (random.chance(1, 3) ? this.#lastReads.get(pathOf(look)) : undefined) ?? current;
+    this.#lastReads.set(pathOf(look), current);
+    const { revision, uid } = stateOf(read);
+    const forms: readonly (Precondition | undefined)[] = [
+      { revision },
+      ...(verb === "merge patch" ? [] : [{ revision, uid }]),
+      ...(verb === "delete" ? [{ uid }] : []),
+      // Only built-in kinds take an update without a version.
+      ...(verb === "update" && look.kind === "pods" ? [{ uid }, undefined] : []),
+    ];
+    return { ...look, read, precondition: forms[random.below(forms.length)] };
   }
 
   async #attempt(

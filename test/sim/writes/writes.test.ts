@@ -20,6 +20,7 @@ test("under each fault, a call stores at most once, as its answer says, and not 
     "list: in pages",
     "notStored: 400",
     "notStored: 503 with Retry-After",
+    ...["update", "merge patch"].flatMap((verb) => [`precondition: ${verb} 200`, `precondition: ${verb} 409`]),
     "unknown: 500",
     "unknown: connection lost",
   ];
