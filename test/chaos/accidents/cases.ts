@@ -31,6 +31,7 @@ export interface Accident {
 const DISK_CHECKED_MS = 6_500;
 const BAD_DISK_MS = 12_000;
 const STORE_MEGABYTES = 30;
+const QUOTA_MEGABYTES = 2;
 const STATE_FILES = /^(backend\/.*\.ldb|member\/snap\/.*db)$/;
 
 async function forceLeft(site: Site): Promise<Aftermath> {
@@ -170,6 +171,27 @@ async function spoilingDisk(site: Site): Promise<Aftermath> {
   return { cost: { amount, max: 2, unit: "damaged copies" } };
 }
 
+/** The follower applies the write beyond the quota only after the alarm has been disarmed. */
+async function pauseAcrossAlarm(site: Site): Promise<Aftermath> {
+  for (const machine of site.machines) machine.flags = [...machine.flags, "--quota-backend-bytes", `${QUOTA_MEGABYTES * MEGABYTE}`];
+  await site.start();
+  const [leader, paused, other] = await site.leaderFirst();
+  const filler = { key: btoa("filler"), value: randomBytes(MEGABYTE / 4).toString("base64") };
+  const alarms = async (): Promise<readonly object[]> => (await leader.call("maintenance/alarm", { action: "GET" })).alarms ?? [];
+  paused.signal("SIGSTOP");
+  await until("the quota is exceeded", () => leader.call("kv/put", filler).then(() => false, alarms).then((raised) => raised && raised.length > 0));
+  const { header } = await leader.call("kv/deleterange", { key: filler.key });
+  await leader.call("kv/compaction", { revision: header.revision, physical: true });
+  for (const machine of [leader, other]) await machine.call("maintenance/defragment");
+  for (const alarm of await alarms()) await leader.call("maintenance/alarm", { ...alarm, action: "DEACTIVATE" });
+  await site.write(leader);
+  paused.signal("SIGCONT");
+  await wait(A_WHILE_MS);
+  // etcd measures each member's own file, which only this shrinks.
+  await paused.call("maintenance/defragment");
+  return {};
+}
+
 export const ACCIDENTS: Readonly<Record<string, Accident>> = {
   force: { says: "`--force-new-cluster` is left in a unit, and all start together", expected: "all serve", play: forceLeft },
   room: { says: "One disk has 50 MB free, a second member restarts, and the first dies", expected: "all serve", play: littleRoom },
@@ -193,6 +215,7 @@ export const ACCIDENTS: Readonly<Record<string, Accident>> = {
     expected: "all serve",
     play: damageInPromotion,
   },
+  alarm: { says: "A follower is paused while the quota is exceeded, room is made and the alarm is disarmed", expected: "all serve", play: pauseAcrossAlarm },
   founder: {
     says: "The first member, whose flags name only itself, loses its disk",
     expected: "some need an operator",
