@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { seedsFrom } from "../kit/seeds.js";
 import { BUGS, type Bug } from "./bugs.js";
-import { lastRelease } from "./last-release.js";
+import { earlierRelease, FIRST_FORMAT_VERSION } from "./earlier-releases.js";
 import { sweep } from "./sweep.js";
 
 const SEEDS_MAX = 1_500;
@@ -12,7 +12,7 @@ const REAL = { timeout: 900_000 };
 for (const bug of Object.keys(BUGS).filter((name): name is Bug => name !== "none")) {
   const { says, seed, caughtAs = /./, scenario } = BUGS[bug];
   test(says, REAL, async ({ skip }) => {
-    if (bug === "stampedTooNew" && lastRelease() === undefined) skip("this clone lacks the last release");
+    if (bug === "stampedTooNew" && earlierRelease(FIRST_FORMAT_VERSION) === undefined) skip("this clone lacks the last release");
     // A change of the member can change what a seed does.
     const found = await sweep({ seeds: [seed, ...seedsFrom(1, SEEDS_MAX)], bug, scenario });
     expect(found, `not caught in ${SEEDS_MAX} seeds`).toBeDefined();

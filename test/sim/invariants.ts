@@ -1,6 +1,6 @@
 import type { LeaseId } from "../../src/lib/base/index.js";
+import { hasFault } from "./known-faults.js";
 import { Violation } from "./record.js";
-import { TODAY } from "./release.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
 
@@ -15,7 +15,7 @@ export function checkMember({ name, member, faults, release }: Node): void {
   if (member === undefined) return;
   const corrupt = member.mvcc.alarms().find(({ alarm }) => alarm === "corrupt");
   if (corrupt !== undefined) throw new Violation(`the alarm CORRUPT is raised for member ${corrupt.memberId}`);
-  if (release === TODAY && faults.wasNoticed && member.hasState && !member.stopped)
+  if (!hasFault(release, "losesDamagedData") && faults.wasNoticed && member.hasState && !member.stopped)
     throw new Violation(`${name} has read damaged data, and goes on with its state`);
 }
 

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { RUN_SEED, seedsFrom } from "../kit/seeds.js";
 import type { Bug } from "./bugs.js";
-import { lastRelease } from "./last-release.js";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
 import { SCENARIOS, type Scenario, sweep } from "./sweep.js";
 
 // `npm run sim -- [safety|starts|liveness|kubernetes|writes] --seeds N [--seed S] [--bug NAME] [--verbose]`: N seeds from S (or S alone; without S, from the run's seed). Prints how often each fault struck, or the trace
@@ -19,7 +19,7 @@ const from = Number(values.seed ?? RUN_SEED);
 const count = Number(values.seeds ?? (values.seed === undefined ? 300 : 1));
 const counts = new Map<string, number>();
 const started = performance.now();
-if (lastRelease() === undefined) process.stderr.write("this clone lacks the last release: no seed mixes releases\n");
+if (earlierRelease(LAST_VERSION) === undefined) process.stderr.write("this clone lacks the last release: no seed mixes releases\n");
 const found = await sweep({
   seeds: seedsFrom(from, count),
   counts,

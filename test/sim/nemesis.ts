@@ -2,9 +2,10 @@ import type { Random } from "../../src/lib/base/index.js";
 import { readPromise } from "../../src/store/etcd/member/start/promise.js";
 import type { Clients } from "./clients.js";
 import * as damage from "./damage.js";
+import { LAST_VERSION } from "./earlier-releases.js";
 import type { BackendStep } from "./faulty-backend.js";
+import { hasFault } from "./known-faults.js";
 import type { Operator } from "./operator.js";
-import { TODAY } from "./release.js";
 import type { Stage } from "./stage.js";
 import { pick } from "./weather.js";
 import type { Death, Node } from "./world.js";
@@ -64,7 +65,7 @@ export class Nemesis {
       damageOfTheOnlyCopy: () => this.#damageOnlyCopy(),
       olderCopy: (node) => this.#replaceDirectory(node),
       membership: () => this.#changeMembers(),
-      release: (node) => operator.changeRelease(node, !this.#isAnyHarmed() && node.member?.raft.floor?.() === undefined),
+      release: (node) => operator.changeRelease(node, this.#mayGoBack(node)),
     };
     // Each seed leaves some faults out and doubles others: a fault that always happens hides those that need quiet.
     const drawn = Object.entries(table).flatMap((row) => Array(pick(random, [0, 1, 1, 2]) * (row[0] === "damage" ? 3 : 1)).fill(row));
@@ -222,13 +223,18 @@ export class Nemesis {
     if (change !== undefined && isBesideDamage) this.#count("membershipBesideDamage");
   }
 
-  /** Takes the node into the budget if there is room. The last release has no part in damage: it loses data then. */
+  #mayGoBack({ member }: Node): boolean {
+    return !hasFault(this.#operator.oldRelease, "losesDamagedData") || (!this.#isAnyHarmed() && member?.raft.floor?.() === undefined);
+  }
+
+  /** Takes the node into the budget if there is room. */
   #mayHarm(node: Node): boolean {
     const operator = this.#operator;
     this.#isAnyHarmed();
-    const isRecorded = node.disk.peek("promise.1") !== undefined && node.member !== undefined && node.release === TODAY;
+    const isRecorded =
+      node.disk.peek("promise.1") !== undefined && node.member !== undefined && !hasFault(node.release, "losesDamagedData");
     if (this.#stage.isQuiet || operator.forgetful.size > 0 || !isRecorded) return false;
-    const budget = Math.min((operator.votersAfterRestart - 1) / 2, operator.isChanging ? 1 : Number.POSITIVE_INFINITY);
+    const budget = Math.min((operator.voters.length - 1) / 2, operator.isChanging ? 1 : Number.POSITIVE_INFINITY);
     if (!this.#harmed.has(node) && this.#harmed.size + 1 > budget) return false;
     this.#harmed.set(node, Number.POSITIVE_INFINITY);
     return true;
@@ -240,13 +246,14 @@ export class Nemesis {
     if (what === undefined) return;
     this.lastHarmed = node;
     this.#count(name);
+    if (node.release.version === LAST_VERSION) this.#count("damageOnLastRelease");
     this.#stage.world.note(`${node.name}: ${what}`);
   }
 
   async #damage(node: Node, harm: damage.Harm, name = "damage"): Promise<void> {
     if (!this.#mayHarm(node)) return;
     const isClean = this.#random.chance(1, 3) && (await Promise.race([this.#stopCleanly(node), this.#stage.sleep(1_500)])) === true;
-    if (node.release !== TODAY) return void this.#harmed.delete(node);
+    if (hasFault(node.release, "losesDamagedData")) return void this.#harmed.delete(node);
     this.#crash(node);
     this.#harm(node, harm, isClean, name);
     // A second fault strikes before the first is repaired.
@@ -297,7 +304,8 @@ export class Nemesis {
       return this.#crash(node);
     }
     if (this.#operator.isChanging) return;
-    if (earlier === undefined || this.#isAnyHarmed() || this.#operator.oldRelease !== undefined || !this.#mayHarm(node)) return;
+    const areStartsCompared = !hasFault(this.#operator.oldRelease, "losesDamagedData");
+    if (earlier === undefined || this.#isAnyHarmed() || !areStartsCompared || !this.#mayHarm(node)) return;
     this.#crash(node);
     // Only a member that remembers a later start can tell an old copy. A sync may be under way, so it must have known for a while.
     const isKnown = records.every((record) => typeof record === "object" && (record.peers.get(node.id)?.count ?? 0) > earlier.starts);

@@ -1,5 +1,6 @@
 import type { Random } from "../../src/lib/base/index.js";
 import { changeMembers, PUBLISHED_SPEAKS } from "../../src/store/etcd/member/index.js";
+import { hasFault } from "./known-faults.js";
 import { Violation } from "./record.js";
 import { type Release, TODAY } from "./release.js";
 import { AS_ROOT, type Stage } from "./stage.js";
@@ -26,8 +27,6 @@ export class Operator {
   /** Nodes whose removal was asked for. */
   readonly #leaving = new Set<Node>();
   #joiners = 0;
-  /** The number of voters before the last promotion, and an index at or after its entry. */
-  #promotion: { readonly votersBefore: number; upTo: number } | undefined;
 
   constructor(stage: Stage, random: Random) {
     this.#stage = stage;
@@ -57,8 +56,7 @@ export class Operator {
 
   /** Returns false for a refusal that the node's faults do not explain. */
   refused(node: Node, error: Error & { readonly refusal?: unknown }): boolean {
-    // The last release cannot start after some crashes, and does not take part in an upgraded cluster.
-    if (node.release !== TODAY && error.name === "Bug") {
+    if (hasFault(node.release, "failsAfterCrash") && error.name === "Bug") {
       node.release = TODAY;
       return true;
     }
@@ -94,13 +92,6 @@ export class Operator {
   get voters(): readonly Node[] {
     const members = this.#stage.leader?.member?.state.members;
     return this.#stage.nodes.filter((node) => members?.get(node.id)?.isLearner === false);
-  }
-
-  /** Until a promotion is in all checkpoints, members that restart may count their votes without it. */
-  get votersAfterRestart(): number {
-    const { votersBefore = 0, upTo = 0 } = this.#promotion ?? {};
-    const isDurable = this.#stage.nodes.every(({ store }) => (store.meta?.appliedIndex ?? 0) >= upTo);
-    return isDurable ? this.voters.length : Math.min(this.voters.length, votersBefore);
   }
 
   /** Adds a learner, promotes it, or removes or demotes a member: whichever is next. */
@@ -159,13 +150,10 @@ export class Operator {
   }
 
   async #promote(node: Node): Promise<void> {
-    const promotion = { votersBefore: this.votersAfterRestart, upTo: Number.POSITIVE_INFINITY };
-    this.#promotion = promotion;
     await this.insist(
       (members) => members.get(node.id)?.isLearner === false,
       (api) => api.memberPromote(AS_ROOT, node.id),
     );
-    promotion.upTo = this.#stage.world.record.highest;
     this.#stage.world.note(`${node.name} is promoted`);
   }
 

@@ -3,10 +3,11 @@ import type { StoreMember } from "../../src/store/etcd/member/index.js";
 import { ACCIDENTS } from "./accidents.js";
 import type { Bug } from "./bugs.js";
 import { Clients } from "./clients.js";
+import { earlierRelease, FIRST_FORMAT_VERSION, LAST_VERSION } from "./earlier-releases.js";
 import { ENDINGS } from "./endings.js";
 import { Truth } from "./history.js";
 import { checkLeases, checkMember, checkStart } from "./invariants.js";
-import { lastRelease } from "./last-release.js";
+import { blockedCandidates, hasFault } from "./known-faults.js";
 import { healDisk, Nemesis } from "./nemesis.js";
 import { Operator } from "./operator.js";
 import { Violation } from "./record.js";
@@ -39,19 +40,19 @@ const SETTLE_MS_MAX = 40_000;
 const FAILOVER_MS_MAX = 10_000;
 const ACCIDENT_MS_MAX = 120_000;
 const RUN_DOWN_MS = 8_000;
-/** One seed in so many begins on the last release. */
-const MIXED_EVERY = 5;
+/** The release that a seed begins on, by its remainder. Undefined: today's. */
+const BEGINS_ON = [FIRST_FORMAT_VERSION, undefined, undefined, undefined, LAST_VERSION];
 
 /**
  * One seed's life of a cluster: clients write, read and watch while members die, hang, are damaged, cut off, upgraded and replaced. Then
  * everything heals, the cluster has to serve and to survive its leader again, then an accident, and the checkers look at what was said.
  */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
-  const oldRelease = seed % MIXED_EVERY === 0 ? lastRelease() : undefined;
+  const version = BEGINS_ON[seed % BEGINS_ON.length];
+  const oldRelease = version === undefined ? undefined : earlierRelease(version);
   const drawn = drawWeather(seededRandom(seed).fork("weather"));
-  // The last release applies with its own flags, so they must be the same everywhere; and it mistakes a lease's remaining time.
   const mixable = { ...drawn, settingsDiffer: false, tuning: { ...drawn.tuning, leaseCheckpointMs: CALM.tuning.leaseCheckpointMs } };
-  const weather = oldRelease === undefined ? drawn : mixable;
+  const weather = hasFault(oldRelease, "appliesByFlags") ? mixable : drawn;
   const world = new World({ ...options, seed, members: options.members ?? (seed % 4 === 0 ? 5 : 3), weather, isGuarded: true });
   const scenario = new Scenario(world, oldRelease);
   const played = { isOver: false };
@@ -99,7 +100,7 @@ class Scenario {
   async play(): Promise<void> {
     const { stage, clients } = this;
     for (const node of stage.nodes) this.#operator.start(node);
-    // A cluster that the last release never ran is a new one.
+    // A cluster that the earlier release never ran is a new one.
     if (this.#operator.oldRelease !== undefined) await stage.waitFor(SETTLE_MS_MAX, () => stage.nodes.every((node) => node.store.meta));
     clients.start(this.#random.fork("clients"));
     stage.spawn(() => this.nemesis.run());
@@ -108,8 +109,7 @@ class Scenario {
     this.#heal();
     await stage.waitFor(SETTLE_MS_MAX, () => this.#isSettled());
     if (this.#isBeyondBudget()) return void this.nemesis.counts.set("beyondBudget", 1);
-    // Release 0.3.0 takes an objection for a refusal, so it cannot win an election that needs the votes of all.
-    if (stage.leader === undefined && stage.nodes.some(({ member }) => member?.repairing)) this.#upgrade();
+    this.#excuseKnownFault();
     await this.#settle("after everything healed");
     await this.#demandService();
     await (this.#random.chance(1, 4) ? this.#demandRenewal() : this.#demandFailover());
@@ -241,15 +241,24 @@ class Scenario {
     }
   }
 
-  #upgrade(): void {
-    for (const node of this.stage.nodes.filter(({ release }) => release !== TODAY)) {
+  /** Upgrades the members whose release is known to be unable to win this election, and no others. */
+  #excuseKnownFault(): void {
+    const blocked = blockedCandidates(this.stage);
+    if (blocked === undefined) return;
+    this.#world.note(`known fault of ${blocked.nodes.map(({ name }) => name)}: ${blocked.fault}`);
+    this.nemesis.counts.set(`known fault ${blocked.fault}`, 1);
+    this.#upgrade(blocked.nodes);
+  }
+
+  #upgrade(nodes: readonly Node[]): void {
+    for (const node of nodes.filter(({ release }) => release !== TODAY)) {
       this.#world.crash(node, "kill");
       node.release = TODAY;
     }
   }
 
   async #upgradeAll(): Promise<void> {
-    this.#upgrade();
+    this.#upgrade(this.stage.nodes);
     await this.#demand("no service after the upgrade", () => this.#writeAndRead(this.stage.leader));
     await this.#settle("after the upgrade");
   }

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { seedsFrom } from "../kit/seeds.js";
 import { ACCIDENTS } from "./accidents.js";
 import { expectClean } from "./clean.js";
+import { earlierRelease, LAST_VERSION } from "./earlier-releases.js";
 import { ENDINGS } from "./endings.js";
 import { runSeed } from "./scenario.js";
 import { SICKNESSES } from "./sicknesses.js";
@@ -17,6 +18,7 @@ const FAULTS = [
   ...["crash", "leaderCrash", "powerCut", "crashAtDiskCall", "crashInStart", "crashInInstallation", "cleanStop", "pause"],
   ...["partition", "reset", "isolatedLeader", "diskError", "slowLink", "hungDisk", "membership", "release", "tornWrite", "demotion"],
   ...["damage", "damageWhileRunning", "damageOfTheOnlyCopy", "olderCopy", "olderState", "membershipBesideDamage"],
+  ...(earlierRelease(LAST_VERSION) === undefined ? [] : ["damageOnLastRelease"]),
   ...Object.keys({ ...ACCIDENTS, ...ENDINGS }),
 ];
 

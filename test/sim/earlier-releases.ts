@@ -1,0 +1,66 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Release } from "./release.js";
+
+const RECORDED = resolve("test/promises/releases");
+/** The newest recorded release, whichever that is. */
+export const LAST_VERSION = readdirSync(RECORDED)
+  .sort((a, b) => a.localeCompare(b, "en", { numeric: true }))
+  .at(-1) as string;
+/** The newest release whose clusters have version 1. Only a mix with it raises a cluster's version. */
+export const FIRST_FORMAT_VERSION = "0.3.0";
+
+/** Until 0.4.0 the rooms lay directly in src. */
+function entryOf(checkout: string): string {
+  const [store, lib] = existsSync(join(checkout, "src/store")) ? ["./src/store", "./src/lib"] : ["./src", "./src"];
+  return `
+export { MemberApi, StoreMember } from "${store}/etcd/member/index.js";
+export { DiskError } from "${lib}/host/index.js";
+export * from "${store}/backend/index.js";
+export { beginLoad } from "${store}/mvcc/index.js";
+export { createRaft } from "${store}/raft/index.js";
+export { createWal, openWal } from "${store}/wal/index.js";
+`;
+}
+
+const loaded = new Map<string, Release | undefined>();
+
+/** That release's member, bundled from the history; undefined in a clone without it. */
+export function earlierRelease(version: string): Release | undefined {
+  if (!loaded.has(version)) loaded.set(version, load(version));
+  return loaded.get(version);
+}
+
+function load(version: string): Release | undefined {
+  const commit = readFileSync(join(RECORDED, version, "commit"), "utf8").trim();
+  const bundle = resolve("node_modules/.trimast/releases", `store-${commit.slice(0, 8)}.cjs`);
+  if (!existsSync(bundle)) {
+    if (spawnSync("git", ["cat-file", "-e", commit]).status !== 0) return undefined;
+    build(commit, bundle);
+  }
+  const release = createRequire(bundle)(bundle);
+  // The simulated disk and backend throw today's classes.
+  for (const name of ["DiskError", "BackendDamaged"].filter((each) => each in release))
+    Object.defineProperty(release[name], Symbol.hasInstance, { value: (error: Error | undefined) => error?.name === name });
+  return { ...release, version };
+}
+
+function build(commit: string, bundle: string): void {
+  const checkout = mkdtempSync(join(tmpdir(), "trimast-member-"));
+  try {
+    execFileSync("tar", ["x", "-C", checkout], {
+      input: execFileSync("git", ["archive", commit, "src", "tsconfig.json"], { maxBuffer: 2 ** 30 }),
+    });
+    symlinkSync(resolve("node_modules"), join(checkout, "node_modules"));
+    writeFileSync(join(checkout, "entry.ts"), entryOf(checkout));
+    mkdirSync(join(bundle, ".."), { recursive: true });
+    const flags = ["--bundle", "--platform=node", "--external:level", "--log-level=error", `--outfile=${bundle}.${process.pid}`];
+    execFileSync(resolve("node_modules/.bin/esbuild"), ["entry.ts", ...flags], { cwd: checkout });
+    renameSync(`${bundle}.${process.pid}`, bundle);
+  } finally {
+    rmSync(checkout, { recursive: true, force: true });
+  }
+}
