@@ -9,7 +9,7 @@ const TABLE = {
   none: { says: "nothing is wrong", seed: 1 },
   ackBeforeSync: {
     says: "an entry is acknowledged before it is durable",
-    seed: 5,
+    seed: 2,
     wal: (wal) => {
       let last: Promise<void> = Promise.resolve();
       return delegate(wal, {

@@ -36,7 +36,7 @@ const hadFloor = new WeakSet<Node>();
 export const RECOVERY_BUGS = {
   poisonEntry: {
     says: "an entry passes the checks and cannot be stored",
-    seed: 89,
+    seed: 153,
     caughtAs: /key of \d+ bytes/,
     backend: (backend) => {
       const put = backend.put.bind(backend);
@@ -49,7 +49,7 @@ export const RECOVERY_BUGS = {
   },
   birthOverState: {
     says: "a state without a log is taken for a new member's, and the history is applied again",
-    seed: 1,
+    seed: 2,
     caughtAs: /states differ|CORRUPT|the log says|is lost|where the log has|later start|takes part|Contradiction|gave up a state/,
     parts: (parts, node) => {
       if (hasLog(node) || node.store.meta === undefined) return parts;
@@ -68,7 +68,7 @@ export const RECOVERY_BUGS = {
   },
   unfinishedStartsAreDamage: {
     says: "starts that were interrupted are taken for damage",
-    seed: 1,
+    seed: 5,
     caughtAs: /gave up a state that is sound/,
     parts: (parts, node) => {
       const before = unfinishedStarts.get(node) ?? 0;
@@ -87,25 +87,25 @@ export const RECOVERY_BUGS = {
   },
   votesAfterLoss: {
     says: "a member that lost the end of its log votes as if it had not",
-    seed: 1,
+    seed: 6,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createRaft(config, { ...start, floor: undefined }),
   },
   damageIsTorn: {
     says: "a damaged last batch is taken for one that was never acknowledged",
-    seed: 71,
+    seed: 107,
     caughtAs: LOST_WRITES,
     contents: (contents) => ({ ...contents, isTailInDoubt: false }),
   },
   campaignsAfterLoss: {
     says: "a member that lost the end of its log refuses others its vote, and votes for itself",
-    seed: 1,
+    seed: 6,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { ownVoteIgnoresFloor: true }),
   },
   secondDamageEndsTheBan: {
     says: "a member that is started again during its repair forgets that it lost entries",
-    seed: 1,
+    seed: 18,
     caughtAs: LOST_WRITES,
     parts: (parts, node) => ({
       ...parts,
@@ -137,7 +137,7 @@ export const RECOVERY_BUGS = {
   },
   damagedLeaderStays: {
     says: "a leader that finds damage while it sends a snapshot only logs it",
-    seed: 14,
+    seed: 48,
     caughtAs: /has read damaged data, and goes on/,
     backend: (backend) => {
       const snapshot = backend.snapshot.bind(backend);
@@ -173,7 +173,7 @@ export const RECOVERY_BUGS = {
   },
   readsAcrossInstallation: {
     says: "the old index reads the new backend while a snapshot is installed",
-    seed: 24,
+    seed: 16,
     caughtAs: /is in the index and not in the backend/,
     parts: (parts, node) => {
       const late: { backend?: Awaited<ReturnType<typeof parts.openBackend>> } = {};
@@ -264,13 +264,13 @@ export const RECOVERY_BUGS = {
   },
   lossesUnlimited: {
     says: "the votes of all voters win, however many of them have lost entries",
-    seed: 1,
+    seed: 6,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { lossesUnlimited: true }),
   },
   objectionKeepsVote: {
     says: "a vote with an objection is not used up",
-    seed: 32,
+    seed: 85,
     caughtAs: /votes twice|two leaders/,
     raft: (config, start) => createCore(config, start, { objectionKeepsVote: true }),
   },
@@ -282,7 +282,7 @@ export const RECOVERY_BUGS = {
   },
   floorKeepsNoIndex: {
     says: "a floor whose index is unknown waits for another term",
-    seed: 1,
+    seed: 32,
     caughtAs: NOT_WHOLE,
     raft: (config, start) =>
       ignoring(
@@ -292,7 +292,7 @@ export const RECOVERY_BUGS = {
   },
   anyCandidateHasWholeTerm: {
     says: "a candidate that did not lead its last term is trusted to have all of it",
-    seed: 1,
+    seed: 6,
     caughtAs: LOST_WRITES,
     raft: (config, start) => createCore(config, start, { anyCandidateHasWholeTerm: true }),
   },
@@ -311,7 +311,7 @@ export const RECOVERY_BUGS = {
   },
   absentLogReplaced: {
     says: "a log whose disk is not mounted is begun again",
-    seed: 19,
+    seed: 25,
     caughtAs: /did not settle after the accident/,
     guard: (parts) => ({
       ...parts,

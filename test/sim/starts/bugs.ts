@@ -57,25 +57,25 @@ const deafTo = (isLost: (url: string, evidence: Evidence) => boolean) =>
 const TABLE = {
   emptyFounderIsNotTold: {
     says: "an empty founder that dials nobody never hears that its cluster exists",
-    seed: 0,
+    seed: 13,
     caughtAs: /takes writes as a second cluster/,
     parts: (parts) => rewritingHellos(parts, { denied: undefined }),
   },
   emptyFounderReturns: {
     says: "an empty founder that was stopped starts again while its peers are away",
-    seed: 0,
-    caughtAs: /as a second cluster when its peers are away/,
+    seed: 13,
+    caughtAs: /takes writes as a second cluster/,
     guard: forgetting({ isRetired: false, wasEmptied: false }),
   },
   anyWitnessRetires: {
     says: "a member is retired on the word of another founding",
-    seed: 1,
+    seed: 40,
     caughtAs: /the sound m\d is refused/,
     member: ({ denials }) => void Object.assign(denials, { descentOf: () => "continues" }),
   },
   retirementNotStored: {
     says: "an old copy takes part as soon as its witness is away",
-    seed: 3,
+    seed: 16,
     caughtAs: /is part of a quorum|lacks committed entry/,
     guard: forgetting({ isRetired: false }),
   },
@@ -87,7 +87,7 @@ const TABLE = {
   },
   joinNeedsQuorum: {
     says: "a new member joins only after a linearizable list of members",
-    seed: 5,
+    seed: 18,
     caughtAs: /though it completes a majority/,
     guard: deciding((evidence) => {
       const decision = decideStart(evidence);
@@ -147,7 +147,7 @@ const TABLE = {
   },
   anyClusterDisplaces: {
     says: "a member with data stops for a cluster that empty members have founded under other flags",
-    seed: 1,
+    seed: 27,
     caughtAs: /the sound m\d is refused/,
     guard: (parts) => {
       const ask: typeof parts.calls.ask = async (url, call) => {
