@@ -93,4 +93,27 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
       client.close();
     }
   }, 180_000);
+
+  test("paused, it does not store a create whose client has left: the object that was deleted meanwhile stays deleted", async () => {
+    await allServe();
+    const client = clientAt(new ApiServers(serverOf("m1"), api.servers));
+    const maps = client.resource(RESOURCES.configMaps, "default");
+    const create = () => maps.create({ metadata: { name: "late" } });
+    await maps.list();
+    try {
+      await pause(pidOf("m1"));
+      await expect(create()).rejects.toMatchObject({ code: "ECONNRESET" });
+      await until("another master stores it", create);
+      await until("another master deletes it", () => maps.delete("late"));
+    } finally {
+      process.kill(pidOf("m1"), "SIGCONT");
+      client.close();
+    }
+    // The late create would be in the log before a write that the same master has received after it.
+    await until("it writes again", async () => {
+      const { code } = await api.requestAt(serverOf("m1"), "POST", `${NAMESPACE}/configmaps`, { metadata: { generateName: "after-" } }, {});
+      return code === 201;
+    });
+    expect((await get(serverOf("m1"), `${NAMESPACE}/configmaps/late`)).code).toBe(404);
+  }, 180_000);
 });
