@@ -72,8 +72,9 @@ export function startScheduler(options: SchedulerStart): RunningScheduler {
     ...options.election,
     lead: async (won, signal) => {
       fence = won;
-      await informers.wake();
+      // The Lease may be lost while the informers wake, and a signal fires only once.
       const over = new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
+      await informers.wake();
       await Promise.race([informers.synced(), over]);
       if (!signal.aborted) scheduler.lead(signal);
       await over;

@@ -36,7 +36,7 @@ export interface ElectionOptions {
   readonly isGone?: (identity: string) => boolean;
   /** While it returns true, this candidate neither leads nor stands. Call `nudge` when that changes. */
   readonly isUnfit?: () => boolean;
-  /** Called when the Lease was won; `signal` aborts when it is lost or given up. */
+  /** Called when the Lease was won; `signal` aborts when it is lost or given up. If it rejects, the term ends and the candidate stands again. */
   readonly lead: (fence: Fence, signal: AbortSignal) => void | Promise<void>;
 }
 
@@ -114,9 +114,11 @@ export class LeaseElection {
     this.#deposed = deposed;
     this.#leading = true;
     log.info("lease won", { lease: `${namespace}/${name}`, identity: this.#o.identity });
-    const work = Promise.resolve(this.#o.lead(this.#fenceOf(won), deposed.signal)).catch((error: Error) =>
-      log.error("leading failed", { lease: `${namespace}/${name}`, why: error.message }),
-    );
+    const work = Promise.resolve(this.#o.lead(this.#fenceOf(won), deposed.signal)).catch((error: Error) => {
+      log.error("leading failed", { lease: `${namespace}/${name}`, why: error.message });
+      // Otherwise the Lease would be renewed for ever while nothing works under it.
+      deposed.abort();
+    });
     let renewedMs = clock.monotonicMs();
     const isOver = (): boolean => this.#stop.signal.aborted || deposed.signal.aborted;
     while (!isOver()) {

@@ -3,6 +3,7 @@ import { startCluster, type TestCluster } from "../../../src/app/testing/index.j
 import { startControllers } from "../../../src/control-plane/controllers/index.js";
 import { startScheduler } from "../../../src/control-plane/scheduler/index.js";
 import { fromKubeconfig, httpsTransport, RestClient, type Transport, type TransportRequest } from "../../../src/kube/client/index.js";
+import type { Clock } from "../../../src/lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
 import { until } from "../../kit/until.js";
 
@@ -17,9 +18,10 @@ afterAll(() => cluster.stop());
 const clock = createNodeClock();
 const common = { clock, log: createNodeLog({ level: "error" }), election: { retryPeriodMs: 100 } };
 const LOOPS = {
-  scheduler: (client: RestClient, identity: string) => startScheduler({ ...common, random: createNodeRandom(), identity, client }),
-  controllers: (client: RestClient, identity: string) =>
-    startControllers({ ...common, random: createNodeRandom(), identity, client: () => client }),
+  scheduler: (client: RestClient, identity: string, more = {}) =>
+    startScheduler({ ...common, ...more, random: createNodeRandom(), identity, client }),
+  controllers: (client: RestClient, identity: string, more = {}) =>
+    startControllers({ ...common, ...more, random: createNodeRandom(), identity, client: () => client }),
 };
 
 /** One of two that stand for election, and whether it looks at what its watches bring. */
@@ -52,4 +54,31 @@ test.each(["scheduler", "controllers"] as const)("who stands by looks at no chan
     await first.loop.stop();
     await second.loop.stop();
   }
+});
+
+test.each(["scheduler", "controllers"] as const)("a candidate that is deposed while its caches wake stands again: %s", async (kind) => {
+  const state = { skippedMs: 0, isUnfit: false, wasDeposed: false };
+  const isWaking = (): boolean => loop.isLeader && !state.wasDeposed;
+  // Waking seems to take long, so it gives other work a turn. In that turn the master steps aside for a moment.
+  const slow: Clock = {
+    wallMs: () => clock.wallMs(),
+    after: (delayMs, run) => clock.after(delayMs, run),
+    monotonicMs: () => clock.monotonicMs() + state.skippedMs,
+    soon: (run) => {
+      if (isWaking()) {
+        Object.assign(state, { isUnfit: true, wasDeposed: true });
+        loop.nudge();
+        state.isUnfit = false;
+      }
+      clock.soon(run);
+    },
+  };
+  const client = new RestClient({ transport: httpsTransport(fromKubeconfig(kubeconfig, { directory: "." })), clock, userAgent: kind });
+  const loop = LOOPS[kind](client, "only", { clock: slow, election: { ...common.election, isUnfit: () => state.isUnfit } });
+  slow.monotonicMs = () => {
+    if (isWaking()) state.skippedMs += 20;
+    return clock.monotonicMs() + state.skippedMs;
+  };
+  await until("it leads again", () => state.wasDeposed && loop.isLeader);
+  await loop.stop();
 });

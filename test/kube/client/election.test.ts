@@ -86,6 +86,21 @@ describe("a Lease election", () => {
     expect(server.lease?.spec).toMatchObject({ holderIdentity: "a", leaseDurationSeconds: 15, leaseTransitions: 0 });
   });
 
+  test("a holder whose work has failed does not renew the Lease for nothing, but stands again", async () => {
+    const fences: string[] = [];
+    const election = new LeaseElection({
+      client: new RestClient({ transport: new LeaseServer(), clock, userAgent: "test/1" }),
+      ...{ clock, random: seededRandom(1), log: silent, namespace: "kube-system", name: "loop", identity: "a" },
+      lead: async ({ acquisition }) => {
+        if (fences.push(acquisition) === 1) throw new Error("cannot start");
+      },
+    });
+    elections.push(election);
+    election.start();
+    await clock.advance(10_000);
+    expect(fences).toEqual(["u/0/a", "u/1/a"]);
+  });
+
   test("who stops gives the Lease back: the next one takes it at its next try, under another fence", async () => {
     const server = new LeaseServer();
     const events: string[] = [];

@@ -58,15 +58,19 @@ export function runControllers(table: readonly ControllerRow[], options: Control
     identity: options.identity,
     ...options.election,
     lead: async (fence, signal) => {
-      await informers.wake();
       const reign = new Reign(table, options, informers);
+      // The Lease may be lost while the informers wake, and a signal fires only once.
       const over = new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
-      await Promise.race([informers.synced(), over]);
-      await reign.begin(fence, signal);
-      await over;
-      await reign.end();
-      informers.rest();
-      eventsWritten = reign.eventsWritten();
+      try {
+        await informers.wake();
+        await Promise.race([informers.synced(), over]);
+        await reign.begin(fence, signal);
+        await over;
+      } finally {
+        await reign.end();
+        informers.rest();
+        eventsWritten = reign.eventsWritten();
+      }
     },
   });
   election.start();
