@@ -45,6 +45,11 @@ describe("the graph of owners", () => {
     expect(graph.delete("a")).toEqual(["owner"]);
     expect(graph.set(node("b", { owners: [ref("owner", { blockOwnerDeletion: false })] })).look).toEqual(["owner"]);
   });
+  test("an owner that waits is looked at after each change, since its finalizer may have been removed and set again unseen", () => {
+    const graph = new OwnerGraph();
+    graph.set(node("owner", dying));
+    expect(graph.set(node("owner", dying)).look).toEqual(["owner"]);
+  });
   test("a reference into another namespace is none, whoever was seen first", () => {
     for (const ownerFirst of [true, false]) {
       const graph = new OwnerGraph();

@@ -100,11 +100,12 @@ export class OwnerGraph {
       if (owner.blockOwnerDeletion && !now?.blockOwnerDeletion) look.push(owner.uid);
     }
     if (old === undefined) for (const dependent of this.dependents(node.uid)) this.#misplaced(dependent, node, look, elsewhere);
+    // On every change: a new list does not show that a finalizer was removed and set again meanwhile.
+    if (isForeground(node) || isOrphaning(node)) look.push(node.uid);
     if (isForeground(node) && !(old !== undefined && isForeground(old))) {
-      look.push(node.uid, ...this.dependents(node.uid).map((d) => d.uid));
+      for (const dependent of this.dependents(node.uid)) look.push(dependent.uid);
       for (const owner of node.owners) look.push(owner.uid);
     }
-    if (isOrphaning(node) && !(old !== undefined && isOrphaning(old))) look.push(node.uid);
     return { look, elsewhere };
   }
   #misplaced(dependent: Node, owner: Node, look: string[], elsewhere: { node: Node; owner: Readonly<OwnerReference> }[]): void {

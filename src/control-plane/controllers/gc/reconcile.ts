@@ -1,9 +1,8 @@
 import { RESOURCES } from "../../../kube/api/index.js";
-import { type ApiObject, Informer, isNotFound, type Resource, type ResourceClient } from "../../../kube/client/index.js";
+import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
 import { apiVersionOf, type OwnerReference } from "../../../kube/meta/index.js";
 import type { ControllerContext, ControllerRow, Enqueue, RunningController } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
-import { ifGone } from "../shared/gone.js";
 import { blocks, FOREGROUND, groupOf, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
 import { type OwnerState, plan } from "./plan.js";
 
@@ -21,6 +20,10 @@ const REDISCOVER_MS = 30_000;
 const DEFINITION_SETTLE_MS = 500;
 /** If a kind's server does not answer, the garbage collection of all other kinds continues after this time. */
 const MONITOR_SYNC_MS = 30_000;
+/** Pause after a failure of the first discovery. */
+const DISCOVER_AGAIN_MS = 1_000;
+/** An owner that exists but that no watch has shown is looked up this often. */
+const UNSEEN_OWNER_MS = 30_000;
 /** Events have no owners and there are many. */
 const isIgnored = (r: Resource): boolean => r.resource === "events" && (r.group === "" || r.group === "events.k8s.io");
 const keyOfKind = (group: string, kind: string): string => `${group}/${kind}`;
@@ -51,21 +54,29 @@ class GarbageCollector implements RunningController {
   }
   begin(enqueue: Enqueue): void {
     this.#enqueue = enqueue;
-    const everySoOften = async (): Promise<void> => {
-      await this.#rediscover();
-      if (!this.#stopped) this.#x.clock.after(REDISCOVER_MS, () => void everySoOften());
+    const { clock } = this.#x;
+    const later = (): void => {
+      if (!this.#stopped) clock.after(REDISCOVER_MS, () => void this.#rediscover().then(later));
     };
-    this.#ready = everySoOften();
+    // No key is handled before the graph is whole: an owner that seems to have no dependents would lose its finalizer.
+    const first = async (): Promise<void> => {
+      while (!(await this.#rediscover()) && !this.#stopped) await pause(clock, DISCOVER_AGAIN_MS);
+      later();
+    };
+    this.#ready = first();
   }
   stop(): void {
     this.#stopped = true;
     for (const { informer } of this.#monitors.values()) void informer.stop();
   }
 
-  async #rediscover(): Promise<void> {
-    if (this.#stopped) return;
+  /** Watches the kinds that are served now, and waits for their objects. Returns false if it could not find out which they are. */
+  async #rediscover(): Promise<boolean> {
+    if (this.#stopped) return false;
     try {
       const { resources, failures } = await discover(this.#x.client);
+      // Watches that began now would never be stopped.
+      if (this.#stopped) return false;
       const wanted = resources.filter((r) => ["list", "watch", "delete"].every((v) => r.verbs.has(v)) && !isIgnored(r));
       this.#kinds = new Map(resources.map((r) => [keyOfKind(r.group, r.kind), r]));
       const added = wanted.filter((r) => !this.#monitors.has(monitorKey(r))).map((r) => this.#monitor(r));
@@ -79,8 +90,10 @@ class GarbageCollector implements RunningController {
       }
       const timeout = new Promise<void>((resolve) => this.#x.clock.after(MONITOR_SYNC_MS, resolve));
       await Promise.race([Promise.all(added.map((i) => i.synced())), timeout]);
+      return true;
     } catch (error) {
       this.#x.log.warn("cannot discover resources", { why: (error as Error).message });
+      return false;
     }
   }
   #monitor(resource: Discovered): Informer<ApiObject> {
@@ -124,8 +137,9 @@ class GarbageCollector implements RunningController {
 
   async reconcile(uid: string): Promise<undefined> {
     await this.#ready;
+    if (this.#stopped) return undefined;
     const node = this.#graph.get(uid);
-    if (node === undefined) return undefined;
+    if (node === undefined) return this.#unseenOwner(uid);
     if (isOrphaning(node)) return this.#orphan(node);
     if (node.isDeleting && !isForeground(node)) return undefined;
     const client = this.#client(node);
@@ -136,6 +150,16 @@ class GarbageCollector implements RunningController {
     }
     if (isForeground(node)) return this.#foreground(node, object, client);
     return this.#collect(node, object, client);
+  }
+  /** An owner that goes before its kind's watch has shown it causes no event, so only the server can tell that its dependents must follow. */
+  async #unseenOwner(uid: string): Promise<undefined> {
+    const dependents = this.#graph.dependents(uid).filter((dependent) => !dependent.isDeleting);
+    const [first] = dependents;
+    const reference = first?.owners.find((owner) => owner.uid === uid);
+    if (first === undefined || reference === undefined) return undefined;
+    const state = await this.#stateOf(first, reference);
+    if (state !== "solid") for (const dependent of dependents) this.#enqueue?.(dependent.uid);
+    return undefined;
   }
   #client(node: Node): ResourceClient<ApiObject> {
     return this.#x.client.metadata(node.resource, node.namespace);
@@ -161,7 +185,7 @@ class GarbageCollector implements RunningController {
         const current = action.unblock === undefined ? object : await this.#patch(client, object, { ownerReferences: action.unblock });
         if (current === undefined) return undefined;
         const preconditions = { uid: node.uid, resourceVersion: current.metadata.resourceVersion };
-        await client.delete(node.name, { propagationPolicy: action.policy, preconditions }).catch(ifGone);
+        await client.delete(node.name, { propagationPolicy: action.policy, preconditions }).catch(ifObjectGone);
         return undefined;
       }
     }
@@ -181,6 +205,7 @@ class GarbageCollector implements RunningController {
       this.#graph.setAbsent({ uid: reference.uid, name: reference.name, namespace, resource: known });
       return "dangling";
     }
+    if (this.#graph.get(reference.uid) === undefined) this.#enqueue?.after(reference.uid, UNSEEN_OWNER_MS);
     return isForeground(nodeOf(known, owner)) ? "waiting" : "solid";
   }
 
@@ -198,7 +223,7 @@ class GarbageCollector implements RunningController {
     const results = await Promise.allSettled(
       this.#graph.dependents(node.uid).map(async (dependent) => {
         const client = this.#client(dependent);
-        const object = await client.get(dependent.name).catch(ifGone);
+        const object = await client.get(dependent.name).catch(ifObjectGone);
         if (object === undefined || object.metadata.uid !== dependent.uid) return;
         const owners = object.metadata.ownerReferences ?? [];
         const kept = owners.filter((o) => o.uid !== node.uid);
@@ -208,7 +233,7 @@ class GarbageCollector implements RunningController {
     const failed = results.find((r) => r.status === "rejected");
     if (failed !== undefined) throw failed.reason;
     const client = this.#client(node);
-    const object = await client.get(node.name).catch(ifGone);
+    const object = await client.get(node.name).catch(ifObjectGone);
     if (object?.metadata.uid === node.uid) await this.#without(client, object, ORPHAN);
     return undefined;
   }
@@ -219,7 +244,7 @@ class GarbageCollector implements RunningController {
   /** The patch only applies to the version that was checked. */
   #patch(client: ResourceClient<ApiObject>, object: ApiObject, metadata: object): Promise<ApiObject | undefined> {
     const { name, resourceVersion, uid } = object.metadata;
-    return client.patch(name, "merge", { metadata: { resourceVersion, uid, ...metadata } }).catch(ifGone);
+    return client.patch(name, "merge", { metadata: { resourceVersion, uid, ...metadata } }).catch(ifObjectGone);
   }
 }
 
