@@ -14,6 +14,9 @@ import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
 import { ingressStatus, isReal, serviceStatus } from "./addresses.js";
 
+/** Longest pause before a failed write is tried again, as for the controllers. */
+const RETRY_MS_MAX = 30_000;
+
 export interface HollowAddressesOptions {
   readonly client: RestClient;
   readonly clock: Clock;
@@ -34,7 +37,7 @@ export function startHollowAddresses(options: HollowAddressesOptions): { stop():
   const classes = informers.of<IngressClass>(RESOURCES.ingressClasses);
   const others = informers.of<Node>(RESOURCES.nodes, { labelSelector: "trimast.dev/hollow!=true" });
   const isAlone = (): boolean => !others.lister.list().some(isReal);
-  const queue = new WorkQueue({ clock });
+  const queue = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
   const each = (add: (object: ApiObject) => void) => ({ add, update: (_old: ApiObject, now: ApiObject) => add(now), delete: () => {} });
   const again = (): void => {
     for (const service of services.lister.list()) queue.add(`service ${keyOf(service)}`);

@@ -2,7 +2,7 @@ import { type ControllerRevision, type DaemonSet, type Node, type Pod, RESOURCES
 import { controllerOf, type Informer, keyOf } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
 import { BURST_REPLICAS_MAX } from "../framework/limits.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claimSelected } from "../shared/claim-selected.js";
 import { ifGone, ifGoneOrChanged } from "../shared/gone.js";
 import { indexOwners } from "../shared/indexes.js";
@@ -11,6 +11,7 @@ import { PodControl, type PodDraft } from "../shared/pod-control.js";
 import { isBeingDeleted, isOver, selects } from "../shared/pods.js";
 import { hashLabel, REVISION_HASH } from "../shared/revisions.js";
 import { isJsonEqual } from "../shared/same.js";
+import { Takeover } from "../shared/takeover.js";
 import { placementOf, templateFor } from "./placement.js";
 import { labelsFor, nextLookMs, type Observed, type Plan, plan, planUpdate, statusOf } from "./plan.js";
 
@@ -36,6 +37,7 @@ class DaemonSetController implements RunningController {
   readonly #nodes: Informer<Node>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
+  readonly #takeover: Takeover;
   /** By "uid/node": when a failed pod was last replaced, and the pause before the next replacement. */
   readonly #failures = new Map<string, { readonly atMs: number; readonly pauseMs: number }>();
 
@@ -48,7 +50,9 @@ class DaemonSetController implements RunningController {
     this.#nodes = informers.of<Node>(RESOURCES.nodes);
     this.#expected = new Expectations(context.clock);
     this.#control = new PodControl(context, this.#expected);
+    this.#takeover = new Takeover(context, RESOURCES.daemonSets);
     this.watches = [
+      this.#expected,
       watching(this.#sets, (set, { kind, old }) => {
         if (kind === "delete" || (old !== undefined && old.metadata.uid !== set.metadata.uid)) this.#expected.forget(keyOf(set));
         return [keyOf(set)];
@@ -83,11 +87,11 @@ class DaemonSetController implements RunningController {
     return this.#sets.lister.list().filter(differs).map(keyOf);
   }
 
-  async reconcile(key: string): Promise<number | undefined> {
+  async reconcile(key: string): Promise<number | typeof OVER | undefined> {
     const set = this.#sets.lister.get(key);
     if (set === undefined) {
       this.#expected.forget(key);
-      return undefined;
+      return OVER;
     }
     if (Object.keys(set.spec.selector).length === 0) {
       this.#x.events.event(set, "Warning", "SelectingAll", "This daemon set is selecting all pods. A non-empty selector is required.");
@@ -110,6 +114,7 @@ class DaemonSetController implements RunningController {
       requeueAfterMs = this.#failedLook(set, planned, requeueAfterMs);
       const isQuiet = planned.creates.length + planned.deletes.length === 0;
       const step = isQuiet ? planUpdate(observed) : planned;
+      if (step.creates.length > 0) await this.#takeover.confirm(set, pods);
       for (const { type, reason, message } of planned.events) this.#x.events.event(set, type, reason, message);
       failed = await this.#act(key, set, current.hash, step);
       if (isQuiet) await this.#cleanUp(set, current.old, pods);

@@ -1,5 +1,6 @@
 import type { Clock } from "../../../lib/host/index.js";
 import { EXPECTATIONS_MS } from "./limits.js";
+import type { Enqueue, Watch } from "./types.js";
 
 interface Expected {
   adds: number;
@@ -7,15 +8,24 @@ interface Expected {
   readonly sinceMs: number;
 }
 
-/** A controller's own writes that its cache does not show yet: acting before that would repeat them. */
-export class Expectations {
+/**
+ * A controller's own writes that its cache does not show yet: acting before that would repeat them. A cache may never show one, for example a pod that
+ * came and went between two lists. So this is also a watch, which enqueues a key when its expectations expire.
+ */
+export class Expectations implements Watch {
   readonly #clock: Clock;
   readonly #of = new Map<string, Expected>();
+  #enqueue: Enqueue | undefined;
   constructor(clock: Clock) {
     this.#clock = clock;
   }
+  start(enqueue: Enqueue): () => void {
+    this.#enqueue = enqueue;
+    return () => {};
+  }
   expect(key: string, what: { readonly adds?: number; readonly deletions?: Iterable<string> }): void {
     this.#of.set(key, { adds: what.adds ?? 0, deletions: new Set(what.deletions ?? []), sinceMs: this.#clock.monotonicMs() });
+    this.#enqueue?.after(key, EXPECTATIONS_MS);
   }
   added(key: string, count = 1): void {
     const expected = this.#of.get(key);
@@ -31,6 +41,9 @@ export class Expectations {
     const expected = this.#of.get(key);
     if (expected === undefined) return true;
     if (expected.adds === 0 && expected.deletions.size === 0) return true;
-    return this.#clock.monotonicMs() - expected.sinceMs > EXPECTATIONS_MS;
+    const leftMs = expected.sinceMs + EXPECTATIONS_MS - this.#clock.monotonicMs();
+    // The queue keeps only a key's earliest delay, so the one that `expect` asked for may be gone.
+    if (leftMs > 0) this.#enqueue?.after(key, leftMs);
+    return leftMs <= 0;
   }
 }

@@ -8,6 +8,7 @@ import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
 import { isBeingDeleted, selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
+import { Takeover } from "../shared/takeover.js";
 import type { End } from "./ends.js";
 import { type Create, isTracked, plan } from "./plan.js";
 import { finishedCondition, INDEX, INDEX_FAILURES, INDEX_IGNORED, MANAGER, TRACKING } from "./tracking.js";
@@ -32,10 +33,13 @@ class JobController implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
+  readonly #takeover: Takeover;
   /** By the job's uid. */
   readonly #ends = new Map<string, readonly End[]>();
   /** By uid: pods whose finalizer was removed, until the cache shows that. */
   readonly #released = new Set<string>();
+  /** By key: the version of a job that a write of its status has replaced, until the cache shows a later one. */
+  readonly #replaced = new Map<string, string>();
 
   constructor(context: ControllerContext) {
     this.#x = context;
@@ -43,12 +47,14 @@ class JobController implements RunningController {
     this.#pods = indexOwners(context.informers.of<Pod>(RESOURCES.pods));
     this.#expected = new Expectations(context.clock);
     this.#control = new PodControl(context, this.#expected);
+    this.#takeover = new Takeover(context, RESOURCES.jobs);
     this.watches = [
+      this.#expected,
       watching(this.#jobs, (job, { kind }) => {
         if (kind !== "delete") return finishedCondition(job) === undefined ? [keyOf(job)] : [keyOf(job), ...this.#orphansOf(job)];
         this.#expected.forget(keyOf(job));
         this.#ends.delete(job.metadata.uid);
-        return this.#orphansOf(job);
+        return [keyOf(job), ...this.#orphansOf(job)];
       }),
       watching(this.#pods, (pod, { kind, old }) => this.#podChanged(pod, kind, old)),
     ];
@@ -84,6 +90,9 @@ class JobController implements RunningController {
   async reconcile(key: string): Promise<number | typeof OVER | undefined> {
     if (key.startsWith(ORPHAN)) return this.#releaseOrphan(key.slice(ORPHAN.length));
     const job = this.#jobs.lister.get(key);
+    // The old status does not count the pods that were released since, so they would run again. The write's event enqueues the job.
+    if (job !== undefined && this.#replaced.get(key) === job.metadata.resourceVersion) return undefined;
+    this.#replaced.delete(key);
     if (job === undefined || finishedCondition(job) !== undefined) {
       this.#ends.delete(job?.metadata.uid ?? "");
       return OVER;
@@ -102,6 +111,7 @@ class JobController implements RunningController {
     const { uid } = job.metadata;
     const observed = { former: this.#ends.get(uid) ?? [], released: this.#released, mayAct, nowMs: this.#x.clock.wallMs() };
     const planned = plan({ job, pods, ...observed });
+    if (planned.creates.length > 0) await this.#takeover.confirm(job, pods);
     if (planned.ends.length > 0) this.#ends.set(uid, planned.ends);
     // Without its finalizer a pod is not counted.
     if (!planned.deletesAreFailures) await Promise.all(planned.deletes.filter(isTracked).map((pod) => this.#release(pod)));
@@ -111,7 +121,9 @@ class JobController implements RunningController {
     const status = withoutUnmade(planned.status, planned.creates.length - (made?.done ?? 0));
     if (!isJsonEqual(status, job.status ?? {})) {
       const client = this.#x.client.resource<Job>(RESOURCES.jobs, job.metadata.namespace);
-      await client.updateStatus({ ...job, status });
+      const { resourceVersion } = job.metadata;
+      const written = await client.updateStatus({ ...job, status });
+      if (written.metadata.resourceVersion !== resourceVersion) this.#replaced.set(key, resourceVersion);
       for (const { type, reason, message } of planned.events) this.#x.events.event(job, type, reason, message);
     }
     // Only pods that the stored status has counted may lose their finalizer.

@@ -1,12 +1,13 @@
 import { type Pod, RESOURCES, type ReplicaSet } from "../../../kube/api/index.js";
 import { type ApiObject, controllerOf, type Informer, isConflict, isNotFound, keyOf, type Resource } from "../../../kube/client/index.js";
 import { Expectations } from "../framework/expectations.js";
-import { type ControllerContext, type ControllerRow, type RunningController, type Watch, watching } from "../framework/types.js";
+import { type ControllerContext, type ControllerRow, OVER, type RunningController, type Watch, watching } from "../framework/types.js";
 import { claim, claimOf } from "../shared/claim.js";
 import { candidatesOf, indexOwners, ownerIn } from "../shared/indexes.js";
 import { PodControl } from "../shared/pod-control.js";
 import { isActive, isBeingDeleted, isOver, selectorOf, selects } from "../shared/pods.js";
 import { isJsonEqual } from "../shared/same.js";
+import { Takeover } from "../shared/takeover.js";
 import { nextLookMs, plan, statusOf } from "./plan.js";
 
 /** What differs between the two kinds that keep a number of pods. */
@@ -36,6 +37,7 @@ export class SetController<S extends ApiObject> implements RunningController {
   readonly #pods: Informer<Pod>;
   readonly #expected: Expectations;
   readonly #control: PodControl;
+  readonly #takeover: Takeover;
 
   constructor(context: ControllerContext, kind: SetKind<S>) {
     this.#x = context;
@@ -44,7 +46,9 @@ export class SetController<S extends ApiObject> implements RunningController {
     this.#pods = indexOwners(context.informers.of<Pod>(RESOURCES.pods));
     this.#expected = new Expectations(context.clock);
     this.#control = new PodControl(context, this.#expected);
+    this.#takeover = new Takeover(context, kind.resource);
     this.watches = [
+      this.#expected,
       watching(this.#sets, (set, { kind: change, old }) => {
         // The set was created again under its name: expectations of the old one would never be met.
         if (change === "delete" || (old !== undefined && old.metadata.uid !== set.metadata.uid)) this.#expected.forget(keyOf(set));
@@ -73,11 +77,11 @@ export class SetController<S extends ApiObject> implements RunningController {
       .map(keyOf);
   }
 
-  async reconcile(key: string): Promise<number | undefined> {
+  async reconcile(key: string): Promise<number | typeof OVER | undefined> {
     const raw = this.#sets.lister.get(key);
     if (raw === undefined) {
       this.#expected.forget(key);
-      return undefined;
+      return OVER;
     }
     const set = this.#kind.view(raw);
     if (selectorOf(set.spec.selector) === undefined) return undefined;
@@ -94,7 +98,10 @@ export class SetController<S extends ApiObject> implements RunningController {
     });
     const nowMs = this.#x.clock.wallMs();
     let failed: unknown;
-    if (mayAct && !isBeingDeleted(set)) failed = await this.#act(key, set, active, nowMs);
+    if (mayAct && !isBeingDeleted(set)) {
+      if (active.length < set.spec.replicas) await this.#takeover.confirm(set, all);
+      failed = await this.#act(key, set, active, nowMs);
+    }
     const ending = all.filter((p) => isBeingDeleted(p) && !isOver(p) && claimOf(set, p, matches(p)) === "mine");
     await this.#writeStatus(raw, set, active, this.#kind.countsTerminating ? ending.length : undefined, failed);
     if (failed !== undefined) throw failed;

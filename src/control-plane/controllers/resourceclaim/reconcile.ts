@@ -20,6 +20,8 @@ const POD = "pod ";
 const CLAIM = "claim ";
 /** Source: kube-controller-manager. */
 const GONE_MAX = 500;
+/** All controllers share the pods' indexes, and the one called "claim" is of volumes. */
+const BY_RESOURCE_CLAIM = "resource claim";
 
 class ResourceClaims implements RunningController {
   readonly watches: readonly Watch[];
@@ -34,13 +36,13 @@ class ResourceClaims implements RunningController {
     this.#pods = context.informers.of<Pod>(RESOURCES.pods);
     this.#claims = context.informers.of<ResourceClaim>(RESOURCES.resourceClaims);
     this.#templates = context.informers.of<ResourceClaimTemplate>(RESOURCES.resourceClaimTemplates);
-    this.#pods.addIndex("claim", (pod) => claimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`));
+    this.#pods.addIndex(BY_RESOURCE_CLAIM, (pod) => claimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`));
     this.watches = [
       watching(this.#pods, (pod, { kind }) => this.#podChanged(pod, kind === "delete")),
       watching(this.#claims, (claim, { kind }) => {
         const owner = controllerOf(claim);
         const ofPod = owner?.kind === "Pod" ? [`${POD}${claim.metadata.namespace}/${owner.name}`] : [];
-        const users = this.#pods.lister.by("claim", keyOf(claim)).map((pod) => POD + keyOf(pod));
+        const users = this.#pods.lister.by(BY_RESOURCE_CLAIM, keyOf(claim)).map((pod) => POD + keyOf(pod));
         return new Set([...(kind === "delete" ? [] : [CLAIM + keyOf(claim)]), ...ofPod, ...users]);
       }),
       watching(this.#templates, ({ metadata }, { kind }) =>

@@ -14,7 +14,16 @@ import type { Random } from "../../../lib/base/index.js";
 import type { Clock, Log, Timer } from "../../../lib/host/index.js";
 import { refusePod } from "../allocation/index.js";
 import { PodAddresses } from "./addresses.js";
-import { FIRST_LEASE_MS, LEASE_RENEW_MS, LEASE_SECONDS, NODE_STATUS_MS, NODE_WORKERS, POD_WORKERS, RENEW_TOGETHER_MS } from "./limits.js";
+import {
+  FIRST_LEASE_MS,
+  LEASE_RENEW_MS,
+  LEASE_SECONDS,
+  NODE_STATUS_MS,
+  NODE_WORKERS,
+  POD_WORKERS,
+  RENEW_TOGETHER_MS,
+  RETRY_MS_MAX,
+} from "./limits.js";
 import { type HollowNodeSpec, type NodeFacts, nodeLease, nodeObject, nodeStatus } from "./node.js";
 import { type PodAction, planPod, stateOf } from "./plan.js";
 import { DEFAULT_STAGES, type Stage } from "./stages.js";
@@ -76,9 +85,9 @@ export class HollowNodes {
     this.#specs = new Map(options.nodes.map((n) => [n.name, n]));
     const { client, clock, random, log } = options;
     this.#informers = new InformerFactory({ client, clock, random, log });
-    this.#pods = new WorkQueue({ clock });
-    this.#joining = new WorkQueue({ clock });
-    this.#nodes = new WorkQueue({ clock });
+    this.#pods = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
+    this.#joining = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
+    this.#nodes = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
     this.#ips = new PodAddresses(options.nodes[0]?.address ?? "");
     this.#taint = new HollowTaint({ client, clock, log, informers: this.#informers, names: () => this.#registered.keys() });
   }

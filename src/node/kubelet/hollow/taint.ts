@@ -1,7 +1,7 @@
 import { type Node, RESOURCES, type Taint } from "../../../kube/api/index.js";
 import { type Informer, type InformerFactory, isNotFound, type RestClient, runWorkers, WorkQueue } from "../../../kube/client/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
-import { NODE_WORKERS } from "./limits.js";
+import { NODE_WORKERS, RETRY_MS_MAX } from "./limits.js";
 
 const TAINT = { key: "trimast.dev/hollow", effect: "NoSchedule" } as const satisfies Taint;
 const isOurs = ({ key, effect }: Taint): boolean => key === TAINT.key && effect === TAINT.effect;
@@ -37,7 +37,7 @@ export class HollowTaint {
   constructor(options: HollowTaintOptions) {
     this.#options = options;
     const { clock, log, informers } = options;
-    this.#queue = new WorkQueue({ clock });
+    this.#queue = new WorkQueue({ clock, maxMs: RETRY_MS_MAX });
     this.#real = informers.of<Node>(RESOURCES.nodes, { labelSelector: `${TAINT.key}!=true` });
     let wasWanted = false;
     const changed = (): void => {

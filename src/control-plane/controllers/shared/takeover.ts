@@ -1,0 +1,40 @@
+import { type Pod, type PodTemplateSpec, RESOURCES } from "../../../kube/api/index.js";
+import { type ApiObject, controllerOf, type Resource } from "../../../kube/client/index.js";
+import { TAKEOVER_MS } from "../framework/limits.js";
+import type { ControllerContext } from "../framework/types.js";
+
+type Owner = ApiObject & { readonly spec: { readonly template: PodTemplateSpec } };
+
+/**
+ * A standby's caches may lack the last writes of the former leader when it wins the Lease, and no expectation stands for those. Acting on such a
+ * cache would create the same pods again.
+ */
+export class Takeover {
+  readonly #x: ControllerContext;
+  readonly #resource: Resource;
+  readonly #beganWallMs: number;
+  readonly #endMs: number;
+  constructor(context: ControllerContext, ownerResource: Resource) {
+    this.#x = context;
+    this.#resource = ownerResource;
+    this.#beganWallMs = context.clock.wallMs();
+    this.#endMs = context.clock.monotonicMs() + TAKEOVER_MS;
+  }
+
+  /** Call it before creating pods. Throws if the former leader may have worked on the owner, and the server has more than the plan has seen. */
+  async confirm(owner: Owner, seen: readonly Pod[]): Promise<void> {
+    const { client, clock } = this.#x;
+    const { namespace, name, uid, resourceVersion, creationTimestamp } = owner.metadata;
+    if (clock.monotonicMs() > this.#endMs || Date.parse(creationTimestamp) > this.#beganWallMs) return;
+    const labels = Object.entries(owner.spec.template.metadata?.labels ?? {});
+    const labelSelector = labels.map(([key, value]) => `${key}=${value}`).join();
+    const [current, pods] = await Promise.all([
+      client.metadata(this.#resource, namespace).get(name),
+      client.metadata(RESOURCES.pods, namespace).listAll({ labelSelector }),
+    ]);
+    const known = new Set(seen.map((pod) => pod.metadata.uid));
+    const lacksPod = pods.items.some((pod) => controllerOf(pod)?.uid === uid && !known.has(pod.metadata.uid));
+    if (lacksPod || current.metadata.resourceVersion !== resourceVersion)
+      throw new Error("the cache is behind the server after a takeover");
+  }
+}
