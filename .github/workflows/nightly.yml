@@ -44,6 +44,7 @@ jobs:
           - npm run sim -- liveness --seeds 1000
           - npm run sim -- kubernetes --seeds 100
           - npm run sim -- writes --seeds 1000
+          - npm run sim -- loops --seeds 1000
           - npm run mutate
           - npm run chaos -- --minutes 5 --masters 5
           - npm run chaos -- disks --faults 1000

@@ -1,7 +1,9 @@
+import { pause } from "../../src/kube/client/index.js";
 import type { Random } from "../../src/lib/base/index.js";
+import type { Clock } from "../../src/lib/host/index.js";
+import { createNodeClock } from "../../src/lib/host/node/index.js";
 import type { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
-import { wait } from "./clients.js";
 
 /** What is done to masters that serve the API, by the verbs that a user has. */
 export const API_FAULTS = ["kill leader", "kill one", "kill leader", "kill two", "pause one", "restart"] as const;
@@ -19,24 +21,50 @@ export interface AttackOptions {
 }
 const MASTERS = ["m1", "m2", "m3"];
 
+/** The verbs of the command line that an attack uses, on real processes or in the simulator. */
+export interface MasterVerbs {
+  readonly clock: Clock;
+  /** Takes a master's name, or "leader". */
+  kill(name: string): Promise<unknown>;
+  /** Tries once, and ignores a failure. */
+  killAnother(name: string): Promise<unknown>;
+  pause(name: string): Promise<unknown>;
+  resume(name: string): Promise<unknown>;
+  restartRolling(): Promise<unknown>;
+  startAll(): Promise<unknown>;
+}
+export const verbsOf = (api: TestApi): MasterVerbs => ({
+  clock: createNodeClock(),
+  kill: (name) => insistOn(api, "kill", name),
+  killAnother: (name) => api.trimast("kill", name).catch(() => {}),
+  pause: (name) => api.trimast("pause", name),
+  resume: (name) => api.trimast("resume", name),
+  restartRolling: () => insistOn(api, "restart", "--rolling"),
+  startAll: () => insistOn(api, "start", "--all"),
+});
+
+export const attackMasters = (api: TestApi, options: AttackOptions, random: Random, done: string[]): Promise<void> =>
+  attackWith(verbsOf(api), options, random, done);
+
 /** A fault after another, each healed before the next. */
-export async function attackMasters(api: TestApi, options: AttackOptions, random: Random, done: string[]): Promise<void> {
+export async function attackWith(masters: MasterVerbs, options: AttackOptions, random: Random, done: string[]): Promise<void> {
   const { durationMs, faultsMin = 0, harmMs, calmMs, faults = API_FAULTS, progress } = options;
-  const end = performance.now() + durationMs;
-  for (let i = 0; performance.now() < end || i < faultsMin; i++) {
-    await wait(calmMs / 2 + random.below(calmMs));
+  const { clock } = masters;
+  const end = clock.monotonicMs() + durationMs;
+  for (let i = 0; clock.monotonicMs() < end || i < faultsMin; i++) {
+    await pause(clock, calmMs / 2 + random.below(calmMs));
     const fault = faults[i < faults.length ? i : random.below(faults.length)] ?? "kill leader";
     const [one = "m1", two = "m2"] = random.chance(1, 2) ? MASTERS : [...MASTERS].reverse();
     done.push(fault);
     progress(fault);
-    if (fault === "kill leader") await insistOn(api, "kill", "leader");
-    if (fault === "kill one" || fault === "kill two") await insistOn(api, "kill", one);
-    if (fault === "kill two") await api.trimast("kill", two).catch(() => {});
-    if (fault === "pause one") await api.trimast("pause", one);
-    if (fault === "restart") await insistOn(api, "restart", "--rolling");
-    await wait(harmMs / 2 + random.below(harmMs));
-    if (fault === "pause one") await api.trimast("resume", one);
-    await insistOn(api, "start", "--all");
+    if (fault === "kill leader") await masters.kill("leader");
+    if (fault === "kill one" || fault === "kill two") await masters.kill(one);
+    if (fault === "kill two") await masters.killAnother(two);
+    if (fault === "pause one") await masters.pause(one);
+    if (fault === "restart") await masters.restartRolling();
+    await pause(clock, harmMs / 2 + random.below(harmMs));
+    if (fault === "pause one") await masters.resume(one);
+    await masters.startAll();
   }
 }
 

@@ -1,9 +1,13 @@
-import { describe, expect, test } from "vitest";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { ApiObject } from "../../src/kube/client/index.js";
 import { seedsOf } from "../kit/seeds.js";
 import { violation } from "../kit/violation.js";
-import { broken, type Event, type Snapshot, unsettled } from "./loops/checks.js";
-import { isGoodLoops, loopsReportText, runLoopsChaos } from "./loops/run.js";
+import { broken, type Event, type Snapshot, stuckIn, unsettled } from "./loops/checks.js";
+import { IDLE_MS, isGoodLoops, loopsReportText, violationsOf } from "./loops/report.js";
+import { keep, runLoopsChaos } from "./loops/run.js";
 import type { Pod, Seen, Witness } from "./loops/witness.js";
 import type { Wanted } from "./loops/workload.js";
 
@@ -90,6 +94,24 @@ describe("what a chaos run of the loops finds", () => {
     expect(broken([], seen([seenPod("node-1")]), [event("Scheduled", 1), event("Scheduled", 1)])).toEqual(["pod p was scheduled 2 times"]);
     expect(broken([], seen([]), [event("FailedCreate", 500)])).toEqual(["Pod p: FailedCreate was said 500 times"]);
   });
+  test("a cluster that has not settled is a violation if it is idle, and only late while it works", () => {
+    const report = { broken: [], unsettled: ["d was deleted and is still there"] };
+    expect(violationsOf({ ...report, idleMs: IDLE_MS })).toEqual(["stuck: d was deleted and is still there"]);
+    expect(violationsOf({ ...report, idleMs: 400 })).toEqual([]);
+  });
+  test("the stuck objects, their dependents and the logs are kept", () => {
+    const owners = new Map(["d", "d2"].map((name) => [name, owner(name)]));
+    const pods = [podOf("d-p"), podOf("d2-p", { labels: { app: "d2" } })];
+    const stuck = stuckIn([wantedOf({ state: "deleted" }), wantedOf({ name: "d2" })], state({ owners, pods }));
+    const cluster = mkdtempSync(join(tmpdir(), "trimast-loops-"));
+    mkdirSync(join(cluster, "logs"));
+    writeFileSync(join(cluster, "logs", "m1.log"), "lease won");
+    const kept = keep(cluster, stuck);
+    onTestFinished(() => rmSync(kept, { recursive: true }));
+    rmSync(cluster, { recursive: true });
+    expect(JSON.parse(readFileSync(join(kept, "objects.json"), "utf8"))).toEqual([owner("d"), podOf("d-p")]);
+    expect(readFileSync(join(kept, "logs", "m1.log"), "utf8")).toBe("lease won");
+  });
 });
 
 test.each(seedsOf("loops"))(
@@ -98,7 +120,7 @@ test.each(seedsOf("loops"))(
     const times = { durationMs: 9_000, faultsMin: 5, createdMin: 9, harmMs: 300, calmMs: 400, settleMs: 180_000 };
     const report = await runLoopsChaos({ seed, live: 16, ...times, progress: () => {} });
     console.log(loopsReportText(report));
-    expect(report.broken, violation(report.broken.join("\n"))).toEqual([]);
+    expect(violationsOf(report), violation(loopsReportText(report))).toEqual([]);
     expect(isGoodLoops(report), loopsReportText(report)).toBe(true);
     expect(report.counts.created).toBeGreaterThan(8);
     expect(report.faults.length).toBeGreaterThan(1);

@@ -11,7 +11,8 @@ import { API_FAULTS } from "./attack.js";
 import { PROGRAMS, tryOwnPrograms } from "./clients/run.js";
 import { soakDefinitions } from "./definitions.js";
 import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/run.js";
-import { isGoodLoops, loopsReportText, runLoopsChaos } from "./loops/run.js";
+import { isGoodLoops, loopsReportText } from "./loops/report.js";
+import { runLoopsChaos } from "./loops/run.js";
 import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
 import { reportText } from "./report.js";
 import { isGood, runChaos } from "./run.js";
@@ -59,7 +60,7 @@ const common = {
   progress: (line: string) => process.stderr.write(`  ${line}\n`),
 };
 async function loops(): Promise<void> {
-  const report = await runLoopsChaos({ ...common, live: 24, calmMs: 3_000, settleMs: 60_000, isAwayToo: true });
+  const report = await runLoopsChaos({ ...common, live: 24, calmMs: 3_000, settleMs: 180_000, isAwayToo: true });
   process.stdout.write(`${loopsReportText(report)}\n`);
   process.exitCode = isGoodLoops(report) ? 0 : 1;
 }

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 
 /** Everything that plays a seed of the run: the scenarios of the simulators, and the campaigns of chaos. */
 export type Campaign =
-  | ("safety" | "starts" | "liveness" | "kubernetes" | "writes" | "raft")
+  | ("safety" | "starts" | "liveness" | "kubernetes" | "writes" | "simulated loops" | "raft")
   | ("store" | "definitions" | "disks" | "loops" | "nodes" | "traffic" | "volumes" | "watches" | "webhooks" | "real writes");
 
 /** Seeds that once found a bug, which every run plays again. A property keeps its counterexample as a test of its own instead. */

@@ -16,6 +16,8 @@ const LONG = [
   "sim/raft/raft-sim.test.ts",
   "sim/late-followers.test.ts",
   "sim/writes/writes.test.ts",
+  "sim/loops/loops.test.ts",
+  "sim/loops/histories.test.ts",
   "runner/runs.test.ts",
 ];
 /** Changes to a process that other files would see: replaced modules, the environment, measured memory. Spies are restored. */

@@ -16,7 +16,7 @@ export interface BugHooks {
   /** A seed that catches it. Tests try it first, and then all from 1. */
   readonly seed: number;
   /** Whose seeds catch it. Default: safety. */
-  readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes";
+  readonly scenario?: "starts" | "liveness" | "kubernetes" | "writes" | "loops";
   wal?(wal: Wal): Wal;
   contents?(contents: WalContents, node: Node): WalContents;
   raft?(config: RaftConfig, start: RaftStart): Raft;

@@ -1,6 +1,6 @@
 import { LOOPS, linksOf, signerOf, temporaryPki } from "../../src/app/cluster/index.js";
 import { StepAside } from "../../src/app/master/api/step-aside.js";
-import { releaseLeases, startLoops } from "../../src/app/master/loops/index.js";
+import { type RunningLoops, releaseLeases, startLoops } from "../../src/app/master/loops/index.js";
 import { identifiersOf } from "../../src/app/testing/virtual.js";
 import { AsideGate } from "../../src/control-plane/apiserver/aside-gate.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
@@ -16,7 +16,8 @@ import {
 } from "../../src/kube/client/index.js";
 import { LOOK_MS, READY_MS_MAX, SILENT_AFTER_LOOKS } from "../../src/kube/client/limits.js";
 import { present } from "../../src/lib/base/index.js";
-import type { Clock } from "../../src/lib/host/index.js";
+import type { SimClock } from "../../src/lib/host/sim/index.js";
+import { delegate } from "./bug-hooks.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";
 
@@ -32,6 +33,7 @@ interface Master {
   readonly api: RunningApiServer;
   /** As a socket gets there: through the gate that a sick master closes. */
   readonly door: Transport;
+  loops?: RunningLoops | undefined;
 }
 
 export type Handle = (request: ApiRequest) => Promise<ApiResponse>;
@@ -41,6 +43,8 @@ export interface MastersOptions {
   readonly webhooksOf?: (node: Node) => Webhooks;
   /** Stands between the sockets and the gate. */
   readonly door?: ((handle: Handle) => Handle) | undefined;
+  /** Stands between the loops of a master and its apiserver. */
+  readonly loopsDoor?: (handle: Handle, node: Node) => Handle;
   readonly steppedAside?: () => void;
 }
 
@@ -79,11 +83,15 @@ export class Masters {
     const gate = new AsideGate();
     const handle: Handle = (request) => gate.pass(request, (passed) => api.server.handle(passed));
     const door = loopbackTransport({ identity: ADMIN, handle: this.#options.door?.(handle) ?? handle });
-    this.#masters.set(name, { life, api, door });
-    const parts = { host, api, name, links: linksOf(member), caPem: keys.ca };
+    const master: Master = { life, api, door };
+    this.#masters.set(name, master);
+    const inner: Handle = (request) => api.server.handle(request);
+    const server = delegate(api.server, { handle: this.#options.loopsDoor?.(inner, node) ?? inner });
+    const parts = { host, api: delegate(api, { server }), name, links: linksOf(member), caPem: keys.ca };
     const loops = this.#options.hasLoops
       ? startLoops({ ...parts, loops: LOOPS.filter((loop) => loop !== "registry"), signer: signerOf(keys) })
       : undefined;
+    master.loops = loops;
     const others = this.#stage.world.nodes.map((each) => each.name).filter((other) => other !== name);
     let ready: string | undefined;
     new StepAside({
@@ -112,6 +120,11 @@ export class Masters {
     });
   }
 
+  /** The loops end their work and give their Leases back, as before a restart. */
+  async stopLoops(node: Node): Promise<void> {
+    await this.#masters.get(node.name)?.loops?.stop();
+  }
+
   isServing(node: Node): boolean {
     return this.#masters.get(node.name)?.life === node.life;
   }
@@ -122,12 +135,15 @@ export class Masters {
   }
 
   /** It chooses among the masters as a node does, and begins at the first. */
-  client(clock: Clock, names: readonly string[], onRequest = (_sent: TransportRequest): void => {}): RestClient {
+  client(clock: SimClock, names: readonly string[], onRequest = (_sent: TransportRequest): void => {}): RestClient {
     const servers = new ApiServers(present(names[0], "a master"), names.slice(1));
     const doubt = (name: string, why: "silent" | "unreachable" | "aside") => servers.doubt(name, why, (all) => this.#findReady(all));
+    // A paused client sends nothing until it runs again, and a dead one never.
+    const running = (): Promise<void> => new Promise((resolve) => clock.deliver(resolve));
     const request: Transport["request"] = async (sent) => {
       onRequest(sent);
       for (let failovers = 0; ; failovers++) {
+        await running();
         const name = servers.current;
         const connection = this.#connect(name, servers, () => doubt(name, "silent"));
         if (connection === undefined) await doubt(name, "unreachable");
@@ -150,22 +166,24 @@ export class Masters {
     if (master?.life !== node.life) return undefined;
     return {
       request: async (sent) => {
-        const state = { isOver: false };
+        const state = { isOver: false, isBroken: false };
         const broken = (async (): Promise<never> => {
           for (let silent = 0; !state.isOver && master.life === node.life && !(node.clock.paused && servers?.current !== name); ) {
             await stage.sleep(LOOK_MS);
             silent = node.clock.paused ? silent + 1 : 0;
             if (silent >= SILENT_AFTER_LOOKS) onSilent();
           }
+          state.isBroken = true;
           throw new TransportError("ECONNRESET", `the connection to ${name} broke`);
         })();
         broken.catch(() => {});
         const arrived = new Promise<void>((resolve) => stage.later(LATENCY_MS, () => node.clock.deliver(resolve)));
         const response = await Promise.race([
-          arrived.then(() => master.door.request({ ...sent, wantsValue: false, shared: false })),
+          // A master that runs again reads the disconnect before it handles the request (listener/after-silence.ts).
+          arrived.then(() => (state.isBroken ? broken : master.door.request({ ...sent, wantsValue: false, shared: false }))),
           broken,
         ]);
-        state.isOver = !sent.stream;
+        state.isOver = !sent.stream || response.status >= 400;
         const chunks = async function* () {
           const source = response.chunks()[Symbol.asyncIterator]();
           try {

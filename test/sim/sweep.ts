@@ -1,5 +1,6 @@
 import { runKubernetesSeed } from "./kubernetes.js";
 import { runSickSeed } from "./liveness.js";
+import { runLoopsSeed } from "./loops/run.js";
 import { runSeed, type SeedOptions } from "./scenario.js";
 import { runStartsSeed } from "./starts/run.js";
 import { runWritesSeed } from "./writes/run.js";
@@ -10,6 +11,7 @@ export const SCENARIOS = {
   liveness: runSickSeed,
   kubernetes: runKubernetesSeed,
   writes: runWritesSeed,
+  loops: runLoopsSeed,
 } as const;
 export type Scenario = keyof typeof SCENARIOS;
 

@@ -35,15 +35,18 @@ const OWNED = [RESOURCES.replicaSets, RESOURCES.controllerRevisions, RESOURCES.c
 
 export async function snapshot(client: RestClient): Promise<Snapshot> {
   const all = <T extends ApiObject>(of: Resource): Promise<readonly T[]> =>
-    insist(`list ${of.resource}`, async () => (await client.resource<T>(of, NAMESPACE).listAll()).items);
+    insist(`list ${of.resource}`, async () => (await client.resource<T>(of, NAMESPACE).listAll()).items, client.clock);
   const owners = (await Promise.all(OWNERS.map((of) => all<Owner>(of)))).flat();
   const others = (await Promise.all(OWNED.map((of) => all<ApiObject>(of)))).flat();
   return { owners: new Map(owners.map((o) => [o.metadata.name, o])), pods: await all<Pod>(RESOURCES.pods), others };
 }
 
 /** What is not yet as it was asked for; empty once everything converged. */
-export const unsettled = (wanted: readonly Wanted[], state: Snapshot): readonly string[] =>
-  [...wanted.map((w) => (w.state === "deleted" ? leftOf(w, state) : openOf(w, state))), ...orphans(state)].filter((why) => why !== "");
+export const unsettled = (wanted: readonly Wanted[], state: Snapshot): readonly string[] => [
+  ...wanted.map((w) => faultOf(w, state)).filter((why) => why !== ""),
+  ...orphans(state).map((o) => `${o.kind} ${o.metadata.name} has an owner that is gone`),
+];
+const faultOf = (wanted: Wanted, state: Snapshot): string => (wanted.state === "deleted" ? leftOf(wanted, state) : openOf(wanted, state));
 
 function leftOf({ name, kind }: Wanted, { owners, pods, others }: Snapshot): string {
   if (owners.has(name)) return `${name} was deleted and is still there`;
@@ -75,13 +78,28 @@ function openOf(wanted: Wanted, state: Snapshot): string {
   return `${name} has ${pods.length} pods, ${fresh} of ${image}, ${ready} ready, ${updated} updated; ${replicas} are wanted`;
 }
 /** Objects whose owner is gone. */
-function orphans({ owners, pods, others }: Snapshot): readonly string[] {
+function orphans({ owners, pods, others }: Snapshot): readonly ApiObject[] {
   const uids = new Set([...owners.values(), ...pods, ...others].map((o) => o.metadata.uid));
   const isOrphan = (o: ApiObject): boolean => {
     const references = o.metadata.ownerReferences ?? [];
     return references.length > 0 && references.every((r) => r.kind !== "Node" && r.kind !== "Service" && !uids.has(r.uid));
   };
-  return [...pods, ...others].filter(isOrphan).map((o) => `${o.kind} ${o.metadata.name} has an owner that is gone`);
+  return [...pods, ...others].filter(isOrphan);
+}
+
+const objectsOf = ({ owners, pods, others }: Snapshot): readonly ApiObject[] => [...owners.values(), ...others, ...pods];
+
+/** Equal for two snapshots if nothing was written between them. */
+export const versionsOf = (state: Snapshot): string =>
+  objectsOf(state)
+    .map(({ metadata }) => metadata.resourceVersion)
+    .join();
+
+/** The objects that are not as they were asked for, with their dependents. Names of dependents begin with their owner's. */
+export function stuckIn(wanted: readonly Wanted[], state: Snapshot): readonly ApiObject[] {
+  const names = wanted.filter((w) => faultOf(w, state) !== "").map(({ name }) => `${name}-`);
+  const lost = orphans(state);
+  return objectsOf(state).filter((o) => lost.includes(o) || names.some((name) => `${o.metadata.name}-`.startsWith(name)));
 }
 
 /** What must never have happened, whatever was killed. */

@@ -3,11 +3,9 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { readClusterFile, updateClusterFile } from "../../../src/app/cluster/directory/cluster-file.js";
 import type { ComponentProcess } from "../../../src/app/cluster/directory/formats.js";
-import type { Random } from "../../../src/lib/base/index.js";
 import { isAlive, type ProcessRef, refOf } from "../../../src/lib/host/process/index.js";
 import { PROGRAM, type TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";
-import { wait } from "../clients.js";
 
 const NODES_PROGRAM = join(PROGRAM, "..", "component-process.js");
 
@@ -74,29 +72,5 @@ export class NodesProcess {
   /** One that stands still would not end with its cluster. */
   end(): void {
     if (isAlive(this.#process)) this.resume();
-  }
-}
-
-export const NODE_FAULTS = ["kill nodes", "pause nodes"] as const;
-export interface NodeAttack {
-  readonly durationMs: number;
-  readonly harmMs: number;
-  readonly calmMs: number;
-  readonly progress: (line: string) => void;
-}
-/** The machines go out, or stand still, beside whatever is done to the masters; each time they come back. */
-export async function attackNodes(nodes: NodesProcess, options: NodeAttack, random: Random, done: string[]): Promise<void> {
-  const { durationMs, harmMs, calmMs, progress } = options;
-  const end = performance.now() + durationMs;
-  for (let i = 0; performance.now() < end; i++) {
-    await wait(calmMs + random.below(calmMs));
-    const fault = NODE_FAULTS[i % NODE_FAULTS.length] ?? "kill nodes";
-    done.push(fault);
-    progress(fault);
-    if (fault === "kill nodes") await nodes.kill();
-    else nodes.pause();
-    await wait(harmMs + random.below(harmMs * 2));
-    if (fault === "kill nodes") nodes.start();
-    else nodes.resume();
   }
 }

@@ -1,8 +1,17 @@
 import { RESOURCES } from "../../../src/kube/api/index.js";
-import { type ApiObject, isAlreadyExists, isNotFound, type Resource, type RestClient, resource } from "../../../src/kube/client/index.js";
+import {
+  type ApiObject,
+  isAlreadyExists,
+  isNotFound,
+  pause,
+  type Resource,
+  type RestClient,
+  resource,
+} from "../../../src/kube/client/index.js";
 import { StatusError } from "../../../src/kube/meta/index.js";
 import type { Random } from "../../../src/lib/base/index.js";
-import { wait } from "../clients.js";
+import type { Clock } from "../../../src/lib/host/index.js";
+import { createNodeClock } from "../../../src/lib/host/node/index.js";
 
 export const NAMESPACE = "default";
 export const THINGS = resource("chaos.example.com", "v1", "things", "Thing");
@@ -47,20 +56,31 @@ export interface Wanted {
 /** How long an answer may be waited for; masters are down for less. */
 const ANSWER_MS_MAX = 180_000;
 const PAUSE_MS = 100;
+const REAL_TIME = createNodeClock();
 
 /** The same again until it is known to be done: a lost answer may have been a success. */
-export async function insist<T>(what: string, act: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + ANSWER_MS_MAX;
+export async function insist<T>(what: string, act: () => Promise<T>, clock: Clock = REAL_TIME): Promise<T> {
+  const deadline = clock.monotonicMs() + ANSWER_MS_MAX;
   for (;;) {
     try {
       return await act();
     } catch (error) {
       const isFinal = error instanceof StatusError && error.status.code < 500 && error.status.code !== 429 && error.status.code !== 409;
-      if (isFinal || performance.now() > deadline) throw new Error(`${what}: ${(error as Error).message}`, { cause: error });
-      await wait(PAUSE_MS);
+      if (isFinal || clock.monotonicMs() > deadline) throw new Error(`${what}: ${(error as Error).message}`, { cause: error });
+      await pause(clock, PAUSE_MS);
     }
   }
 }
+
+export interface Load {
+  /** How many objects live at a time. */
+  readonly live: number;
+  /** Most replicas of a new Deployment, and most completions or dependents of other kinds. Default: 8. */
+  readonly replicasMax?: number;
+  /** Longest pause between two steps. Default: 150. */
+  readonly pauseMsMax?: number;
+}
+const STATEFUL_REPLICAS_MAX = 3;
 
 /** Asks for things, changes its mind, and remembers what was acknowledged last. */
 export class Workload {
@@ -69,12 +89,16 @@ export class Workload {
   readonly #client: RestClient;
   readonly #random: Random;
   readonly #live: number;
+  readonly #replicasMax: number;
+  readonly #pauseMsMax: number;
   #stopped = false;
   #names = 0;
-  constructor(options: { readonly client: RestClient; readonly random: Random; readonly live: number }) {
+  constructor(options: Load & { readonly client: RestClient; readonly random: Random }) {
     this.#client = options.client;
     this.#random = options.random;
     this.#live = options.live;
+    this.#replicasMax = options.replicasMax ?? 8;
+    this.#pauseMsMax = options.pauseMsMax ?? 150;
   }
 
   stop(): void {
@@ -83,7 +107,7 @@ export class Workload {
   async run(): Promise<void> {
     while (!this.#stopped) {
       await this.#step();
-      await wait(this.#random.below(150));
+      await pause(this.#client.clock, this.#random.below(this.#pauseMsMax));
     }
   }
   async #step(): Promise<void> {
@@ -99,13 +123,16 @@ export class Workload {
     else await this.#delete(one);
   }
 
+  #insist<T>(what: string, act: () => Promise<T>): Promise<T> {
+    return insist(what, act, this.#client.clock);
+  }
   #resource(kind: Kind) {
     return this.#client.resource<ApiObject>(OF[kind], NAMESPACE);
   }
   async #create(): Promise<void> {
     const created = ++this.#names;
     const kind = (["Deployment", "StatefulSet", "Job", "Deployment", "Thing"] as const)[created % 5] ?? "Deployment";
-    const replicas = 1 + this.#random.below(kind === "StatefulSet" ? 3 : 8);
+    const replicas = 1 + this.#random.below(kind === "StatefulSet" ? STATEFUL_REPLICAS_MAX : this.#replicasMax);
     const wanted: Wanted = {
       kind,
       name: `${kind.toLowerCase()}-${created}`,
@@ -116,23 +143,23 @@ export class Workload {
       state: "there",
     };
     this.wanted.push(wanted);
-    await insist(`create ${wanted.name}`, () => this.#resource(kind).create(objectOf(wanted)).catch(unless(isAlreadyExists)));
+    await this.#insist(`create ${wanted.name}`, () => this.#resource(kind).create(objectOf(wanted)).catch(unless(isAlreadyExists)));
     if (kind === "Thing") await this.#dependents(wanted);
     this.counts.created++;
   }
   /** Objects that have nobody but their owner. */
   async #dependents({ name, replicas }: Wanted): Promise<void> {
-    const { uid } = (await insist(`read ${name}`, () => this.#resource("Thing").get(name))).metadata;
+    const { uid } = (await this.#insist(`read ${name}`, () => this.#resource("Thing").get(name))).metadata;
     const ownerReferences = [{ apiVersion: "chaos.example.com/v1", kind: "Thing", name, uid, blockOwnerDeletion: true }];
     const maps = this.#client.resource(RESOURCES.configMaps, NAMESPACE);
     for (let i = 0; i < replicas; i++) {
       const map = { metadata: { name: `${name}-${i}`, ownerReferences } };
-      await insist(`create ${map.metadata.name}`, () => maps.create(map).catch(unless(isAlreadyExists)));
+      await this.#insist(`create ${map.metadata.name}`, () => maps.create(map).catch(unless(isAlreadyExists)));
     }
   }
   async #scale(wanted: Wanted): Promise<void> {
     if (wanted.kind === "Job" || wanted.kind === "Thing") return this.#delete(wanted);
-    const replicas = this.#random.below(wanted.kind === "StatefulSet" ? 4 : 12);
+    const replicas = this.#random.below(wanted.kind === "StatefulSet" ? STATEFUL_REPLICAS_MAX + 1 : Math.ceil(this.#replicasMax * 1.5));
     await this.#change(wanted, { spec: { replicas } });
     wanted.replicas = replicas;
     this.counts.scaled++;
@@ -151,24 +178,24 @@ export class Workload {
     const isWhole = wanted.kind === "Deployment" && this.#random.chance(1, 3);
     const of = this.#client.resource(isWhole ? RESOURCES.replicaSets : RESOURCES.pods, NAMESPACE);
     const labelSelector = `app=${wanted.name}`;
-    const { items } = await insist(`list ${labelSelector}`, () => of.list({ labelSelector }));
+    const { items } = await this.#insist(`list ${labelSelector}`, () => of.list({ labelSelector }));
     for (const { metadata } of items.slice(0, 3))
-      await insist(`delete ${metadata.name}`, () => of.delete(metadata.name).catch(unless(isNotFound)));
+      await this.#insist(`delete ${metadata.name}`, () => of.delete(metadata.name).catch(unless(isNotFound)));
     this.counts.harmed++;
   }
   async #change(wanted: Wanted, patch: object): Promise<void> {
     wanted.isUntouched = false;
-    await insist(`change ${wanted.name}`, () => this.#resource(wanted.kind).patch(wanted.name, "strategic", patch));
+    await this.#insist(`change ${wanted.name}`, () => this.#resource(wanted.kind).patch(wanted.name, "strategic", patch));
   }
   async #delete(wanted: Wanted): Promise<void> {
     const propagationPolicy = this.#random.chance(1, 2) ? "Foreground" : "Background";
     wanted.state = "deleted";
     const isGone = unless(isNotFound);
-    await insist(`delete ${wanted.name}`, () => this.#resource(wanted.kind).delete(wanted.name, { propagationPolicy }).catch(isGone));
+    await this.#insist(`delete ${wanted.name}`, () => this.#resource(wanted.kind).delete(wanted.name, { propagationPolicy }).catch(isGone));
     this.counts.deleted++;
   }
 }
-const unless =
+export const unless =
   (isFine: (error: unknown) => boolean) =>
   (error: unknown): undefined => {
     if (!isFine(error)) throw error;

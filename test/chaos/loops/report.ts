@@ -1,0 +1,63 @@
+import type { ApiObject } from "../../../src/kube/client/index.js";
+import type { Pod } from "./witness.js";
+import type { Workload } from "./workload.js";
+
+/** Twice the longest pause of a controller or an informer before it tries again. */
+export const IDLE_MS = 60_000;
+
+export interface LoopsReport {
+  readonly seed: number;
+  readonly faults: readonly string[];
+  readonly counts: Workload["counts"];
+  readonly podsSeen: number;
+  readonly settledMs: number;
+  /** Still not as it was asked for. */
+  readonly unsettled: readonly string[];
+  /** The objects that `unsettled` is about, and their dependents. */
+  readonly stuck: readonly ApiObject[];
+  /** For at least so long before the end, the API answered and none of the workload's objects changed. */
+  readonly idleMs: number;
+  /** Must never have happened. */
+  readonly broken: readonly string[];
+  readonly warnings: ReadonlyMap<string, number>;
+  /** The directory in which a failed run of real processes has kept the stuck objects and the logs. */
+  readonly kept?: string;
+}
+export const isGoodLoops = (r: LoopsReport): boolean => r.unsettled.length === 0 && r.broken.length === 0;
+
+/** What no slow machine explains: a broken rule, or a cluster that has stopped working before it settled. */
+export const violationsOf = (r: Pick<LoopsReport, "broken" | "unsettled" | "idleMs">): readonly string[] => [
+  ...r.broken,
+  ...(r.idleMs >= IDLE_MS ? r.unsettled.map((why) => `stuck: ${why}`) : []),
+];
+
+export function loopsReportText(r: LoopsReport): string {
+  const { created, scaled, rolled, deleted, harmed } = r.counts;
+  const warnings = [...r.warnings].map(([reason, count]) => `${reason} ${count}`).join(", ");
+  const end = r.unsettled.length === 0 ? "settled in" : `idle for the last ${r.idleMs} ms of`;
+  return [
+    `seed ${r.seed}: ${r.faults.length} faults (${r.faults.join(", ")})`,
+    `${created} created, ${scaled} scaled, ${rolled} rolled, ${deleted} deleted, ${harmed} harmed; ${r.podsSeen} pods seen; ${end} ${Math.round(r.settledMs)} ms`,
+    `warnings: ${warnings === "" ? "none" : warnings}`,
+    ...r.unsettled.map((why) => `NOT SETTLED  ${why}`),
+    ...r.stuck.map((object) => `  ${lineOf(object)}`),
+    ...r.broken.map((why) => `BROKEN  ${why}`),
+    ...(r.kept === undefined ? [] : [`the stuck objects and the logs are kept in ${r.kept}`]),
+  ].join("\n");
+}
+
+/** What decides whether an object goes. It is printed too, because a runner of CI keeps no directory. */
+function lineOf(object: ApiObject): string {
+  const { name, resourceVersion, creationTimestamp, deletionTimestamp, finalizers, ownerReferences } = object.metadata;
+  const { spec, status } = object as Partial<Pod>;
+  const facts = {
+    resourceVersion,
+    creationTimestamp,
+    deletionTimestamp,
+    finalizers,
+    owners: ownerReferences?.map((owner) => owner.name),
+    node: spec?.nodeName,
+    status: status?.phase ?? status,
+  };
+  return `${object.kind} ${name} ${JSON.stringify(facts)}`;
+}

@@ -1,0 +1,116 @@
+import type { RestClient } from "../../../src/kube/client/index.js";
+import { KUBERNETES_VERSION } from "../../../src/kube/meta/index.js";
+import { present, type Random } from "../../../src/lib/base/index.js";
+import type { Log } from "../../../src/lib/host/index.js";
+import { SimClock } from "../../../src/lib/host/sim/index.js";
+import { HollowNodes, hollowNode } from "../../../src/node/kubelet/index.js";
+import type { MasterVerbs } from "../../chaos/attack.js";
+import { type LoopsCluster, NODE_COUNT, type NodeVerbs } from "../../chaos/loops/campaign.js";
+import { type Handle, Masters } from "../masters.js";
+import { Violation } from "../record.js";
+import type { Stage } from "../stage.js";
+import { type Node, SILENT } from "../world.js";
+
+const START_MS_MAX = 60_000;
+/** A command, or a process that starts, takes up to this long before it acts. */
+const LAUNCH_MS_MAX = 300;
+/** A master that is told to stop is killed after this time. */
+const STOP_MS_MAX = 5_000;
+
+/** The cluster of `chaos -- loops` in the simulator, with what its commands do. */
+export class SimulatedCluster implements LoopsCluster {
+  readonly log: Log = SILENT;
+  readonly masters: MasterVerbs;
+  readonly nodes: NodeVerbs;
+  readonly #stage: Stage;
+  readonly #random: Random;
+  readonly #clock: SimClock;
+  readonly #apis: Masters;
+  /** The clock of the nodes' process; undefined while that is down. */
+  #nodesClock: SimClock | undefined;
+  #nodesLife = 0;
+
+  /** `door` stands between the loops of each master and its apiserver. */
+  constructor(stage: Stage, random: Random, door: (handle: Handle, node: Node) => Handle) {
+    const { world } = stage;
+    this.#stage = stage;
+    this.#random = random;
+    this.#clock = new SimClock(world.schedule);
+    this.#apis = new Masters(stage, { hasLoops: true, loopsDoor: door });
+    const started = (node: Node): void => stage.spawn(() => this.#apis.start(node));
+    world.observer = { started, died: () => {}, refused: () => false, reached: () => {} };
+    const kill = (name: string): Promise<void> => this.#command(async () => world.crash(await this.#master(name), "kill"));
+    this.masters = {
+      clock: this.#clock,
+      kill,
+      killAnother: kill,
+      pause: (name) => this.#command(async () => (await this.#master(name)).clock.pause()),
+      resume: (name) => this.#command(async () => (await this.#master(name)).clock.resume()),
+      restartRolling: () => this.#command(() => this.#restartRolling()),
+      startAll: () => this.#command(() => this.#startAll()),
+    };
+    this.nodes = {
+      kill: async () => this.#killNodes(),
+      start: () => this.#startNodes(),
+      pause: () => this.#nodesClock?.pause(),
+      resume: () => this.#nodesClock?.resume(),
+    };
+  }
+
+  client(clock = this.#clock): RestClient {
+    const names = this.#stage.nodes.map(({ name }) => name);
+    const first = this.#random.below(names.length);
+    return this.#apis.client(clock, [...names.slice(first), ...names.slice(0, first)]);
+  }
+
+  async #command(act: () => Promise<void>): Promise<void> {
+    await this.#stage.sleep(this.#random.below(LAUNCH_MS_MAX));
+    await act();
+  }
+  async #master(name: string): Promise<Node> {
+    const stage = this.#stage;
+    if (name === "leader") await this.#demand("a leader is elected", () => stage.leader !== undefined);
+    return present(name === "leader" ? stage.leader : stage.nodes.find((node) => node.name === name), name);
+  }
+  async #demand(what: string, holds: () => boolean): Promise<void> {
+    if (!(await this.#stage.waitFor(START_MS_MAX, holds))) throw new Violation(`never: ${what}`);
+  }
+
+  async #startMasters(): Promise<void> {
+    const { nodes, world } = this.#stage;
+    for (const node of nodes) if (node.member === undefined) void world.start(node);
+    await this.#demand("all masters serve", () => nodes.every((node) => this.#apis.isServing(node)));
+  }
+  async #startAll(): Promise<void> {
+    await this.#startMasters();
+    this.#startNodes();
+  }
+  /** As `trimast restart --rolling`: the leader is the last master, and the nodes follow. */
+  async #restartRolling(): Promise<void> {
+    const stage = this.#stage;
+    const leader = await this.#master("leader");
+    for (const node of [...stage.nodes.filter((each) => each !== leader), leader]) {
+      const stopped = this.#apis.stopLoops(node).then(() => node.member?.stop({ transfer: true }));
+      await Promise.race([stopped, stage.sleep(STOP_MS_MAX)]);
+      stage.world.crash(node, "kill");
+      await this.#command(() => this.#startMasters());
+    }
+    this.#killNodes();
+    this.#startNodes();
+  }
+
+  #killNodes(): void {
+    this.#nodesClock?.die();
+    this.#nodesClock = undefined;
+  }
+  #startNodes(): void {
+    if (this.#nodesClock !== undefined) return;
+    const { world } = this.#stage;
+    const clock = new SimClock(world.schedule);
+    this.#nodesClock = clock;
+    const host = { clock, random: this.#random.fork(`nodes ${++this.#nodesLife}`), log: world.logOf({ name: "nodes" } as Node) };
+    const nodes = Array.from({ length: NODE_COUNT }, (_, i) => hollowNode(`node-${i + 1}`, i));
+    const hollow = new HollowNodes({ ...host, client: this.client(clock), nodes, version: KUBERNETES_VERSION });
+    clock.after(this.#random.below(LAUNCH_MS_MAX), () => hollow.start());
+  }
+}

@@ -1,0 +1,64 @@
+import { shuffled } from "../../../src/faults/chaos/index.js";
+import { crc32c, type Random, seededRandom } from "../../../src/lib/base/index.js";
+import { API_FAULTS } from "../../chaos/attack.js";
+import { type LoopsOptions, playLoops } from "../../chaos/loops/campaign.js";
+import { isGoodLoops, loopsReportText } from "../../chaos/loops/report.js";
+import { BUGS } from "../bugs.js";
+import { Violation } from "../record.js";
+import type { ScenarioResult, SeedOptions } from "../scenario.js";
+import { Stage } from "../stage.js";
+import { CALM, pick } from "../weather.js";
+import { World, type WorldOptions } from "../world.js";
+import { SimulatedCluster } from "./cluster.js";
+import { lagging } from "./streams.js";
+
+/** How late a master's loops may hear and be heard. */
+const LAGS_MS = [0, 10, 100, 400];
+/** Clients leave a master that is paused for the longer time, and its loops lose their Leases. */
+const HARMS_MS = [300, 300, 3_000];
+
+/** Plays a story in a world of its own until it ends, or throws. */
+export async function inWorld(options: Omit<WorldOptions, "weather">, story: (stage: Stage) => Promise<void>): Promise<World> {
+  const world = new World({ ...options, weather: { ...CALM, settings: {}, segmentBytes: 1024 * 1024 } });
+  const stage = new Stage(world);
+  const played = { isOver: false };
+  stage.spawn(() => story(stage).finally(() => Object.assign(played, { isOver: true })));
+  await world.run(Number.POSITIVE_INFINITY, () => played.isOver);
+  return world;
+}
+
+/** One seed of the campaign of `chaos -- loops`, in virtual time. */
+export async function runLoopsSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
+  const counts = new Map<string, number>();
+  const { trace, violation } = await inWorld({ ...options, seed, members: 3 }, (stage) => play(stage, seed, options, counts));
+  return { seed, violation, trace, fingerprint: crc32c(Buffer.from(trace.join("\n"))), operations: 0, counts };
+}
+
+async function play(stage: Stage, seed: number, { bug = "none" }: SeedOptions, counts: Map<string, number>): Promise<void> {
+  const { world } = stage;
+  const random = seededRandom(seed).fork("loops");
+  const lagMs = pick(random, LAGS_MS);
+  const cluster = new SimulatedCluster(stage, random.fork("cluster"), (handle, { clock, name, life }) => {
+    const planted = BUGS[bug].door?.(handle) ?? handle;
+    return lagMs === 0 ? planted : lagging(planted, clock, random.fork(`lag ${name} ${life}`), lagMs);
+  });
+  await cluster.masters.startAll();
+  const report = await playLoops(cluster, { ...optionsOf(random), seed, progress: (line) => world.note(line) });
+  for (const fault of report.faults) counts.set(`fault: ${fault}`, (counts.get(`fault: ${fault}`) ?? 0) + 1);
+  for (const [what, count] of Object.entries({ ...report.counts, pods: report.podsSeen })) counts.set(what, count);
+  // Time is virtual, so a cluster that is late is as wrong as one that is idle.
+  if (!isGoodLoops(report)) throw new Violation(loopsReportText(report));
+  world.note(loopsReportText(report));
+}
+
+/** Many short seeds find more than few long ones: the next change of leader repairs what a lost wake-up has left. */
+const optionsOf = (random: Random): Omit<LoopsOptions, "seed" | "progress"> => ({
+  faults: shuffled(random, API_FAULTS),
+  durationMs: 2_000,
+  harmMs: pick(random, HARMS_MS),
+  calmMs: 600,
+  live: 5,
+  replicasMax: 2,
+  pauseMsMax: 400,
+  settleMs: 180_000,
+});
