@@ -21,4 +21,18 @@ export const TARGETS: Readonly<Record<string, Target>> = {
     },
     tests: ["test/store/raft/*.test.ts", "!test/store/raft/{any-events,log}.test.ts"],
   },
+  decision: {
+    sources: {
+      "src/store/etcd/decision/birth.ts": "all",
+      "src/store/etcd/decision/denial.ts": "all",
+      "src/store/etcd/decision/force.ts": "all",
+      "src/store/etcd/decision/identity.ts": "all",
+      "src/store/etcd/decision/neighbours.ts": "all",
+      "src/store/etcd/decision/peers.ts": "all",
+      "src/store/etcd/decision/standing.ts": "all",
+      "src/store/etcd/decision/start.ts": "all",
+      "src/store/etcd/decision/succession.ts": "all",
+    },
+    tests: ["test/store/etcd/decision/*.test.ts"],
+  },
 };

@@ -1,5 +1,4 @@
 import { crc32c, seededRandom } from "../../../src/lib/base/index.js";
-import type { Release } from "../release.js";
 import type { ScenarioResult, SeedOptions } from "../scenario.js";
 import { bringUp } from "../scene.js";
 import { drawWeather, pick } from "../weather.js";
@@ -18,14 +17,13 @@ export const historyOf = (seed: number): string => Object.keys(HISTORIES)[seed %
  * A cluster is founded or grows from one member, and then meets two histories of starts. After each, when its cause is gone and without any
  * command, every member must serve every write that the cluster acknowledged.
  */
-export async function runStartsSeed(seed: number, options: SeedOptions & { readonly release?: Release } = {}): Promise<ScenarioResult> {
+export async function runStartsSeed(seed: number, options: SeedOptions = {}): Promise<ScenarioResult> {
   const random = seededRandom(seed);
   const weather = { ...drawWeather(random.fork("weather")), settingsDiffer: false };
   const size = random.chance(1, 4) ? 5 : 3;
   const isGrown = random.chance(1, 2);
   const world = new World({ ...options, seed, members: isGrown ? 1 : size, weather, isGuarded: true });
   const site = new Site(world);
-  site.operator.onStart = (node) => Object.assign(node, { release: options.release ?? node.release });
   const names = [historyOf(seed), pick(random, Object.keys(HISTORIES))];
   const counts = new Map<string, number>();
   const play = async (): Promise<void> => {
