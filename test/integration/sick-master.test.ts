@@ -3,8 +3,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.js";
-import { ApiServers, httpsTransport, type Lease, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
+import {
+  ApiServers,
+  httpsTransport,
+  isAlreadyExists,
+  isNotFound,
+  type Lease,
+  RestClient,
+  readKubeconfig,
+} from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
+import { insist, unless } from "../chaos/loops/workload.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 
@@ -103,8 +112,8 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
     try {
       await pause(pidOf("m1"));
       await expect(create()).rejects.toMatchObject({ code: "ECONNRESET" });
-      await until("another master stores it", create);
-      await until("another master deletes it", () => maps.delete("late"));
+      await insist("another master stores it", () => create().catch(unless(isAlreadyExists)));
+      await insist("another master deletes it", () => maps.delete("late").catch(unless(isNotFound)));
     } finally {
       process.kill(pidOf("m1"), "SIGCONT");
       client.close();

@@ -128,7 +128,7 @@ export const RECOVERY_BUGS = {
   },
   indexWithoutTerm: {
     says: "after a crash in an installation the old log is kept, because it has an entry at the snapshot's index",
-    seed: 99,
+    seed: 777,
     caughtAs: /the log on disk falls from term/,
     contents: (contents, { store: { meta } }) => ({
       ...contents,

@@ -179,7 +179,10 @@ async function pauseAcrossAlarm(site: Site): Promise<Aftermath> {
   const filler = { key: btoa("filler"), value: randomBytes(MEGABYTE / 4).toString("base64") };
   const alarms = async (): Promise<readonly object[]> => (await leader.call("maintenance/alarm", { action: "GET" })).alarms ?? [];
   paused.signal("SIGSTOP");
-  await until("the quota is exceeded", () => leader.call("kv/put", filler).then(() => false, alarms).then((raised) => raised && raised.length > 0));
+  await until("the quota is exceeded", async () => {
+    await leader.call("kv/put", filler).catch(() => {});
+    return (await alarms()).length > 0;
+  });
   const { header } = await leader.call("kv/deleterange", { key: filler.key });
   await leader.call("kv/compaction", { revision: header.revision, physical: true });
   for (const machine of [leader, other]) await machine.call("maintenance/defragment");
@@ -215,7 +218,11 @@ export const ACCIDENTS: Readonly<Record<string, Accident>> = {
     expected: "all serve",
     play: damageInPromotion,
   },
-  alarm: { says: "A follower is paused while the quota is exceeded, room is made and the alarm is disarmed", expected: "all serve", play: pauseAcrossAlarm },
+  alarm: {
+    says: "A follower is paused while the quota is exceeded, room is made and the alarm is disarmed",
+    expected: "all serve",
+    play: pauseAcrossAlarm,
+  },
   founder: {
     says: "The first member, whose flags name only itself, loses its disk",
     expected: "some need an operator",
