@@ -5,7 +5,7 @@ import { expectClean } from "./clean.js";
 
 test.each([
   { scenario: "safety", count: 36 },
-  { scenario: "starts", count: 13 },
+  { scenario: "starts", count: 14 },
   { scenario: "liveness", count: 12 },
   { scenario: "kubernetes", count: 2 },
   { scenario: "writes", count: 2 },

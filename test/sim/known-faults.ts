@@ -30,7 +30,10 @@ function endOfLog({ member }: Node) {
  * If no leader is elected only because every member with the best log has a known fault, returns that fault and those members. A member
  * with the best log and without the fault must win by itself.
  */
-export function blockedCandidates({ nodes, leader }: Stage): { readonly fault: KnownFault; readonly nodes: readonly Node[] } | undefined {
+export function blockedCandidates(
+  { nodes, leader, world }: Stage,
+  isChanging: boolean,
+): { readonly fault: KnownFault; readonly nodes: readonly Node[] } | undefined {
   const running = nodes.flatMap((node) => {
     const end = node.member?.repairing === "state" ? undefined : endOfLog(node);
     return end === undefined ? [] : [{ node, end }];
@@ -42,7 +45,11 @@ export function blockedCandidates({ nodes, leader }: Stage): { readonly fault: K
   if (candidates.length > 0 && candidates.every(({ release }) => hasFault(release, "objectionIsRefusal")))
     return { fault: "objectionIsRefusal", nodes: candidates };
   const hasLearner = ({ member }: Node): boolean => member?.state.members.list().some(({ isLearner }) => isLearner) === true;
+  const isInChange = ({ member }: Node): boolean =>
+    isChanging || world.record.log((member?.state.appliedIndex ?? 0) + 1).some(({ kind }) => kind === "membership");
   const isHalfLost = ({ member }: Node): boolean => 2 * objectors.length >= (member?.raft.membership().voters.length ?? 0);
-  const isBlocked = best.every((node) => hasFault(node.release, "ignoresPromotedLearner") && hasLearner(node) && isHalfLost(node));
+  const isBlocked = best.every(
+    (node) => hasFault(node.release, "ignoresPromotedLearner") && hasLearner(node) && isInChange(node) && isHalfLost(node),
+  );
   return isBlocked ? { fault: "ignoresPromotedLearner", nodes: best } : undefined;
 }

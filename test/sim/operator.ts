@@ -64,7 +64,7 @@ export class Operator {
     if (error.message.includes("the log is missing")) return !hasLog;
     if (error.name === "MemberRemoved" || error.message.includes("would found a second one")) return this.#leaving.has(node);
     // Its peers may all be down or cut off, or they have not applied its addition.
-    if (/cannot join|do not agree on a new member/.test(error.message)) return !hasLog;
+    if (error.name === "CannotJoin" && !error.message.includes("the cluster has no member at")) return !hasLog;
     if (/went on without/.test(error.message)) return this.#leaving.has(node) || this.#stage.gone.has(node);
     const isForgetful = error.refusal === "oldCopy" || /has already been bootstrapped|began with an empty directory/.test(error.message);
     if (!isForgetful || !this.forgetful.has(node)) return false;

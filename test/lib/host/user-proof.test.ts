@@ -55,6 +55,12 @@ describe.skipIf(lacks(missingLinux()))("the proof of a member's user", () => {
     expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
   });
 
+  test("is not needed for single requests to the port of grpc-js", async () => {
+    await listen(await grpcNet(limits, undefined, { paths: ["/a/b"], answer: async (_, request) => request }));
+    const question = { path: "/a/b", request: Buffer.from("x"), timeoutMs: 60_000, answerBytesMax: 10 };
+    expect(await callPeerPort(`http://${host}:${port}`, question)).toEqual(question.request);
+  });
+
   test("does not count through a relay", async () => {
     await listen(wireNet({ limits, admit: refuse }));
     const relay = createServer((from) => from.pipe(connect(port, host).on("error", () => from.destroy())).pipe(from));

@@ -57,25 +57,25 @@ const deafTo = (isLost: (url: string, evidence: Evidence) => boolean) =>
 const TABLE = {
   emptyFounderIsNotTold: {
     says: "an empty founder that dials nobody never hears that its cluster exists",
-    seed: 13,
+    seed: 42,
     caughtAs: /takes writes as a second cluster/,
     parts: (parts) => rewritingHellos(parts, { denied: undefined }),
   },
   emptyFounderReturns: {
     says: "an empty founder that was stopped starts again while its peers are away",
-    seed: 13,
+    seed: 42,
     caughtAs: /takes writes as a second cluster/,
     guard: forgetting({ isRetired: false, wasEmptied: false }),
   },
   anyWitnessRetires: {
     says: "a member is retired on the word of another founding",
-    seed: 40,
+    seed: 43,
     caughtAs: /the sound m\d is refused/,
     member: ({ denials }) => void Object.assign(denials, { descentOf: () => "continues" }),
   },
   retirementNotStored: {
     says: "an old copy takes part as soon as its witness is away",
-    seed: 16,
+    seed: 17,
     caughtAs: /is part of a quorum|lacks committed entry/,
     guard: forgetting({ isRetired: false }),
   },
@@ -85,9 +85,24 @@ const TABLE = {
     caughtAs: /is part of a quorum|lacks committed entry/,
     guard: forgetting({ isStartDenied: false }),
   },
+  emptyDirectoryAges: {
+    says: "an empty directory is believed once it has started more often than a hello can list",
+    seed: 43,
+    caughtAs: /has another history|the sound m\d is refused|is lost/,
+    guard: forgetting({ hasOneTag: false }),
+  },
+  witnessNamesNoDirectory: {
+    says: "an old copy takes a member that joined later for another founding",
+    seed: 13,
+    caughtAs: /though a member has refused it/,
+    member: ({ denials }) => {
+      const hear = denials.hear.bind(denials);
+      denials.hear = (from, witness) => hear(from, { ...witness, seenTag: undefined });
+    },
+  },
   joinNeedsQuorum: {
     says: "a new member joins only after a linearizable list of members",
-    seed: 18,
+    seed: 19,
     caughtAs: /though it completes a majority/,
     guard: deciding((evidence) => {
       const decision = decideStart(evidence);
@@ -147,7 +162,7 @@ const TABLE = {
   },
   anyClusterDisplaces: {
     says: "a member with data stops for a cluster that empty members have founded under other flags",
-    seed: 27,
+    seed: 15,
     caughtAs: /the sound m\d is refused/,
     guard: (parts) => {
       const ask: typeof parts.calls.ask = async (url, call) => {

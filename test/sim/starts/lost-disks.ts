@@ -1,6 +1,9 @@
 import { NONCES_MAX } from "../../../src/store/etcd/member/start/promise.js";
 import * as damage from "../damage.js";
+import { earlierRelease } from "../earlier-releases.js";
+import { TODAY } from "../release.js";
 import { bringUp, demand, shuffled, takeDown } from "../scene.js";
+import { AS_ROOT } from "../stage.js";
 import { pick } from "../weather.js";
 import type { Node } from "../world.js";
 import { SERVICE_MS_MAX, type Site } from "./site.js";
@@ -54,7 +57,8 @@ export async function disksNotMounted(site: Site): Promise<void> {
   await bringUp(site, empty);
   await stage.sleep(GREETED_MS);
   if (random.chance(1, 2)) await site.write(pick(random, empty));
-  for (let times = random.below(4); times > 0; times--) await site.restart(pick(random, empty));
+  const looping = pick(random, empty);
+  for (let times = pick(random, [0, 1, 3, RESTART_LOOP]); times > 0; times--) await site.restart(looping);
   for (const node of shuffled(random, site.nodes)) {
     await (empty.includes(node) ? site.mount(node) : bringUp(site, [node]));
     await stage.sleep(random.below(4_000));
@@ -84,8 +88,10 @@ export async function foundedTwice(site: Site): Promise<void> {
     await site.restart(first);
     await stage.sleep(GREETED_MS / 2);
   }
+  // The second founding drops the member that it has lost. That must mean nothing to the real one, which has the same id.
+  await stage.ask(first, (api) => api.memberRemove(AS_ROOT, witness.id));
   await site.restart(witness);
-  await stage.sleep(GREETED_MS);
+  await stage.sleep(3 * GREETED_MS);
   for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
 }
 
@@ -114,13 +120,39 @@ export async function copyOutlivesWitness(site: Site): Promise<void> {
   await site.mount(victim);
 }
 
-/** The witnesses have restarted too often for the copy to recognize them, so it stores no verdict. */
+/** The last release whose refusal does not say which directory it has seen. */
+export const WITHOUT_TAGS = "0.5.0";
+
+/** The witnesses do not name its tag, and have restarted too often for the copy to recognize them. So it stores no verdict. */
 export async function copyInRestartLoop(site: Site): Promise<void> {
   const { victim, witnesses, late } = await revert(site, async (some) => {
+    for (const witness of some) witness.release = earlierRelease(WITHOUT_TAGS) ?? TODAY;
     for (const witness of some) for (let times = 0; times < RESTART_LOOP; times++) await site.restart(witness);
   });
   for (let times = 0; times < RESTART_LOOP; times++) await site.restart(victim);
   demand(!(await site.writesWithin(witnesses[0] as Node, 2_000)), `an old copy of ${victim.name} is part of a quorum`);
   await site.mount(victim);
   await bringUp(site, late);
+  for (const witness of witnesses) await site.restart(Object.assign(witness, { release: TODAY }));
+}
+
+/** The only witness has joined after the copy was made. It must stop the copy before a member returns that has seen no later start. */
+export async function copyMeetsNewMember(site: Site): Promise<void> {
+  const [victim, replaced, ...others] = shuffled(site.random, site.nodes) as [Node, Node, ...Node[]];
+  const copy = damage.copyOf(victim);
+  await site.remove(replaced);
+  const witness = await site.add(site.nodes.indexOf(replaced), { isLearner: false });
+  await bringUp(site, [witness]);
+  await site.demandAll("with the new member");
+  takeDown(site, others);
+  for (let times = 0; times < 2; times++) await site.restart(victim);
+  await site.stage.sleep(GREETED_MS);
+  site.unmount([victim], copy);
+  await site.restart(victim);
+  await site.stage.sleep(GREETED_MS);
+  takeDown(site, [witness]);
+  await site.restart(victim);
+  demand(victim.member === undefined, `an old copy of ${victim.name} runs, though a member has refused it`);
+  await site.mount(victim);
+  await bringUp(site, [witness, ...others]);
 }

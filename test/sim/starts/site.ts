@@ -11,7 +11,7 @@ import type { Node, World } from "../world.js";
 
 /** Several elections, and a start that waits for a silent peer. */
 export const SERVICE_MS_MAX = 20_000;
-const REFUSALS = ["StartRefused", "CannotRecover", "MemberRemoved", "Error"];
+const REFUSALS = ["StartRefused", "CannotRecover", "MemberRemoved", "CannotJoin"];
 
 /** A cluster of machines with service managers, which start whatever has ended. It remembers the writes that the cluster acknowledged. */
 export class Site {
@@ -38,7 +38,7 @@ export class Site {
       died: (node) => this.operator.restartLater(node),
       refused: (node, error) => this.#refused(node, error),
       removed: (node) => {
-        this.#refused(node, new Error("it stops as removed"));
+        this.#refused(node, { name: "MemberRemoved", message: "it stops as removed" });
         takeDown(this, [node]);
       },
       reached: () => {},

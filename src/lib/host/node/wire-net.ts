@@ -212,7 +212,8 @@ export function callPeerPort(address: string, question: PeerQuestion): Promise<B
       message: (bytes) => done(Buffer.from(bytes)),
       ended: ({ message }) => done({ why: message }),
     });
-    stream?.send(question.request);
+    // grpc-js handles a unary call only when its request has ended.
+    stream?.send(question.request, true);
     socket.on("data", (chunk: Buffer) => session.connection.receive(chunk));
     socket.on("error", (error) => done({ why: error.message }));
     const hint = endpoint.secure ? ", perhaps because it refuses this member's certificate" : "";

@@ -84,6 +84,7 @@ export interface Hello {
   start: Start | undefined;
   lineage: Lineage | undefined;
   denied: Start | undefined;
+  seenTag: number;
 }
 export interface HelloInit {
   readonly protocol?: number | undefined;
@@ -97,6 +98,7 @@ export interface HelloInit {
   readonly start?: StartInit | undefined;
   readonly lineage?: LineageInit | undefined;
   readonly denied?: StartInit | undefined;
+  readonly seenTag?: number | undefined;
 }
 export const Hello = {
   encode(m: HelloInit, w: Writer = Writer.create()): Writer {
@@ -111,10 +113,11 @@ export const Hello = {
     if (m.start !== undefined) Start.encode(m.start, w.uint32(74).fork()).ldelim();
     if (m.lineage !== undefined) Lineage.encode(m.lineage, w.uint32(82).fork()).ldelim();
     if (m.denied !== undefined) Start.encode(m.denied, w.uint32(90).fork()).ldelim();
+    if (m.seenTag) w.uint32(96).uint32(m.seenTag);
     return w;
   },
   decode(r: Reader, end: number = r.len): Hello {
-    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined, denied: undefined };
+    const m: Hello = { protocol: 0, clusterId: 0n, memberId: 0n, toId: 0n, refused: "", speaks: 0, peerUrls: [], limits: undefined, start: undefined, lineage: undefined, denied: undefined, seenTag: 0 };
     const peerUrls: string[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -151,6 +154,9 @@ export const Hello = {
           break;
         case 90:
           m.denied = Start.decode(r, r.uint32() + r.pos);
+          break;
+        case 96:
+          m.seenTag = r.uint32();
           break;
         default:
           r.skipType(tag & 7);
@@ -220,11 +226,13 @@ export interface Start {
   count: number;
   nonce: number;
   earlierNonces: readonly number[];
+  hasOneTag: boolean;
 }
 export interface StartInit {
   readonly count?: number | undefined;
   readonly nonce?: number | undefined;
   readonly earlierNonces?: readonly number[] | undefined;
+  readonly hasOneTag?: boolean | undefined;
 }
 export const Start = {
   encode(m: StartInit, w: Writer = Writer.create()): Writer {
@@ -235,10 +243,11 @@ export const Start = {
       for (const x of m.earlierNonces) w.fixed32(x);
       w.ldelim();
     }
+    if (m.hasOneTag) w.uint32(32).bool(m.hasOneTag);
     return w;
   },
   decode(r: Reader, end: number = r.len): Start {
-    const m: Start = { count: 0, nonce: 0, earlierNonces: [] };
+    const m: Start = { count: 0, nonce: 0, earlierNonces: [], hasOneTag: false };
     const earlierNonces: number[] = [];
     while (r.pos < end) {
       const tag = r.uint32();
@@ -254,6 +263,9 @@ export const Start = {
           break;
         case 26:
           for (const stop = r.uint32() + r.pos; r.pos < stop; ) earlierNonces.push(r.fixed32());
+          break;
+        case 32:
+          m.hasOneTag = r.bool();
           break;
         default:
           r.skipType(tag & 7);

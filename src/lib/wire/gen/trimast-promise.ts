@@ -21,6 +21,7 @@ export interface StoredPromise {
   nonces: readonly number[];
   isStartDenied: boolean;
   wasEmptied: boolean;
+  hasOneTag: boolean;
 }
 export interface StoredPromiseInit {
   readonly writeCount?: number | undefined;
@@ -42,6 +43,7 @@ export interface StoredPromiseInit {
   readonly nonces?: readonly number[] | undefined;
   readonly isStartDenied?: boolean | undefined;
   readonly wasEmptied?: boolean | undefined;
+  readonly hasOneTag?: boolean | undefined;
 }
 export const StoredPromise = {
   encode(m: StoredPromiseInit, w: Writer = Writer.create()): Writer {
@@ -68,10 +70,11 @@ export const StoredPromise = {
     }
     if (m.isStartDenied) w.uint32(144).bool(m.isStartDenied);
     if (m.wasEmptied) w.uint32(152).bool(m.wasEmptied);
+    if (m.hasOneTag) w.uint32(160).bool(m.hasOneTag);
     return w;
   },
   decode(r: Reader, end: number = r.len): StoredPromise {
-    const m: StoredPromise = { writeCount: 0, clusterId: 0n, memberId: 0n, term: 0, vote: 0n, starts: 0, segment: 0, batch: 0, cleanEnd: undefined, floor: undefined, floorIsProven: false, installing: undefined, hasPeers: false, isRetired: false, raisedNoSpace: false, peers: [], nonces: [], isStartDenied: false, wasEmptied: false };
+    const m: StoredPromise = { writeCount: 0, clusterId: 0n, memberId: 0n, term: 0, vote: 0n, starts: 0, segment: 0, batch: 0, cleanEnd: undefined, floor: undefined, floorIsProven: false, installing: undefined, hasPeers: false, isRetired: false, raisedNoSpace: false, peers: [], nonces: [], isStartDenied: false, wasEmptied: false, hasOneTag: false };
     const peers: PeerStart[] = [];
     const nonces: number[] = [];
     while (r.pos < end) {
@@ -136,6 +139,9 @@ export const StoredPromise = {
           break;
         case 152:
           m.wasEmptied = r.bool();
+          break;
+        case 160:
+          m.hasOneTag = r.bool();
           break;
         default:
           r.skipType(tag & 7);

@@ -12,8 +12,8 @@ export interface ClientStreamHandlers {
 
 /** The client's side of one bidirectional call. */
 export interface ClientStream {
-  /** Returns false when flow control delays the message, which is sent nevertheless. */
-  send(message: Bytes): boolean;
+  /** Returns false when flow control delays the message, which is sent nevertheless. `isLast` ends the request. */
+  send(message: Bytes, isLast?: boolean): boolean;
   cancel(): void;
 }
 
@@ -85,8 +85,8 @@ class Call implements ClientStream {
     this.#reader = new MessageReader(bytesMax);
   }
 
-  send(message: Bytes): boolean {
-    return this.#over || this.#connection.sendData(this.#stream, messageHead(message.length), message, false);
+  send(message: Bytes, isLast = false): boolean {
+    return this.#over || this.#connection.sendData(this.#stream, messageHead(message.length), message, isLast);
   }
 
   cancel(): void {

@@ -1,4 +1,4 @@
-export { type Denial, type Descent, descentOf, judgeDenial, type RecordedStart } from "./denial.js";
+export { type Denial, type Descent, descentOf, judgeDenial, nextNonce, type RecordedStart, tagOf } from "./denial.js";
 export type * from "./evidence.js";
 export { IDENTITY_FILE, REMOVED_FILE, WAL_DIRECTORY } from "./files.js";
 export { isRemovalProven, judgeNeighbours, type Neighbourhood } from "./neighbours.js";

@@ -13,6 +13,11 @@ export class EtcdAmongMembers extends Error {
   override readonly name = "EtcdAmongMembers";
 }
 
+/** A new member does not find its entry in the cluster. */
+export class CannotJoin extends Error {
+  override readonly name = "CannotJoin";
+}
+
 export const FORCE_FLAG = "--force-new-cluster";
 
 type Of<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
@@ -92,10 +97,12 @@ function otherClusterError({ at, clusterId }: Of<"otherClusterExists">, { flags,
 function notAddedError({ lists }: Of<"notAdded">, { flags, wording: { name } }: Parts, silence: string | undefined): Error {
   const urls = flags.peerUrls.join();
   const add = `add it first (etcdctl member add ${name} --peer-urls=${urls})`;
-  if (lists === "current") return new Error(`the cluster has no member at ${urls}: ${add}`);
+  if (lists === "current") return new CannotJoin(`the cluster has no member at ${urls}: ${add}`);
   if (lists === "stale")
-    return new Error(`the members that answer have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`);
-  return new Error(`no member of the cluster answers, so ${name} cannot join (${silence}): start them, or correct their addresses`);
+    return new CannotJoin(
+      `the members that answer have no quorum, and do not agree on a new member at ${urls}: start the others, or ${add}`,
+    );
+  return new CannotJoin(`no member of the cluster answers, so ${name} cannot join (${silence}): start them, or correct their addresses`);
 }
 
 function quorumNotLostError({ finding, names }: Of<"quorumNotLost">, { name, rejoinFix, pathOf }: Wording): Error {

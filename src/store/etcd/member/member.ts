@@ -232,7 +232,7 @@ export class StoreMember {
         },
         unreachable: (peer) => this.#loop.enqueue({ kind: "unreachable", peer }),
         removed: () => this.#removal.learn(),
-        denied: (by, start) => this.denials.hear(by, start),
+        denied: (by, witness) => this.denials.hear(by, witness),
         secondProcess: () => this.parts.onRule?.("secondProcessRefused"),
         call: (_from, call) => answerCall(this, call),
         snapshotChunk: (_from, chunk) => this.#receiver.chunk(chunk),

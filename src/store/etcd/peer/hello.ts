@@ -22,6 +22,8 @@ export interface StartsPort {
   /** False if a later start of that member is on record. */
   isCurrent(id: MemberId, start: Start): boolean;
   record(id: MemberId, start: Start): void;
+  /** The tag of that member's start on record. */
+  seenTag(id: MemberId): number | undefined;
 }
 
 export interface IncarnationPort {
@@ -78,6 +80,19 @@ export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOpt
   hello.clusterId === clusterId &&
   hello.toId === self &&
   !wasRemoved(memberId(hello.memberId));
+
+/** What a member that refuses this one's start says of itself, and of the start that it has seen instead. */
+export interface Witness {
+  readonly start: Start | undefined;
+  /** Releases before 0.6.0 do not say. */
+  readonly seenTag: number | undefined;
+}
+
+/** A tag may be 0, which the wire cannot tell from none. */
+export function seenTagField({ starts }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
+  return { seenTag: (starts.seenTag(id) ?? -1) + 1 };
+}
+export const witnessOf = ({ start, seenTag }: Hello): Witness => ({ start, seenTag: seenTag === 0 ? undefined : seenTag - 1 });
 
 export interface JudgedAnswer {
   readonly why: string;

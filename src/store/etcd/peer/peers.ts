@@ -30,7 +30,10 @@ import {
   OTHER_DIRECTORY,
   REMOVED,
   SECOND_PROCESS,
+  seenTagField,
+  type Witness,
   whyRefuseCaller,
+  witnessOf,
 } from "./hello.js";
 import { CALLS_PENDING_MAX, DELAYED_FRAMES_MAX, FAREWELL_MS, REDIAL_MS_MAX, REDIAL_MS_MIN } from "./limits.js";
 
@@ -46,8 +49,8 @@ export interface PeerHandlers {
   call(from: MemberId, call: Call): Promise<AnswerInit>;
   /** A member of this cluster says that this one was removed. */
   removed(): void;
-  /** A member with this cluster's ID has seen another start of this member. `start` is its own. The handler may close all links. */
-  denied(by: MemberId, start: Start | undefined): void;
+  /** A member with this cluster's ID has seen another start of this member. The handler may close all links. */
+  denied(by: MemberId, witness: Witness): void;
   /** A peer's second process was refused. */
   secondProcess(peer: MemberId): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
@@ -321,8 +324,8 @@ export class Peers {
     const caller = { isMember: existing !== undefined, connected: existing?.state.kind === "up" ? existing.hello?.start : undefined };
     const isDenied = hello !== undefined && deniesOwnStart(this.#options, hello);
     const why = hello === undefined ? "no hello" : whyRefuseCaller(this.#options, hello, caller) || (isDenied ? OTHER_DIRECTORY : "");
-    link.send(helloFrame(this.#options, id, { refused: why }));
-    if (isDenied) this.#options.handlers.denied(id, hello.start);
+    link.send(helloFrame(this.#options, id, { refused: why, ...(why === OLD_COPY && seenTagField(this.#options, id)) }));
+    if (isDenied) this.#options.handlers.denied(id, witnessOf(hello));
     if (why === SECOND_PROCESS) {
       this.#options.handlers.secondProcess(id);
       // If the earlier process has lost power, traffic shows that its link is dead.
@@ -402,7 +405,8 @@ export class Peers {
     const link: Link = net.dial(url, {
       onQueued: (limitMs) => waitAgain(limitMs + answerMs),
       onOpen: () => {
-        link.send(helloFrame(this.#options, peer.id, { peerUrls, denied: peer.denied && { ...peer.denied, earlierNonces: [] } }));
+        const denial = peer.denied && { denied: peer.denied, ...seenTagField(this.#options, peer.id) };
+        link.send(helloFrame(this.#options, peer.id, { peerUrls, ...denial }));
         waitAgain(answerMs);
       },
       onFrame: (bytes) => this.#onOutgoing(peer, link, bytes),
@@ -456,7 +460,7 @@ export class Peers {
     peer.saysRemoved = isOurs && hello.refused === REMOVED && denied === undefined;
     link.close();
     if (peer.saysRemoved) handlers.removed();
-    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, hello.start);
+    if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, witnessOf(hello));
   }
 
   /** Raft messages go only to the process at the member's address. No other can vote or acknowledge, so no other's start is recorded. */

@@ -6,6 +6,7 @@ import {
   judgeNeighbours,
   type Neighbourhood,
   NO_REPLIES,
+  nextNonce,
   questionsTo,
 } from "../../../../src/store/etcd/decision/index.js";
 import { id, OTHER, OURS, type Peers, started, withAnswers } from "./situations.js";
@@ -30,7 +31,24 @@ test.each([
   { witness: "unknown", isListed: false, holdsNothing: true, verdict: "stop ranBefore true" },
   { witness: "contradicts", isListed: true, holdsNothing: true, verdict: "stop ranBefore false" },
 ] as const)("a denial by a witness that $witness, listed $isListed, of a member that holds nothing $holdsNothing: $verdict", (row) => {
-  expect(Object.values(judgeDenial(row)).join(" ")).toBe(row.verdict);
+  expect(Object.values(judgeDenial({ ...row, hasSeenThisDirectory: false })).join(" ")).toBe(row.verdict);
+});
+
+test("a witness that has seen this very directory proves an old copy, whoever it is", () => {
+  const denial = { witness: "unknown", hasSeenThisDirectory: true, isListed: false, holdsNothing: false } as const;
+  expect(judgeDenial(denial)).toEqual({ kind: "stop", rule: "oldCopy", isFinal: true });
+});
+
+test("a directory keeps its tag, and one that always had another is not believed at any count", () => {
+  const first = nextNonce(undefined, 0xfedc_ba98);
+  expect([first, nextNonce(first, 0x1234_5678)]).toEqual([0xfedc_ba98, 0xfedc_5678]);
+  const descent = (nonce: number, hasOneTag: boolean) =>
+    descentOf({ count: 1, nonce: first }, { count: 99, nonce, earlierNonces: [], hasOneTag });
+  expect([descent(0xfedc_0001, true), descent(0xfedd_ba98, true), descent(0xfedd_ba98, false)]).toEqual([
+    "unknown",
+    "contradicts",
+    "unknown",
+  ]);
 });
 
 describe("a member without links", () => {

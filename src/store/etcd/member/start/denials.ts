@@ -1,8 +1,8 @@
 import { hexId, type MemberId } from "../../../../lib/base/index.js";
 import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { Raft } from "../../../raft/types.js";
-import { type Descent, descentOf, judgeDenial } from "../../decision/index.js";
-import type { Peers } from "../../peer/index.js";
+import { type Descent, descentOf, judgeDenial, tagOf } from "../../decision/index.js";
+import type { Peers, Witness } from "../../peer/index.js";
 import type { MemberParts } from "../options.js";
 import type { ClockPort, StatePort } from "../ports.js";
 import type { Times } from "../times.js";
@@ -65,12 +65,13 @@ export class Denials {
     return start === undefined ? "unknown" : descentOf(this.#with.promise.record.peers.get(id), start);
   }
 
-  hear(from: MemberId, start: Start | undefined): void {
+  hear(from: MemberId, { start, seenTag }: Witness): void {
     const { parts, state, hasState, stopped } = this.#member;
     const { promise, halt } = this.#with;
     if (stopped) return;
     const isListed = !hasState || state.members.get(from) !== undefined;
-    const verdict = judgeDenial({ witness: this.descentOf(from, start), isListed, holdsNothing: this.holdsNothing });
+    const hasSeenThisDirectory = seenTag === tagOf(promise.record.nonces[0] ?? 0);
+    const verdict = judgeDenial({ witness: this.descentOf(from, start), hasSeenThisDirectory, isListed, holdsNothing: this.holdsNothing });
     parts.onRule?.(verdict.rule);
     if (verdict.kind === "goOn") return this.#goOn(from);
     const isEmptied = verdict.rule === "ranBefore";

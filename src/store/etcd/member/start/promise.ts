@@ -13,6 +13,8 @@ export interface PromiseRecord {
   readonly starts: number;
   /** Of the last starts, newest first. */
   readonly nonces: readonly number[];
+  /** Every start of this directory has kept the tag of its first nonce. */
+  readonly hasOneTag?: boolean;
   /** The log's files have reached at least this far. */
   readonly position: WalPosition;
   /** The log's last entry, from a clean stop until the next start. */
@@ -72,6 +74,7 @@ function decode(stored: Bytes): Copy | "damaged" {
     vote: memberId(m.vote),
     starts: m.starts,
     nonces: m.nonces,
+    hasOneTag: m.hasOneTag,
     position: { segment: m.segment, batch: m.batch },
     cleanEnd: positionOf(m.cleanEnd),
     floor: floor && { ...floor, isProven: m.floorIsProven },

@@ -52,7 +52,7 @@ export function adviceFor(refusal: Refusal, config: Advised): string {
     case "votesUnknown":
       return `This member cannot tell how it has voted: ${replace}`;
     case "oldCopy":
-      return `The directory was emptied or put back from a copy, so this member has forgotten what it promised: ${replace}`;
+      return `The directory was emptied or put back from a copy, so this member has forgotten what it promised: put the current directory back, or ${replace}`;
     case "lineageUnknown":
       return `Nothing was changed: copy lineage.1 from another member, or ${replace}. If there is no other member, delete lineage.1 and lineage.2`;
     case "logAbsent":

@@ -1,6 +1,6 @@
 import type { MemberId } from "../../../../lib/base/index.js";
 import type { Start } from "../../../../lib/wire/gen/trimast-peer.js";
-import { descentOf } from "../../decision/index.js";
+import { descentOf, tagOf } from "../../decision/index.js";
 import type { StartsPort } from "../../peer/index.js";
 import type { ClusterMembers } from "../membership/membership.js";
 import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
@@ -17,8 +17,13 @@ export class PeerStarts implements StartsPort {
   }
 
   get own(): Start {
-    const { starts, nonces } = this.#promise.record;
-    return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1) };
+    const { starts, nonces, hasOneTag = false } = this.#promise.record;
+    return { count: starts, nonce: nonces[0] ?? 0, earlierNonces: nonces.slice(1), hasOneTag };
+  }
+
+  seenTag(id: MemberId): number | undefined {
+    const seen = this.#promise.record.peers.get(id);
+    return seen && tagOf(seen.nonce);
   }
 
   /** False if another start of this peer was seen before. A past that is too long ago to be listed is believed. */

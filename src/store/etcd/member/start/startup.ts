@@ -4,6 +4,7 @@ import { DEFAULT_RAFT_LIMITS } from "../../../raft/index.js";
 import type { Entry, HardState, LogPosition, Raft, RaftConfig, RaftStart } from "../../../raft/types.js";
 import { rewriteWal } from "../../../wal/index.js";
 import type { Wal, WalOptions, WalPosition } from "../../../wal/types.js";
+import { nextNonce } from "../../decision/index.js";
 import type { State } from "../applier.js";
 import { JITTER_MS, KEEP_BYTES, LEADERLESS_RETRY_MS, PROPOSAL_BYTES_MAX, STAGGER_MS, TICK_MS } from "../limits.js";
 import { ownLimits } from "../membership/cluster-version.js";
@@ -194,10 +195,9 @@ class Startup {
 
   #recordStart(wal: Wal, { term, vote }: HardState, more: Partial<PromiseRecord>): Promise<void> {
     const { record } = this.#promise;
+    const nonces = [nextNonce(record.nonces[0], this.#parts.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
     // Otherwise a restart loop would carry a refused directory beyond the starts that its peers can compare, and they would believe it.
-    const start = record.isStartDenied
-      ? { isStartDenied: false }
-      : { starts: record.starts + 1, nonces: [this.#parts.host.random.uint32(), ...record.nonces].slice(0, NONCES_MAX) };
+    const start = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
     return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
   }
 
@@ -235,6 +235,7 @@ function firstRecord({ config }: MemberParts, { findings: { log } }: Survey): Pr
     vote: NO_MEMBER,
     starts: 0,
     nonces: [],
+    hasOneTag: true,
     position: log.kind === "absent" ? { segment: 0, batch: 0 } : log.position,
     cleanEnd: undefined,
     floor: undefined,
