@@ -41,6 +41,8 @@ export interface ElectionOptions {
 }
 
 const FORGET_SHARE = 0.8;
+/** A holder whose work has failed waits for so many retry periods, so that a healthy candidate gets the Lease first. */
+const FAILED_YIELDS_PERIODS = 3;
 
 /** The Lease without a holder, as client-go gives it back. */
 export function releasedLease(lease: Lease, wallMs: number): Lease {
@@ -114,9 +116,11 @@ export class LeaseElection {
     this.#deposed = deposed;
     this.#leading = true;
     log.info("lease won", { lease: `${namespace}/${name}`, identity: this.#o.identity });
+    let hasFailed = false;
     const work = Promise.resolve(this.#o.lead(this.#fenceOf(won), deposed.signal)).catch((error: Error) => {
       log.error("leading failed", { lease: `${namespace}/${name}`, why: error.message });
       // Otherwise the Lease would be renewed for ever while nothing works under it.
+      hasFailed = true;
       deposed.abort();
     });
     let renewedMs = clock.monotonicMs();
@@ -133,8 +137,10 @@ export class LeaseElection {
     this.#leading = false;
     deposed.abort();
     await work;
-    if (this.#stop.signal.aborted) await this.#release();
+    if (this.#stop.signal.aborted || hasFailed) await this.#release();
     else log.warn("lease lost", { lease: `${namespace}/${name}`, holder: this.holder });
+    const yieldMs = FAILED_YIELDS_PERIODS * (this.#o.retryPeriodMs ?? RETRY_PERIOD_MS);
+    if (hasFailed && !this.#stop.signal.aborted) await pause(clock, yieldMs, this.#stop.signal);
   }
   #deadlineMs(): number {
     return (this.#o.renewDeadlineMs ?? RENEW_DEADLINE_MS) * this.#stretch;

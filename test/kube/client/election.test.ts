@@ -101,6 +101,22 @@ describe("a Lease election", () => {
     expect(fences).toEqual(["u/0/a", "u/1/a"]);
   });
 
+  test("a holder whose work always fails leaves the Lease to a healthy candidate", async () => {
+    const transport = new LeaseServer();
+    for (const identity of ["failing", "healthy"]) {
+      const election = new LeaseElection({
+        client: new RestClient({ transport, clock, userAgent: "test/1" }),
+        ...{ clock, random: seededRandom(1), log: silent, namespace: "kube-system", name: "loop", identity },
+        lead: async () => (identity === "failing" ? Promise.reject(new Error("cannot start")) : undefined),
+      });
+      elections.push(election);
+      election.start();
+      await clock.advance(100);
+    }
+    await clock.advance(20_000);
+    expect(transport.lease?.spec.holderIdentity).toBe("healthy");
+  });
+
   test("who stops gives the Lease back: the next one takes it at its next try, under another fence", async () => {
     const server = new LeaseServer();
     const events: string[] = [];

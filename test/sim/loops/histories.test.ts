@@ -4,7 +4,7 @@ import type { ApiRequest, ApiResponse } from "../../../src/control-plane/apiserv
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject, Lease, Resource, RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom, utf8 } from "../../../src/lib/base/index.js";
-import { insist } from "../../chaos/loops/workload.js";
+import { insist, THINGS_DEFINITION } from "../../chaos/loops/workload.js";
 import type { Stage } from "../stage.js";
 import { SimulatedCluster } from "./cluster.js";
 import { inWorld } from "./run.js";
@@ -141,6 +141,33 @@ history("a collector whose first discovery fails tries again soon, and deletes n
   expect(await h.names(RESOURCES.secrets)).toEqual([]);
   await h.sleep(2_000);
   expect((await h.of(RESOURCES.configMaps).get("dependent")).metadata.ownerReferences ?? []).toEqual([]);
+});
+
+history("a 404 that names no object does not cost an owner its dependents", 1, async (h) => {
+  h.gateOf = (request) => (isOfCollector(request) && request.url.includes("/secrets") ? dropping : undefined);
+  await h.createFamily();
+  const refusals = [refusal(404, "")];
+  h.answerOf = (request) => (isOfCollector(request) && request.url.includes("/secrets/owner") ? refusals.pop() : undefined);
+  await h.sleep(31_000);
+  expect(refusals).toEqual([]);
+  expect(await h.names(RESOURCES.configMaps)).toContain("dependent");
+});
+
+history("a collector waits for the watches that a later discovery has begun, and deletes nothing that was to be orphaned", 1, async (h) => {
+  await h.createFamily();
+  let failures = 0;
+  h.answerOf = (request) => (isOfCollector(request) && request.url === "/apis" && ++failures ? refusal(500, "no quorum") : undefined);
+  await h.cluster.masters.restartRolling();
+  await h.sleep(1_000);
+  await h.of(RESOURCES.secrets).delete("owner", { propagationPolicy: "Orphan" });
+  const late = holding(() => h.sleep(3_000));
+  h.gateOf = (request) => (isOfCollector(request) && request.url.includes("/configmaps") ? late : undefined);
+  for (const before = failures; failures === before; ) await h.sleep(10);
+  h.answerOf = () => undefined;
+  await h.of(RESOURCES.customResourceDefinitions, "").create(THINGS_DEFINITION);
+  await h.sleep(12_000);
+  expect(await h.names(RESOURCES.secrets)).toEqual([]);
+  expect(await h.names(RESOURCES.configMaps)).toContain("dependent");
 });
 
 history("devices are reserved for a pod that has its node when its claim is allocated later", 1, async (h) => {

@@ -1,6 +1,6 @@
 import { RESOURCES } from "../../../kube/api/index.js";
 import { type ApiObject, Informer, isNotFound, pause, type Resource, type ResourceClient } from "../../../kube/client/index.js";
-import { apiVersionOf, type OwnerReference } from "../../../kube/meta/index.js";
+import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
 import type { ControllerContext, ControllerRow, Enqueue, RunningController } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
 import { blocks, FOREGROUND, groupOf, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
@@ -79,7 +79,7 @@ class GarbageCollector implements RunningController {
       if (this.#stopped) return false;
       const wanted = resources.filter((r) => ["list", "watch", "delete"].every((v) => r.verbs.has(v)) && !isIgnored(r));
       this.#kinds = new Map(resources.map((r) => [keyOfKind(r.group, r.kind), r]));
-      const added = wanted.filter((r) => !this.#monitors.has(monitorKey(r))).map((r) => this.#monitor(r));
+      for (const resource of wanted) if (!this.#monitors.has(monitorKey(resource))) this.#monitor(resource);
       const known = new Set(wanted.map(monitorKey));
       for (const [key, { informer, resource }] of this.#monitors) {
         // If a group's server does not answer, its kinds still exist.
@@ -89,14 +89,15 @@ class GarbageCollector implements RunningController {
         for (const object of informer.lister.list()) this.#gone(object.metadata.uid);
       }
       const timeout = new Promise<void>((resolve) => this.#x.clock.after(MONITOR_SYNC_MS, resolve));
-      await Promise.race([Promise.all(added.map((i) => i.synced())), timeout]);
+      // Another discovery may have begun these watches a moment ago.
+      await Promise.race([Promise.all([...this.#monitors.values()].map(({ informer }) => informer.synced())), timeout]);
       return true;
     } catch (error) {
       this.#x.log.warn("cannot discover resources", { why: (error as Error).message });
       return false;
     }
   }
-  #monitor(resource: Discovered): Informer<ApiObject> {
+  #monitor(resource: Discovered): void {
     const { client, clock, random, log } = this.#x;
     const informer = new Informer<ApiObject>({
       client: client.metadata(resource),
@@ -109,7 +110,6 @@ class GarbageCollector implements RunningController {
     informer.addHandlers({ add: take, update: (_, now) => take(now), delete: (last) => this.#deleted(last.metadata.uid) });
     informer.start();
     this.#monitors.set(monitorKey(resource), { informer, resource });
-    return informer;
   }
   #wanted({ look, elsewhere }: Wanted): void {
     for (const uid of look) this.#enqueue?.(uid);
@@ -248,10 +248,9 @@ class GarbageCollector implements RunningController {
   }
 }
 
-/** Answers of a server that does not know the kind now: they say nothing of the object. */
-const UNSERVED = ["the server could not find the requested resource", "404 page not found"];
+/** A 404 that names no object comes from a proxy, or from a server that does not know the kind now. It is no proof that the object is gone. */
 function ifObjectGone(error: unknown): undefined {
-  if (isNotFound(error) && !UNSERVED.some((text) => (error as Error).message.includes(text))) return undefined;
+  if (isNotFound(error) && error instanceof StatusError && error.status.details?.name) return undefined;
   throw error;
 }
 
