@@ -62,9 +62,11 @@ export class Operator {
     }
     const hasLog = node.disk.paths().some((path) => path.endsWith(".wal"));
     if (error.message.includes("the log is missing")) return !hasLog;
-    if (error.name === "MemberRemoved" || error.message.includes("would found a second one")) return this.#leaving.has(node);
+    // A member may be removed before its first start.
+    const saysRemoved = error.name === "MemberRemoved" || /would found a second one|the cluster has no member at/.test(error.message);
+    if (saysRemoved) return this.#leaving.has(node);
     // Its peers may all be down or cut off, or they have not applied its addition.
-    if (error.name === "CannotJoin" && !error.message.includes("the cluster has no member at")) return !hasLog;
+    if (error.name === "CannotJoin") return !hasLog;
     if (/went on without/.test(error.message)) return this.#leaving.has(node) || this.#stage.gone.has(node);
     const isForgetful = error.refusal === "oldCopy" || /has already been bootstrapped|began with an empty directory/.test(error.message);
     if (!isForgetful || !this.forgetful.has(node)) return false;
