@@ -23,8 +23,6 @@ src/store/raft/election.ts:
     mutants:
       - "judgeLog: if (s.log.isUpToDate(m) || «s.faults.grantAnyLog === true → false») return floorObjection(s, candidate) ?? true;"
       - "judgeLog: if (s.log.isUpToDate(m) || s.faults.grantAnyLog === «true → false») return floorObjection(s, candidate) ?? true;"
-      - "outcomeOf: const outcome = tally(voters, votes, «s.faults.lossesUnlimited === true → false» ? Number.POSITIVE_INFINITY : lossesMax(s));"
-      - "outcomeOf: const outcome = tally(voters, votes, s.faults.lossesUnlimited === «true → false» ? Number.POSITIVE_INFINITY : lossesMax(s));"
   - why: "`receive` drops vote requests from the member's own id."
     mutants:
       - "onVoteRequest: } else if (s.role.kind === \"candidate\" && «m.from < s.id → m.from <= s.id» && s.log.isUpToDate(m)) {"
@@ -53,6 +51,18 @@ src/store/raft/election.ts:
   - why: "Only a follower has another member as its leader, which the next condition requires."
     mutants:
       - "onTimeoutNow: if («s.role.kind !== \"follower\" → false» || s.leader !== from || !mayCampaign(s)) return;"
+  - why: "Only the switch of a planted bug is affected. Its canary in test/sim/recovery-bugs.ts tests the switch."
+    mutants:
+      - "outcomeOf: const outcome = «s.faults.lossesUnlimited === true → false» ? withoutLimit : decideElection(electorateOf(s), votes);"
+      - "outcomeOf: const outcome = s.faults.lossesUnlimited === «true → false» ? withoutLimit : decideElection(electorateOf(s), votes);"
+  - why: "`range` returns the entry that was just found. The condition only narrows the type."
+    mutants:
+      - "electorateOf: const change = isOnlyChange && «entry !== undefined → true» ? config.decodeChange?.(entry) : undefined;"
+  - why: "A string includes no member's id, so no learner is added either way."
+    mutants:
+      - "participants: const { voters, next = «\"unknown\" → \"\"» } = electorateOf(s);"
+      - "participants: return «next === \"unknown\" → false» ? voters : [...voters, ...s.membership.learners.filter((id) => next.includes(id))];"
+      - "participants: return next === «\"unknown\" → \"\"» ? voters : [...voters, ...s.membership.learners.filter((id) => next.includes(id))];"
 
 src/store/raft/floor.ts:
   - why: "The terms differ in this branch."
@@ -119,3 +129,30 @@ src/store/raft/follower.ts:
   - why: "Assigning an equal value changes nothing."
     mutants:
       - "take: if («last > s.verified → last >= s.verified») s.verified = last;"
+
+src/store/etcd/decision/force.ts:
+  - why: "A blank survey has led to a birth before. The condition only narrows the type."
+    mutants:
+      - "othersIn: «survey.kind === \"used\" → true» ? (survey.members ?? []).filter((m) => m.id !== id) : [];"
+      - "othersIn: survey.kind === \"used\" ? (survey.members ?? []).filter((m) => m.id !== id) : «[] → [\"Stryker was here\"]»;"
+
+src/store/etcd/decision/identity.ts:
+  - why: "A string has no `founders`."
+    mutants:
+      - "identify: isRestored: «typeof file === \"object\" → true» && file.founders !== undefined,"
+
+src/store/etcd/decision/peers.ts:
+  - why: "An undefined loss gives no ballot."
+    mutants:
+      - "canElectWith: if («own.loss !== undefined → true») losses.set(own.id, own.loss);"
+
+src/store/etcd/decision/standing.ts:
+  - why: "An empty block returns undefined too."
+    mutants:
+      - "decodeStanding: } catch «{ return undefined; } → {}»"
+
+src/store/etcd/decision/start.ts:
+  - why: "Without a log the directory has been surveyed, and a blank survey has led to a birth. The condition only narrows the type."
+    mutants:
+      - "objectToAbsentLog: if (directory.hasLog || «survey?.kind !== \"used\" → false» || survey.loss === undefined) return undefined;"
+      - "objectToAbsentLog: if (directory.hasLog || «survey?.kind → survey.kind» !== \"used\" || survey.loss === undefined) return undefined;"

@@ -43,6 +43,7 @@ test.each<[string, readonly number[] | "unknown" | undefined, readonly (Ballot |
   ["no change", undefined, [true, "loss"], "won"],
   ["several changes", "unknown", [true, "loss", true], "lost"],
   ["several changes, and only a doubt", "unknown", [true, "doubt"], "won"],
+  ["an addition, and only a doubt", [1, 2, 5], [true, "doubt"], "won"],
   ["a promotion", [1, 2, 3], [true, "loss", true], "won"],
   ["a promotion, and only a doubt", [1, 2, 3], [true, "doubt", false], "won"],
   ["a promotion whose learner has not answered", [1, 2, 3], [true, "loss"], "pending"],

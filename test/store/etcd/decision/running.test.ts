@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import {
   descentOf,
+  isRemovalProven,
   judgeDenial,
   judgeNeighbours,
   type Neighbourhood,
@@ -88,4 +89,12 @@ describe("a member without links", () => {
     ["the same while it serves", { 2: WITHOUT }, { removedBy: [id(2)], isStarting: false }, "goOn beside 0"],
     ["both have it, so it stops as any removed member does", { 2: WITHOUT, 3: WITHOUT }, { removedBy: [id(2), id(3)] }, "goOn beside 0"],
   ])("%s", (_, peers, more, expected) => expect(judge(peers, more)).toBe(expected));
+});
+
+test.each([
+  { voters: [], removedBy: [], isProven: false },
+  { voters: [1, 2], removedBy: [2], isProven: true },
+  { voters: [1, 2, 3], removedBy: [2], isProven: false },
+])("of the voters $voters, $removedBy have a member's removal on record: proven $isProven", ({ voters, removedBy, isProven }) => {
+  expect(isRemovalProven({ voters: voters.map((n) => started(n)), removedBy: removedBy.map(id) })).toBe(isProven);
 });

@@ -25,6 +25,8 @@ export const started = (n: number, more: Partial<Member> = {}): Member => unstar
 export interface Peer {
   readonly members?: readonly Member[];
   readonly clusterId?: MemberList["clusterId"];
+  /** Default: the number of its address. */
+  readonly answersAs?: number;
   /** Its cluster has a quorum. `true`: its own list is the current one. */
   readonly quorum?: true | readonly Member[];
   /** Absent for a release before 0.5.0. */
@@ -36,7 +38,8 @@ export type Peers = Readonly<Record<number, Peer>>;
 function answerOf(peers: Peers, { topic, url }: Question): Answers[keyof Answers] | undefined {
   const n = Number(url.slice(1));
   const peer = peers[n];
-  const list = (members: readonly Member[] | undefined) => members && { clusterId: peer?.clusterId ?? OURS, memberId: id(n), members };
+  const list = (members: readonly Member[] | undefined) =>
+    members && { clusterId: peer?.clusterId ?? OURS, memberId: id(peer?.answersAs ?? n), members };
   const usual = { name: `m${n}`, clusterId: "c1", memberIds: ["1", "2", "3"], quorumAgeMs: 0, loss: "none", overruled: [] } as const;
   if (topic === "standing") return peer?.standing && { ...usual, ...peer.standing };
   if (topic === "etcd") return peer?.etcd;

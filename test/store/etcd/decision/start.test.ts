@@ -77,6 +77,7 @@ const added = (n: number, more = {}) => [unstarted(n, { peerUrls: ["u1"], ...mor
 const JOINED = "join 7/c1, storeIdentity";
 table("an empty directory with the state existing", { flags: { initialState: "existing" } }, [
   ["the only peer that answers has its entry, and no quorum", { peers: { 2: { members: added(7) } } }, JOINED],
+  ["both peers have its entry", { peers: { 2: { members: added(7) }, 3: { members: added(7) } } }, JOINED],
   ["its entry has a second address", { peers: { 2: { members: added(7, { peerUrls: ["u0", "u1"] }) } } }, JOINED],
   ["a peer has not applied the addition", { peers: { 2: { members: ALL.slice(1), quorum: added(7) } } }, JOINED],
   ["a peer still lists its predecessor", { peers: { 2: { members: ALL }, 3: { members: added(7) } } }, JOINED],
@@ -135,6 +136,7 @@ table("a directory with data", { directory: USED }, [
     { record: { clusterId: "c2" }, siblings: [sibling(OURS), sibling(OTHER)] },
     "refuse olderDirectory",
   ],
+  ["nothing in it names its member", { record: { clusterId: "c2" }, directory: { owner: undefined } }, "restart 1/c1 founder"],
   ["all directories were put back", { record: { clusterId: "c2" }, siblings: [sibling(OURS)] }, "restart 1/c1 founder"],
   ["the record is its own", { record: { clusterId: "c1" }, siblings: [sibling(OURS)] }, "restart 1/c1 founder"],
   [
@@ -164,6 +166,8 @@ const ALONE = [started(1), started(2, { isLearner: true })];
 table("a directory whose log is absent", { directory: WITHOUT_LOG, survey: found({ loss: "proven", lacksEntries: true }) }, [
   ["the others can elect a leader", { peers: { 2: sound(), 3: { members: ALL } } }, "restart 1/c1 founder"],
   ["they can with this member's vote", { peers: { 2: sound(), 3: lossy("possible") } }, "restart 1/c1 founder"],
+  ["the only other voter can with this member's vote", { peers: { 2: sound({ members: ALL.slice(0, 2) }) } }, "restart 1/c1 founder"],
+  ["a voter is down beside a learner", { survey: found({ members: [...ALONE, started(3)] }) }, "refuse logAbsent"],
   ["they have a leader already", { peers: { 2: sound({ quorum: true }) } }, "restart 1/c1 founder"],
   ["one of them has lost entries too", { peers: { 2: sound(), 3: lossy("proven") } }, "refuse logAbsent"],
   ["one of them is down", { peers: { 2: sound() } }, "refuse logAbsent"],
@@ -192,6 +196,13 @@ const CAN_ELECT = "refuse quorumNotLost canElect";
 const FORCED = "force 1/c1 founder, warnOfLoss";
 table("force", { flags: { forceNewCluster: true }, directory: USED, survey: found() }, [
   ["no peer answers", {}, FORCED],
+  ["its state is damaged, so it names no members", { survey: found({ members: undefined }) }, "force 1/c1 founder"],
+  ["a copy of itself answers at a peer's address", { peers: { 2: sound({ answersAs: 1, quorum: true }) } }, FORCED],
+  [
+    "it has acted, and the log is on a disk of its own",
+    { flags: { refusesSpentForce: true }, directory: { hasForceActed: true, hasLogDisk: true }, survey: found({ members: [started(1)] }) },
+    "restart 1/c1 founder",
+  ],
   ["it is alone already", { survey: found({ members: [started(1)] }) }, "force 1/c1 founder"],
   ["it was removed, replaced and emptied", { directory: { isRemoved: true, replacedBy: [MARK], wasEmptied: true } }, FORCED],
   ["the peers are another cluster", { peers: { 2: sound({ clusterId: OTHER, quorum: true }) } }, FORCED],
@@ -251,6 +262,16 @@ describe("what a start waits for", () => {
     ["founders ask once", { peers: { 2: { members: NEW } } }, ["readSiblings", "members", "etcd"]],
     ["a new member needs no quorum", { flags: { initialState: "existing" }, peers: { 2: { members: added(7) } } }, ["members", "etcd"]],
     [
+      "unless one peer has seen its entry start",
+      { flags: { initialState: "existing" }, peers: { 2: { members: added(7) }, 3: { members: added(7, { clientUrls: ["c"] }) } } },
+      ["members", "etcd", "quorum"],
+    ],
+    [
+      "force needs no read round to be refused",
+      { flags: { forceNewCluster: true }, directory: USED, survey: found(), peers: { 2: sound() } },
+      ["survey", "members", "standing"],
+    ],
+    [
       "it waits for peers that are down",
       { flags: { initialState: "existing" } },
       ["members", "etcd", "wait for notAdded", "members", "etcd"],
@@ -271,4 +292,18 @@ test("a member that joined finds its own id among the members that its flags nam
 test("force names the members whose writes may be lost, and those of them that are silent", () => {
   const { decision } = play({ flags: { forceNewCluster: true }, directory: USED, survey: found(), peers: { 2: lossy("proven") } });
   expect(decision).toMatchObject({ effects: [{ removed: [{ name: "m2" }, { name: "m3" }], silent: [{ name: "m3" }] }] });
+  const peers = { 2: lossy("proven"), 3: lossy("proven") };
+  expect(play({ flags: { forceNewCluster: true }, directory: USED, survey: found(), peers }).decision).toMatchObject({
+    effects: [{ silent: [] }],
+  });
+});
+
+test("a refusal names each peer that it rests on once, or its address if it has no name", () => {
+  const refusalOf = (situation: Situation) => (play(situation).decision as { refusal?: object }).refusal;
+  const at = { name: "m2", url: "u2" };
+  expect(refusalOf({ peers: { 2: { etcd: "3.7.1" } } })).toMatchObject({ at, version: "3.7.1" });
+  expect(refusalOf({ peers: { 2: { members: ALL, clusterId: OTHER } } })).toMatchObject({ at, clusterId: OTHER });
+  const survey = found({ members: [started(1), started(2, { peerUrls: ["u2", "u02"] }), started(3, { name: "" })] });
+  const peers = { 2: sound(), 3: sound() };
+  expect(refusalOf({ flags: { forceNewCluster: true }, directory: USED, survey, peers })).toMatchObject({ names: "m2, u3" });
 });

@@ -1,5 +1,15 @@
 import { expect, test } from "vitest";
-import { decodeStanding, encodeStanding, type Standing, succeeds, vouches } from "../../../../src/store/etcd/decision/index.js";
+import {
+  decodeStanding,
+  encodeNextVoters,
+  encodeStanding,
+  lossOf,
+  STANDING_BYTES_MAX,
+  type Standing,
+  succeeds,
+  vouches,
+} from "../../../../src/store/etcd/decision/index.js";
+import { id } from "./situations.js";
 
 const recovered = (clusterId: string, ageMs: number, ...ancestors: string[]) => ({ clusterId, recovery: { ageMs, ancestors } });
 
@@ -28,4 +38,24 @@ test("a standing is dropped if it is empty, or its id could not be a file's name
   for (const one of [good, { ...good, nextVoters: "unknown" }, { ...good, nextVoters: ["1"] }] as const)
     expect(roundTrip(one)).toEqual(one);
   for (const one of [undefined, { ...good, clusterId: "a/b" }, { ...good, nextVoters: ["x"] }]) expect(roundTrip(one)).toBeUndefined();
+});
+
+test("a recovery succeeds neither another master of its own, nor one of the same age", () => {
+  expect([succeeds(recovered("b", 1), recovered("b", 2)), succeeds(recovered("b", 1), recovered("c", 1))]).toEqual([false, false]);
+});
+
+test("a standing is dropped if a field has the wrong type, or if it is too large", () => {
+  const good: Standing = { name: "", clusterId: "c1ffffffffffffff", memberIds: [], quorumAgeMs: 0, loss: "none", overruled: [] };
+  const isTaken = (change: object) => decodeStanding(encodeStanding({ ...good, ...change })) !== undefined;
+  const room = STANDING_BYTES_MAX - encodeStanding(good).length;
+  expect([{}, { name: "m".repeat(room) }].map(isTaken)).toEqual([true, true]);
+  const bad = [{ name: "m".repeat(room + 1) }, { name: 1 }, { memberIds: [1] }, { quorumAgeMs: "1" }, { recovery: { ancestors: [] } }];
+  expect(bad.filter(isTaken)).toEqual([]);
+});
+
+test("a standing states the member's loss, and the voters after a pending change", () => {
+  const losses = [lossOf(true, undefined), lossOf(true, { isProven: false }), lossOf(true, { isProven: true }), lossOf(false, undefined)];
+  expect(losses).toEqual(["none", "possible", "proven", "proven"]);
+  const stated = [undefined, "unknown" as const, [id(26)]].map((next) => encodeNextVoters({ voters: [], next }));
+  expect(stated).toEqual([undefined, "unknown", ["1a"]]);
 });
