@@ -31,7 +31,7 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const RELEASES = join(import.meta.dirname, "releases");
 const VERSIONS = readdirSync(RELEASES);
 /** Exports since the last recorded release. Each is promised for good with the next one, so it is added here on purpose, never by accident. */
-const ADDED: Readonly<Record<string, readonly string[]>> = {};
+const ADDED: Readonly<Record<string, readonly string[]>> = { "./kv": ["Caller"], "./raft": ["Ballot", "Electorate", "decideElection"] };
 const LOST = violation("a write that the release acknowledged is lost");
 
 const work = mkdtempSync(join(tmpdir(), "trimast-promises-"));

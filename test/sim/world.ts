@@ -5,9 +5,9 @@ import type { Disk, Log } from "../../src/lib/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/lib/host/sim/index.js";
 import { type Backend, createMemoryBackend, createMemoryStore, type MemoryStore } from "../../src/store/backend/index.js";
 import type { Member } from "../../src/store/etcd/api/index.js";
-import type { Identity, StartRule } from "../../src/store/etcd/decision/index.js";
+import type { Identity } from "../../src/store/etcd/decision/index.js";
 import { listMembers, MEMBER_LIST_PATH, StartGuard } from "../../src/store/etcd/guard/index.js";
-import type { AuthParts, MemberApi, MemberConfig, MemberParts, Rule, StoreMember } from "../../src/store/etcd/member/index.js";
+import type { AuthParts, MemberApi, MemberConfig, MemberParts, StoreMember } from "../../src/store/etcd/member/index.js";
 import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../src/store/etcd/peer/index.js";
 import { MVCC_FROM, MVCC_TO } from "../../src/store/mvcc/index.js";
 import type { Wal } from "../../src/store/wal/index.js";
@@ -106,7 +106,7 @@ export class World {
   /** Names of those whose disks are slow. */
   readonly slowDisks = new Set<string>();
   /** How often each rule of election and repair decided. */
-  readonly decisions = new Map<Rule | StartRule, number>();
+  readonly decisions = new Map<string, number>();
   readonly #options: WorldOptions;
   #statesSetAside = 0;
   observer: Observer | undefined;

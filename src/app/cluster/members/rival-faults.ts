@@ -8,8 +8,8 @@ const STOP_EMPTY = "stop the masters that started with an empty directory; then 
 export function rivalFaults(member: MemberView, all: readonly MemberView[]): readonly { readonly what: string; readonly fix: string }[] {
   if (all.find(({ status }) => status?.rivals?.length)?.name !== member.name) return [];
   const rivals = all.flatMap(({ status }) => status?.rivals ?? []);
-  const namesOf = (kind: RivalStatus["kind"]): string =>
-    [...new Set(rivals.flatMap((r) => (r.kind === kind ? [r.at] : [])))].sort().join(", ");
+  const namesOf = (kind: RivalStatus["kind"] | "founding"): string =>
+    [...new Set(rivals.flatMap((r) => ((r.isSecondFounding ? "founding" : r.kind) === kind ? [r.at] : [])))].sort().join(", ");
   const [successors, predecessors, founders] = [namesOf("successor"), namesOf("predecessor"), namesOf("founding")];
   const address = rivals.find((rival) => rival.address !== undefined)?.address;
   const front = member.status?.front === undefined ? "" : ", and keeps the front";

@@ -68,7 +68,9 @@ export const isHealthy = (status: MasterStatus | undefined): status is MasterSta
 
 /** A master of a second cluster: one that force or `recover` made of this one, the one that this one was made of, or a second founding. */
 export interface RivalStatus {
-  readonly kind: "successor" | "predecessor" | "founding";
+  readonly kind: "successor" | "predecessor";
+  /** With "successor": members with empty directories have founded the cluster again, and either side may be the later one. */
+  readonly isSecondFounding?: boolean;
   readonly at: string;
   /** Present if it counts until this address joins or is removed. */
   readonly address?: string;

@@ -34,7 +34,10 @@ export class OldMasters {
   get rivals(): readonly RivalStatus[] {
     const serving = (this.#masters ?? []).filter((m) => m.goesOn);
     const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
-    return [...predecessors, ...this.#guard.succession.rivals];
+    const others = this.#guard.succession.rivals.map(
+      ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
+    );
+    return [...predecessors, ...others];
   }
 
   /** Of two clusters that go on, the older one keeps the front. Otherwise a drill could take over production's address during an outage. */

@@ -30,4 +30,6 @@ export const RULES = {
 } as const;
 
 export type Rule = keyof typeof RULES;
-export type OnRule = ((rule: Rule | StartRule) => void) | undefined;
+/** These are reported as rules of starts now. The types of release 0.5.0 have them, so they stay in the union. */
+type FormerRule = "absentLogRefused" | "absentLogReplaced" | "forceNotRepeated" | "oldCopyRefused";
+export type OnRule = ((rule: Rule | StartRule | FormerRule) => void) | undefined;

@@ -57,6 +57,7 @@ export class Health implements MemberHealth {
   /** Set from a sickness until a probe has ended in time. */
   #needsProof = false;
   #lastProbeMs = 0;
+  #hasCaughtUp = false;
 
   constructor(member: HealthPort, writer: Pick<LogWriter, "writingMs">, log: Log) {
     this.#member = member;
@@ -68,6 +69,10 @@ export class Health implements MemberHealth {
 
   get sickness(): Sickness | undefined {
     return this.#sickness;
+  }
+  /** True if it has caught up since its start, and is not known to be behind again. A pause goes unnoticed, so only programs of 0.5.0 read this. */
+  get isCurrent(): boolean {
+    return this.#hasCaughtUp && !this.#needsProof;
   }
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
@@ -141,6 +146,7 @@ export class Health implements MemberHealth {
     member.readable({}).tell({
       done: () => {
         this.#probes.delete(probe);
+        this.#hasCaughtUp = true;
         this.#lastProbeMs = this.#nowMs() - probe.sinceMs;
         if (!this.#needsProof || this.#lastProbeMs > member.times.sickMs) return;
         this.#needsProof = false;
