@@ -7,7 +7,7 @@ import { expectClean } from "./clean.js";
 const SEEDS_MAX = 300;
 /** A seed in which each rule decides. */
 const PINNED: Readonly<Record<Rule, number>> = {
-  failedRepairRemoved: 58,
+  failedRepairRemoved: 65,
   floorAtStart: 1,
   floorLowered: 1,
   floorReached: 1,
@@ -16,21 +16,21 @@ const PINNED: Readonly<Record<Rule, number>> = {
   incarnationAdopted: 3,
   logRewritten: 1,
   lossRevealed: 27,
-  objectionAfterLoss: 1,
+  objectionAfterLoss: 5,
   objectionInDoubt: 9,
   objectionSpendsVote: 7,
-  objectionWithoutState: 18,
+  objectionWithoutState: 23,
   otherIncarnationRefused: 3,
-  repairDelayed: 58,
+  repairDelayed: 65,
   repairVerified: 1,
   roomAlarmEnded: 8,
   roomAlarmRaised: 8,
   secondProcessRefused: 23,
   snapshotDelayed: 2,
-  snapshotWithoutRoom: 5,
-  stateGivenUp: 14,
-  stateReplayed: 2,
-  tooManyLosses: 1,
+  snapshotWithoutRoom: 16,
+  stateGivenUp: 16,
+  stateReplayed: 39,
+  tooManyLosses: 6,
   unanimousOverride: 54,
 };
 

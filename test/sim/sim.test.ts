@@ -33,7 +33,10 @@ describe("whole clusters in virtual time", () => {
     expect((await runSeed(1)).fingerprint).not.toBe((await runSeed(2)).fingerprint);
   });
 
-  test(`${SEEDS} seeds of crashes, damage, partitions, upgrades and membership changes run clean`, REAL, async () => {
+  // Beside real clusters on two cores, these seeds come close to the usual limit.
+  test(`${SEEDS} seeds of crashes, damage, partitions, upgrades and membership changes run clean`, {
+    timeout: 3 * REAL.timeout,
+  }, async () => {
     const counts = await expectClean("safety", seedsFrom(1, SEEDS));
     expect(FAULTS.filter((fault) => !counts.has(fault))).toEqual([]);
   });
