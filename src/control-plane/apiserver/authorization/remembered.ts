@@ -5,7 +5,7 @@ import { REMEMBERED_MAX } from "./limits.js";
 type Asker = { readonly hasEnded: boolean } | undefined;
 interface Entry<T> {
   readonly answer: Promise<T>;
-  /** Those that wait for the answer. Emptied when it has come. */
+  /** These requests wait for the response. The list is emptied when it arrives. */
   readonly askers: Set<Asker>;
   untilMs: number;
 }

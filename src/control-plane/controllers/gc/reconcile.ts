@@ -151,7 +151,7 @@ class GarbageCollector implements RunningController {
     if (isForeground(node)) return this.#foreground(node, object, client);
     return this.#collect(node, object, client);
   }
-  /** An owner that goes before its kind's watch has shown it causes no event, so only the server can tell that its dependents must follow. */
+  /** An owner that is deleted before the watch has reported it causes no event, so the collector must look it up at the server. */
   async #unseenOwner(uid: string): Promise<undefined> {
     const dependents = this.#graph.dependents(uid).filter((dependent) => !dependent.isDeleting);
     const [first] = dependents;

@@ -16,7 +16,7 @@ export function objectToBirth(identity: Identity, evidence: Evidence): Objection
   );
 }
 
-/** This evidence is on the machine, and needs no peer to answer. */
+/** Refuses an empty directory if the machine's record or the identity file shows that the member had data. No peer is needed. */
 export function objectToEarlierLife({ id, founder, isRestored }: Identity, { record }: Evidence): Objection {
   if (record !== undefined && (founder || record.id === hexId(id))) return refuse({ rule: "ranBefore", id, says: "machine" });
   return isRestored ? refuse({ rule: "ranBefore", id, says: "restore" }) : undefined;

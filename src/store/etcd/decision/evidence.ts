@@ -44,7 +44,7 @@ export interface ReplacedMark {
   readonly urls: readonly string[];
 }
 
-/** What the member's directory shows without reading its log or state. */
+/** These facts come from the directory's small files, without loading the log or the state. */
 export interface Directory {
   /** The member that the promise record or the log names. */
   readonly owner: Ids | undefined;

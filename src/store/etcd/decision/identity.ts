@@ -43,7 +43,7 @@ export function identify(evidence: Evidence): Identified | Inquiry | Refuse {
 function findEntry(evidence: Evidence): Identified | Inquiry | Refuse {
   const { flags, replies, mayWait } = evidence;
   const peers = knownPeers(evidence);
-  // A member without addresses to ask waits until the others dial it.
+  // If the flags name no peer, the member starts with the ids from its flags, and waits until the others dial it.
   if (peers.length === 0) return identified({ ...asFounder(flags), founder: false });
   const etcd = objectToEtcd(evidence);
   if (etcd !== undefined) return etcd;

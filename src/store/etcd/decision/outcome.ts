@@ -60,7 +60,7 @@ export interface Go {
 }
 
 export type Decision = Inquiry | Refuse | Go;
-/** What a single rule returns. Undefined lets the start go on to the next rule. */
+/** A rule returns an inquiry or a refusal, or undefined to let the start go on to the next rule. */
 export type Objection = Inquiry | Refuse | undefined;
 
 export const refuse = (refusal: Refusal, ...effects: readonly Effect[]): Refuse => ({ kind: "refuse", refusal, effects });

@@ -50,7 +50,7 @@ function objectToOlderDirectory(identity: Identity, { directory, record, sibling
 /** Once a new log has begun, putting the old one back no longer helps. If a majority did that, none of them could vouch for a leader. */
 function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
   const { directory, survey } = evidence;
-  // A member that would refuse to open has a reason of its own to tell.
+  // If the directory cannot be opened at all, the member reports that more specific error itself.
   if (directory.hasLog || survey?.kind !== "used" || survey.loss === undefined) return undefined;
   const refusal = refuse({ rule: "logAbsent", id: identity.id });
   // If that disk is merely not mounted, the mount would hide the new log.

@@ -116,7 +116,7 @@ export class StartGuard {
   }
 }
 
-/** A joining member asks for the list before it has credentials, so the peer port answers as root. */
+/** A joining member requests the list before it has credentials, so the peer port serves that request as root. */
 export async function listMembers(api: Pick<MemberApi, "memberList">, request: Bytes): Promise<Bytes> {
   return MemberListResponse.bytes(await api.memberList({ user: "root" }, MemberListRequest.from(request)));
 }

@@ -25,7 +25,7 @@ const FIRST_ANSWER_MS_MAX = 2_000;
 const FIRST_DIALS_POLL_MS = 10;
 const CHECK_EVERY_MS = 2_000;
 const REMOVAL_CHECK_EVERY_MS = 1_000;
-/** After so many checks in a row without a leader, a member that was told of its removal stops. One election must not end it. */
+/** A member whose removal a peer has reported stops after this many checks in a row without a leader. One election takes fewer. */
 const LEADERLESS_CHECKS_MAX = 5;
 
 export interface WatchParts {

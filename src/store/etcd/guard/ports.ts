@@ -23,7 +23,7 @@ export interface Recovery {
   readonly beganWallMs: number;
 }
 
-/** What the host knows and keeps outside the member's own files. */
+/** This port gives the guard the records that the machine keeps outside the member's directory. */
 export interface Machine {
   readonly record: MachineRecord | undefined;
   readonly hasData: boolean;

@@ -23,7 +23,7 @@ export const FORCE_FLAG = "--force-new-cluster";
 type Of<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
 type Parts = Pick<GuardParts, "flags" | "wording">;
 
-/** `silence` is the last reason for which a peer did not answer. */
+/** Puts a refusal into words. `silence` is the error of the last request to a peer that got no response. */
 export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefined): Error {
   const { name, dataDir, rejoinFix, pathOf } = parts.wording;
   switch (refusal.rule) {

@@ -81,7 +81,7 @@ export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOpt
   hello.toId === self &&
   !wasRemoved(memberId(hello.memberId));
 
-/** What a member that refuses this one's start says of itself, and of the start that it has seen instead. */
+/** A peer that refuses this member's start reports its own start, and the tag that it has on record for this member. */
 export interface Witness {
   readonly start: Start | undefined;
   /** Releases before 0.6.0 do not say. */

@@ -123,7 +123,7 @@ interface Peer {
   denied?: Start | undefined;
   /** It answered the last dial with this member's removal. */
   saysRemoved?: boolean;
-  /** The link that those two answers came on. */
+  /** `denied` and `saysRemoved` come from the response on this link. */
   answeredLink?: Link;
   /** Why there was no link, as the log has said it already. */
   toldReason: string;
@@ -472,7 +472,7 @@ export class Peers {
   #outgoingClosed(peer: Peer, link: Link, reason: string): void {
     if (peer.state.kind === "stopped" || peer.state.kind === "waiting" || peer.state.link !== link) return;
     const wasUp = peer.state.kind === "up";
-    // What a process has answered holds only while it does.
+    // A dial without a response clears the peer's last refusal, because the process that sent it may be gone.
     if (peer.answeredLink !== link) {
       peer.denied = undefined;
       peer.saysRemoved = false;

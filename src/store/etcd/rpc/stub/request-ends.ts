@@ -6,7 +6,7 @@ const ignore = (): void => {};
 
 /** Notices when the requests behind open calls end, so that their carrier can cancel them. One timer polls all callers. */
 export class RequestEnds {
-  /** What cancels each call, with its caller. */
+  /** Each open call is kept with its caller and the function that cancels it. */
   readonly #open = new Map<() => void, Caller>();
   #isPolling = false;
 
