@@ -72,7 +72,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/peer": { may: ["lib/base", "lib/host", "store/raft", "lib/wire"] },
   "store/etcd/rpc": { may: ["lib/base", "lib/host", "lib/wire", "lib/wire/socket", "store/etcd/api", "store/etcd/codec"], node: true },
   // Calls as methods of EtcdApi, whatever carries them.
-  "store/etcd/rpc/stub": { may: ["lib/base", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
+  "store/etcd/rpc/stub": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
   "store/etcd/rpc/client": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"], node: true },
   "store/etcd/thread": { may: ["lib/base", "lib/wire", "store/etcd/api", "store/etcd/rpc", "store/etcd/rpc/stub"] },
   // Types and a table, as etcd/api.

@@ -1,6 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import * as http from "node:http";
+import * as https from "node:https";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import {
@@ -16,11 +19,15 @@ import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { insist, unless } from "../chaos/loops/workload.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
+import { serveWebhook } from "../kit/webhook.js";
 
 const NAMES = ["m1", "m2", "m3"];
 const NAMESPACE = "/api/v1/namespaces/default";
 const LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
+const WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
 const CONNECTIONS = 20;
+/** A shorter pause does not count as one: clients do not give up on a master that soon. */
+const PAUSE_MS = 300;
 
 /** A signal takes effect when its process runs next. Until then another thread may accept a connection, whose request would never end. */
 async function pause(pid: number): Promise<void> {
@@ -124,5 +131,73 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
       return code === 201;
     });
     expect((await get(serverOf("m1"), `${NAMESPACE}/configmaps/late`)).code).toBe(404);
+  }, 180_000);
+
+  /** Sends the body, and resolves when it has left this process. */
+  function post(protocol, url: string, agent, body: unknown): Promise<void> {
+    const options = { method: "POST", agent, headers: { "content-type": "application/json" } };
+    const request = protocol.request(url, options, (response) => response.resume());
+    return new Promise((resolve) => request.on("error", () => {}).end(JSON.stringify(body), resolve));
+  }
+  async function whilePaused(name: string, act: () => Promise<void>): Promise<void> {
+    try {
+      await pause(pidOf(name));
+      await act();
+      await sleep(PAUSE_MS);
+    } finally {
+      process.kill(pidOf(name), "SIGCONT");
+    }
+  }
+
+  test("paused, it does not store a create that a webhook allowed after its client had left", async () => {
+    await allServe();
+    let allow: (() => void) | undefined;
+    const webhook = await serveWebhook(async ({ body: { request, ...review } }) => {
+      if (request.name === "reviewed") {
+        await new Promise<void>((resolve) => {
+          allow = resolve;
+        });
+      }
+      return { ...review, response: { uid: request.uid, allowed: true } };
+    });
+    const { url, caBundle } = webhook;
+    const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"] }];
+    const hook = { name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], rules, clientConfig: { url, caBundle } };
+    const createAtM1 = async () =>
+      (await api.requestAt(serverOf("m1"), "POST", `${NAMESPACE}/configmaps`, { metadata: { generateName: "after-" } }, {})).code === 201;
+    const agent = new https.Agent({ ca: api.access.ca, cert: api.access.cert, key: api.access.key });
+    try {
+      await api.request("POST", WEBHOOKS, { metadata: { name: "holds" }, webhooks: [hook] });
+      await until("m1 calls the webhook", async () => (await createAtM1()) && webhook.asked.length > 0);
+      await post(https, `${serverOf("m1")}${NAMESPACE}/configmaps`, agent, { metadata: { name: "reviewed" } });
+      const release = await until("the webhook holds the create", () => allow);
+      await whilePaused("m1", async () => {
+        release();
+        await sleep(PAUSE_MS);
+        agent.destroy();
+      });
+      await until("it writes again", createAtM1);
+      expect((await get(serverOf("m1"), `${NAMESPACE}/configmaps/reviewed`)).code).toBe(404);
+    } finally {
+      agent.destroy();
+      await api.request("DELETE", `${WEBHOOKS}/holds`);
+      await webhook.stop();
+    }
+  }, 180_000);
+
+  test("paused, it does not store a put that waited at the store's port until its client left", async () => {
+    await allServe();
+    const gateway = `${api.stores[0]}/v3/kv`;
+    const call = (method: string, key: string) =>
+      fetch(`${gateway}/${method}`, { method: "POST", body: JSON.stringify({ key: btoa(key) }) });
+    const agent = new http.Agent({ keepAlive: true });
+    await post(http, `${gateway}/put`, agent, { key: btoa("first") });
+    await until("the connection is idle", () => Object.keys(agent.freeSockets).length > 0);
+    await whilePaused("m1", async () => {
+      await post(http, `${gateway}/put`, agent, { key: btoa("late") });
+      agent.destroy();
+    });
+    await until("it writes again", async () => (await call("put", "after")).ok);
+    expect(await (await call("range", "late")).json()).not.toHaveProperty("kvs");
   }, 180_000);
 });

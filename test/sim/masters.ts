@@ -179,7 +179,7 @@ export class Masters {
         broken.catch(() => {});
         const arrived = new Promise<void>((resolve) => stage.later(LATENCY_MS, () => node.clock.deliver(resolve)));
         const response = await Promise.race([
-          // A master that runs again reads the disconnect before it handles the request (listener/after-silence.ts).
+          // A master that runs again reads the disconnect before it stores the write (lib/host/after-silence.ts).
           arrived.then(() => (state.isBroken ? broken : master.door.request({ ...sent, wantsValue: false, shared: false }))),
           broken,
         ]);

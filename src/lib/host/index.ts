@@ -1,4 +1,5 @@
 export { unlessAborted } from "./abort.js";
+export { AfterSilence } from "./after-silence.js";
 export { type Clock, resolvesWithin, type Timer } from "./clock.js";
 export { DelayedTask } from "./delayed-task.js";
 export { descriptorOf } from "./descriptor.js";

@@ -19,11 +19,6 @@ export const LIMITS: ListenerLimits = {
   gzipBytesMin: GZIP_BYTES_MIN,
 };
 
-/** After so long without a request, this process may have been stopped. Clients take longer than this to give up on a master. Ours. */
-export const SILENCE_MS = 250;
-/** Turns of the event loop in which Node.js reads the end of a socket behind a request, and closes it, with as many to spare. Ours. */
-export const DISCONNECT_TURNS = 6;
-
 /** One event of a watch over a WebSocket, which is buffered until it is complete. Source: the limit of client-go's stream decoder. */
 export const EVENT_BYTES_MAX = 16 * 1024 * 1024;
 /** After a watch over a WebSocket has ended, its client has so long to read the rest and to close the connection. Ours. */

@@ -2,7 +2,6 @@ import { failure } from "../../../kube/meta/index.js";
 import { type ListenerOptions as HttpOptions, type ListenAt, type Listener, listen as listenHttp } from "../../../lib/http/index.js";
 import type { BodyErrors, Handle as HttpHandle } from "../../../lib/http/types.js";
 import { BODY_BYTES_MAX } from "../verbs/index.js";
-import { waitingAfterSilence } from "./after-silence.js";
 import { LIMITS } from "./limits.js";
 import { type AllowedPages, guardPages } from "./pages.js";
 import type { Handle } from "./types.js";
@@ -23,6 +22,6 @@ const BODY_ERRORS: BodyErrors = {
 /** The API on one or more sockets, one of them perhaps inherited and shared with other masters. */
 export function listen({ handle, pages, tls, clock }: ListenerOptions, at: readonly ListenAt[]): Promise<readonly Listener[]> {
   // Requests from sockets lack `identity`, which therefore reads as undefined.
-  const guarded = guardPages(pages ?? { hosts: [], origins: [] }, withWatchSockets(waitingAfterSilence(handle, clock))) as HttpHandle;
+  const guarded = guardPages(pages ?? { hosts: [], origins: [] }, withWatchSockets(handle)) as HttpHandle;
   return listenHttp({ tls, clock, limits: LIMITS, errors: BODY_ERRORS, handle: guarded }, at);
 }

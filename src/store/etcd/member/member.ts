@@ -132,7 +132,7 @@ export class StoreMember {
     const loop = this.#createLoop(fatal);
     this.#loop = loop;
     this.#leadership = new Leadership(raft.status(), { nowMs: clock.monotonicMs(), log, counters });
-    this.#proposals = new Proposals({ origin, version: () => state.members.version, requestBytesMax: config.requestBytesMax, clock, loop });
+    this.#proposals = this.#createProposals(origin);
     this.waiters = this.#proposals.waiters;
     this.#writer = this.#createWriter(fatal);
     this.health = new Health(this, this.#writer, log);
@@ -159,6 +159,17 @@ export class StoreMember {
     this.#repair = new Repair({ ...base, backoff, stateLost: (error) => this.#stateLost(error) });
     this.#limits = new LimitsKeeper(this);
     this.#spotCheck = new SpotCheck(this, () => this.#stepAside());
+  }
+
+  #createProposals(origin: number): Proposals {
+    return new Proposals({
+      origin,
+      version: () => this.state.members.version,
+      requestBytesMax: this.parts.config.requestBytesMax,
+      clock: this.parts.host.clock,
+      loop: this.#loop,
+      reaches: (leader) => leader === this.id || this.peers.isUp(leader),
+    });
   }
 
   #createTurn(shared: SharedParts, origin: number, hardState: HardState): Turn {

@@ -237,6 +237,10 @@ export class Peers {
     }));
   }
 
+  isUp(id: MemberId): boolean {
+    return this.#peers.get(id)?.state.kind === "up";
+  }
+
   /** One frame a peer, unless several messages carry entries. */
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;

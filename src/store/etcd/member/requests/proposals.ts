@@ -1,5 +1,5 @@
-import { type Bytes, NO_MEMBER, type Term } from "../../../../lib/base/index.js";
-import type { Clock } from "../../../../lib/host/index.js";
+import { type Bytes, type MemberId, NO_MEMBER, type Term } from "../../../../lib/base/index.js";
+import { AfterSilence, type Clock } from "../../../../lib/host/index.js";
 import type { Effects, Proposal, Raft, RaftEvent, RaftStatus } from "../../../raft/types.js";
 import { asUnsent, type CallContext, type EtcdCode, EtcdError, hasEnded, Later } from "../../api/index.js";
 import type { Applied } from "../applier.js";
@@ -16,12 +16,15 @@ export interface ProposalsOptions {
   readonly requestBytesMax: number;
   readonly clock: Clock;
   readonly loop: Pick<Loop, "wake" | "runNow">;
+  /** True if a proposal can get to that member now: it is this one, or the link to it is up. */
+  readonly reaches: (leader: MemberId) => boolean;
 }
 
 /** Requests on their way into the log: from the call until their entry is applied, or certainly never will be. */
 export class Proposals {
   readonly waiters = new Waiters<Applied>(PROPOSALS_WAITING_MAX);
   readonly #options: ProposalsOptions;
+  readonly #silence: AfterSilence;
   /** What the commands of this run begin with. */
   #head: { readonly version: number; readonly bytes: Bytes };
   #queue: Waiter<Applied>[] = [];
@@ -30,6 +33,7 @@ export class Proposals {
 
   constructor(options: ProposalsOptions) {
     this.#options = options;
+    this.#silence = new AfterSilence(options.clock);
     this.#head = { version: 1, bytes: headOf(options.origin, 1) };
   }
 
@@ -71,9 +75,16 @@ export class Proposals {
     return this.#queue.length > 0;
   }
 
-  /** Adds the next batch to the events of a turn and returns it. Without a leader, requests go on waiting. */
+  /**
+   * Adds the next batch to the events of a turn and returns it. Requests go on waiting while there is no leader, or no link to it:
+   * a forwarded proposal is sent only once, so its client would wait for the whole deadline.
+   */
   addBatch(events: RaftEvent[], { leader }: RaftStatus): readonly Waiter<Applied>[] {
-    if (this.#queue.length === 0 || leader === NO_MEMBER) return [];
+    if (this.#queue.length === 0 || leader === NO_MEMBER || !this.#options.reaches(leader)) return [];
+    if (this.#silence.mustWait()) {
+      this.#silence.resume(() => this.#options.loop.wake());
+      return [];
+    }
     let bytes = 0;
     let count = 0;
     while (count < this.#queue.length && count < PROPOSAL_BATCH_ENTRIES && bytes < PROPOSAL_BATCH_BYTES) {

@@ -140,7 +140,10 @@ export class Health implements MemberHealth {
     const isMoving = appliedIndex !== this.#appliedIndex || member.raft.status().commit > appliedIndex;
     this.#appliedIndex = appliedIndex;
     // Probes overlap while entries arrive: a member that falls further behind would otherwise be found a whole probe later.
-    if (!isMoving && (this.#probes.size > 0 || !(this.#needsProof || member.isBusy))) return;
+    // They also overlap while the leader is silent: the pending probe may have left before the link became slow, and then ends in time.
+    const isInDoubt = this.#sickness === undefined && this.#leader !== NO_MEMBER && this.#nowMs() - this.#contactMs > SWEEP_MS;
+    const isWanted = this.#probes.size > 0 ? isInDoubt : this.#needsProof || member.isBusy;
+    if (!isMoving && !isWanted) return;
     const probe = { sinceMs: this.#nowMs() };
     this.#probes.add(probe);
     member.readable({}).tell({

@@ -1,4 +1,5 @@
 import { type LeaseId, leaseId, type MemberId, memberId, index as toIndex, term as toTerm } from "../../../../lib/base/index.js";
+import { AfterSilence } from "../../../../lib/host/index.js";
 import * as pb from "../../../../lib/wire/gen/etcd-rpc.js";
 import {
   type AlarmMember,
@@ -46,7 +47,7 @@ import {
   toWatchResponse,
 } from "../../codec/index.js";
 import { remoteAuth } from "./auth.js";
-import type { Calls } from "./calls.js";
+import type { Calls, ClientMethod } from "./calls.js";
 
 const KV = pb.KVService;
 const LEASE = pb.LeaseService;
@@ -57,6 +58,7 @@ const DOWNGRADE: readonly DowngradeAction[] = ["validate", "enable", "cancel"];
 /** The store's interface over calls to its gRPC methods, whatever carries them. */
 export class EtcdStub implements EtcdApi {
   readonly #calls: Calls;
+  readonly #silence = new AfterSilence({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
   readonly auth: AuthApi;
 
   constructor(calls: Calls) {
@@ -66,6 +68,12 @@ export class EtcdStub implements EtcdApi {
 
   close(): void {
     this.#calls.close();
+  }
+
+  /** Only a caller stands for a socket of this process, whose disconnect may still be unread. The carrier sends nothing for an ended request. */
+  #write<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q): Promise<A> {
+    if (context.caller === undefined || !this.#silence.mustWait()) return this.#calls.unary(method, context, request);
+    return new Promise<void>((resolve) => this.#silence.resume(resolve)).then(() => this.#calls.unary(method, context, request));
   }
 
   // Not async, nor are the other frequent ones: without promises, the API's writes pass the thread of the store with less work.
@@ -83,14 +91,14 @@ export class EtcdStub implements EtcdApi {
     }
   }
   put(context: CallContext, request: PutRequest): Promise<WithHeader<PutResult>> {
-    return changed(this.#calls.unary(KV.put, context, request), (m) => ({ ...toPutResult(m), header: toHeader(m.header) }));
+    return changed(this.#write(KV.put, context, request), (m) => ({ ...toPutResult(m), header: toHeader(m.header) }));
   }
   async deleteRange(context: CallContext, request: DeleteRangeRequest): Promise<WithHeader<DeleteRangeResult>> {
-    const m = await this.#calls.unary(KV.deleteRange, context, request);
+    const m = await this.#write(KV.deleteRange, context, request);
     return { ...toDeleteResult(m), header: toHeader(m.header) };
   }
   txn(context: CallContext, request: TxnRequest): Promise<WithHeader<TxnResult>> {
-    return changed(this.#calls.unary(KV.txn, context, fromTxn(request)), (m) => ({ ...toTxnResult(m), header: toHeader(m.header) }));
+    return changed(this.#write(KV.txn, context, fromTxn(request)), (m) => ({ ...toTxnResult(m), header: toHeader(m.header) }));
   }
   async compact(context: CallContext, request: CompactRequest): Promise<OnlyHeader> {
     return { header: toHeader((await this.#calls.unary(KV.compact, context, request)).header) };

@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { memberId, utf8 } from "../../../../src/lib/base/index.js";
+import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.js";
+import { outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.js";
+import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.js";
+
+const DEADLINE_MS = 7_000;
+
+/** A follower's queue with one put. `turn` returns the number of entries that have been proposed so far. */
+function followerWithPut(link: { isUp: boolean }) {
+  const schedule = new Schedule();
+  const events = [];
+  const addBatch = () => void proposals.addBatch(events, { leader: memberId(2n) });
+  const clock = new SimClock(schedule);
+  const loop = { wake: () => clock.soon(addBatch), runNow: addBatch };
+  const proposals = new Proposals({ origin: 1, version: () => 1, requestBytesMax: 1024, clock, loop, reaches: () => link.isUp });
+  const put = proposals.submit({ kind: "put", request: putRequest({ key: utf8("k"), value: utf8("v") }) }, {}, DEADLINE_MS);
+  const turn = (): number => {
+    loop.wake();
+    while (schedule.step());
+    return events.length;
+  };
+  return { proposals, put, turn };
+}
+
+test("a follower keeps a write while its link to the leader is down, and forwards it when the link is up", () => {
+  const link = { isUp: false };
+  const { turn } = followerWithPut(link);
+  expect(turn()).toBe(0);
+  link.isUp = true;
+  expect(turn()).toBe(1);
+});
+
+test("a write that timed out while the link was down is reported as not stored", async () => {
+  const { proposals, put, turn } = followerWithPut({ isUp: false });
+  turn();
+  proposals.expire(DEADLINE_MS, "timeout");
+  expect(await put.catch(outcomeOf)).toBe("notStored");
+});
