@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { MemberApi } from "../../src/store/etcd/member/index.js";
+import { copyOf, putBack } from "./damage.js";
 import { World } from "./world.js";
 
 /** With the time after which members count as healthy. */
@@ -41,4 +42,29 @@ test("a learner that one follower added is removed through another at once", asy
     expect(outcome).toBe("changed");
     expect(world.nowMs - beganMs).toBeLessThan(SOON_MS);
   }
+});
+
+test("a copy of the only voter elects itself, and the learner does not follow it", async () => {
+  const world = new World({ seed: 5, members: 1 });
+  const [voter] = world.nodes;
+  void world.start(voter);
+  await world.run(START_MS);
+  let added: { id: bigint } | undefined;
+  void voter.api.memberAdd({}, { peerUrls: ["http://m2:2380"], isLearner: true }).then(({ member }) => {
+    added = member;
+  });
+  await world.run(world.nowMs + START_MS, () => added !== undefined);
+  const learner = world.addJoiner(added.id, 1);
+  void world.start(learner);
+  await world.run(world.nowMs + START_MS);
+  const { term } = voter.member.status;
+  expect(learner.member.status).toMatchObject({ leader: voter.id, term });
+
+  const copy = world.addDouble(voter);
+  putBack(copy, copyOf(voter));
+  void world.start(copy);
+  await world.run(world.nowMs + START_MS);
+  expect(world.violation).toBeUndefined();
+  expect(copy.member.status.term).toBeGreaterThan(term);
+  expect(learner.member.status.term).toBe(term);
 });

@@ -88,9 +88,12 @@ history("a new leader whose cache lacks the former leader's pods does not create
   h.gateOf = (request, master) => (master !== leader && isOfControllers(request, "pods") ? late : undefined);
   await h.of(RESOURCES.replicaSets).create(setOf("web", { replicas: 2 }));
   await h.of(RESOURCES.daemonSets).create(setOf("agent"));
+  // No node takes the Job's pod, so it stays active.
+  const template = { spec: { containers, restartPolicy: "Never", nodeSelector: { none: "has-this" } } };
+  await h.of(RESOURCES.jobs).create({ metadata: { name: "once" }, spec: { template } });
   await h.sleep(500);
   const before = await h.names(RESOURCES.pods);
-  expect(before).toHaveLength(7);
+  expect(before).toHaveLength(8);
   await h.cluster.masters.kill(leader);
   await h.sleep(2_500);
   expect(await h.of(RESOURCES.leases, "kube-system").get(lease.metadata.name)).toMatchObject({ spec: { leaseTransitions: 1 } });
