@@ -4,7 +4,7 @@
 // before it packs, also for people who install from git.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { build, transform } from "esbuild";
 import { build as buildPage } from "vite";
@@ -24,7 +24,17 @@ function fresh() {
   return statSync(ENTRY).mtimeMs >= sources;
 }
 
+/** With LOG_STREAM or LOG_TOKENS in the environment, yaml prints all that it parses, such as the keys of a kubeconfig. */
+const quietYaml = {
+  name: "quiet-yaml",
+  setup: (bundler) =>
+    bundler.onLoad({ filter: /node_modules[\\/]yaml[\\/]dist[\\/](parse[\\/]parser|compose[\\/]composer)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace(/\w+\.env\.LOG_(STREAM|TOKENS)/, "false"),
+    })),
+};
+
 const COMMON = {
+  plugins: [quietYaml],
   bundle: true,
   splitting: true,
   platform: "node",

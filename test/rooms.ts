@@ -39,7 +39,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // gRPC to programs beside a node.
   "lib/wire/calls": { may: ["lib/base", "lib/wire"], node: true },
   // HTTPS for every server and client but the store's: no Kubernetes here.
-  "lib/http": { may: ["lib/base", "lib/base/ip", "lib/host", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"], node: true },
+  "lib/http": {
+    may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"],
+    node: true,
+  },
   "store/etcd/codec": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
   "store/etcd/auth": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
   "store/etcd/database": { may: ["lib/base", "store/bbolt", "store/mvcc", "lib/wire", "store/etcd/api", "store/etcd/auth"], pure: true },
@@ -73,7 +76,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/rpc": { may: ["lib/base", "lib/host", "lib/wire", "lib/wire/socket", "store/etcd/api", "store/etcd/codec"], node: true },
   // Calls as methods of EtcdApi, whatever carries them.
   "store/etcd/rpc/stub": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
-  "store/etcd/rpc/client": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"], node: true },
+  "store/etcd/rpc/client": {
+    may: ["lib/base", "lib/host", "lib/host/proxy", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"],
+    node: true,
+  },
   "store/etcd/thread": { may: ["lib/base", "lib/wire", "store/etcd/api", "store/etcd/rpc", "store/etcd/rpc/stub"] },
   // Types and a table, as etcd/api.
   // node: types of its streams.
@@ -86,6 +92,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // How a bundled program loads: before all else, so without any of it.
   "lib/host/start": { may: [], node: true },
   "lib/host/text": { may: ["lib/base"], node: true },
+  "lib/host/proxy": { may: ["lib/base/ip"], node: true },
   "lib/host/process": { may: ["lib/base"], node: true },
   // Starts programs with lists of arguments.
   "lib/host/programs": { may: ["lib/base"], node: true },
@@ -1047,6 +1054,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "kube/meta",
       "lib/base/yaml",
       "lib/host/folders",
+      "lib/host/proxy",
       "lib/host/text",
       "lib/base",
       "lib/host",

@@ -134,7 +134,7 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
   }, 180_000);
 
   /** Sends the body, and resolves when it has left this process. */
-  function post(protocol, url: string, agent, body: unknown): Promise<void> {
+  function post(protocol: Pick<typeof http, "request">, url: string, agent: http.Agent, body: unknown): Promise<void> {
     const options = { method: "POST", agent, headers: { "content-type": "application/json" } };
     const request = protocol.request(url, options, (response) => response.resume());
     return new Promise((resolve) => request.on("error", () => {}).end(JSON.stringify(body), resolve));
@@ -152,7 +152,8 @@ describe.skipIf(process.platform === "win32")("a master that runs but cannot ser
   test("paused, it does not store a create that a webhook allowed after its client had left", async () => {
     await allServe();
     let allow: (() => void) | undefined;
-    const webhook = await serveWebhook(async ({ body: { request, ...review } }) => {
+    const webhook = await serveWebhook(async ({ body }) => {
+      const { request, ...review } = body as { request: { name: string; uid: string } };
       if (request.name === "reviewed") {
         await new Promise<void>((resolve) => {
           allow = resolve;

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import type { MemberId } from "../../src/lib/base/index.js";
 import { MemberApi } from "../../src/store/etcd/member/index.js";
 import { copyOf, putBack } from "./damage.js";
+import type { Running } from "./three-members.js";
 import { World } from "./world.js";
 
 /** With the time after which members count as healthy. */
@@ -46,21 +48,21 @@ test("a learner that one follower added is removed through another at once", asy
 
 test("a copy of the only voter elects itself, and the learner does not follow it", async () => {
   const world = new World({ seed: 5, members: 1 });
-  const [voter] = world.nodes;
+  const [voter] = world.nodes as [Running];
   void world.start(voter);
   await world.run(START_MS);
-  let added: { id: bigint } | undefined;
+  let added: { id: MemberId } | undefined;
   void voter.api.memberAdd({}, { peerUrls: ["http://m2:2380"], isLearner: true }).then(({ member }) => {
     added = member;
   });
   await world.run(world.nowMs + START_MS, () => added !== undefined);
-  const learner = world.addJoiner(added.id, 1);
+  const learner = world.addJoiner(added?.id as MemberId, 1) as Running;
   void world.start(learner);
   await world.run(world.nowMs + START_MS);
   const { term } = voter.member.status;
   expect(learner.member.status).toMatchObject({ leader: voter.id, term });
 
-  const copy = world.addDouble(voter);
+  const copy = world.addDouble(voter) as Running;
   putBack(copy, copyOf(voter));
   void world.start(copy);
   await world.run(world.nowMs + START_MS);

@@ -39,6 +39,7 @@ export {
   ClusterFileBroken,
   ClusterFileTooNew,
   isForeignClusterFile,
+  isStopped,
   livingMasters,
   livingProcesses,
   livingSupervisor,

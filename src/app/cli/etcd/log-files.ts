@@ -61,8 +61,10 @@ export function rotationOf(json: string): Rotation {
 }
 
 /** Appends lines to a file. A file that cannot be opened is an error of the command line; one that is full later costs lines, not the member. */
-export function logFile(path: string, rotation?: Rotation): (line: string) => void {
+export function logFile(path: string, wanted?: Rotation): (line: string) => void {
   let fd = opened(path);
+  // A device or a pipe does not grow, and must not be renamed.
+  const rotation = fstatSync(fd).isFile() ? wanted : undefined;
   let bytes = fstatSync(fd).size;
   const rotate = (to: Rotation): void => {
     const now = new Date();

@@ -17,6 +17,8 @@ export class Refusal {
 /** The type of a value: what editors check, and how it is read. `read` returns undefined for an empty value that means nothing. */
 export interface ValueType<T> {
   readonly schema: JsonSchema;
+  /** It gets numbers as the strings that the file has. */
+  readonly isLiteral?: true;
   read(written: Written, file: string): T | undefined | Refusal;
 }
 

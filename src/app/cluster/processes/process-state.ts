@@ -6,6 +6,8 @@ import { CONTROL_TIMEOUT_MS } from "../limits.js";
 export interface ClusterProcess extends ProcessRef {
   /** Where it takes orders; components have one only where the system does not tell a process's start. */
   readonly socket?: string;
+  /** The real path of the data directory that it serves. Releases before 0.6.0 did not record it. */
+  readonly directory?: string;
 }
 export type ClusterProcessState = "running" | "paused" | "gone";
 

@@ -3,18 +3,19 @@ import { memberId, utf8 } from "../../../../src/lib/base/index.js";
 import { Schedule, SimClock } from "../../../../src/lib/host/sim/index.js";
 import { outcomeOf, putRequest } from "../../../../src/store/etcd/api/index.js";
 import { Proposals } from "../../../../src/store/etcd/member/requests/proposals.js";
+import type { RaftEvent, RaftStatus } from "../../../../src/store/raft/index.js";
 
 const DEADLINE_MS = 7_000;
 
 /** A follower's queue with one put. `turn` returns the number of entries that have been proposed so far. */
 function followerWithPut(link: { isUp: boolean }) {
   const schedule = new Schedule();
-  const events = [];
-  const addBatch = () => void proposals.addBatch(events, { leader: memberId(2n) });
+  const events: RaftEvent[] = [];
+  const addBatch = () => void proposals.addBatch(events, { leader: memberId(2n) } as RaftStatus);
   const clock = new SimClock(schedule);
   const loop = { wake: () => clock.soon(addBatch), runNow: addBatch };
   const proposals = new Proposals({ origin: 1, version: () => 1, requestBytesMax: 1024, clock, loop, reaches: () => link.isUp });
-  const put = proposals.submit({ kind: "put", request: putRequest({ key: utf8("k"), value: utf8("v") }) }, {}, DEADLINE_MS);
+  const put = proposals.submit(putRequest({ key: utf8("k"), value: utf8("v") }), {}, DEADLINE_MS);
   const turn = (): number => {
     loop.wake();
     while (schedule.step());
