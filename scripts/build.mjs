@@ -2,6 +2,8 @@
 // Bundles the programs, whose parts load when they are used, and the library. `level`, which is native, stays outside.
 // `--if-stale`: only when a source is newer than the bundle. `--types`: declarations too, for programs that import the package. npm runs that
 // before it packs, also for people who install from git.
+import "./check-node.mjs";
+
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";

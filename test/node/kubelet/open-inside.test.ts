@@ -88,15 +88,17 @@ test("missing folders are made inside alone, all with the mode that is asked for
 
 test("a folder that a pod swaps for a link all the time never leads out", async () => {
   const swapping = `cd ${root}; mkdir -p s; while [ -d s ] || [ -L s ]; do mv -T s t; ln -s ../secret s; rm s; mv -T t s; done`;
-  const child = spawn("sh", ["-c", swapping], { stdio: "ignore" });
+  const child = spawn("sh", ["-c", swapping], { stdio: ["ignore", "pipe", "ignore"], detached: true });
   try {
     for (let i = 0; i < 300; i++) {
       const opened = await openInside(root, "s/made", { folderMode: 0o777 }).catch(() => undefined);
       await opened?.close();
     }
   } finally {
-    const ended = new Promise((resolve) => child.once("exit", resolve));
-    child.kill("SIGKILL");
+    // The output closes only when `mv` and `ln` have ended too. They would write into the folder while it is removed.
+    const ended = new Promise((resolve) => child.once("close", resolve));
+    child.stdout.resume();
+    process.kill(-(child.pid as number), "SIGKILL");
     await ended;
   }
   expect(existsSync(join(machine, "secret/made"))).toBe(false);

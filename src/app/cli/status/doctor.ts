@@ -72,11 +72,11 @@ const gigabytes = (bytes: number): string => `${(bytes / 1024 ** 3).toFixed(1)} 
 
 function nodeVersion(): Finding {
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  // 21 and the first of 22 lack `crc32` of node:zlib.
-  const enough = major === 20 ? minor >= 19 : major > 22 || (major === 22 && minor >= 2);
+  // Earlier versions cannot `require` an ES module, such as jose.
+  const enough = major === 20 ? minor >= 19 : major > 22 || (major === 22 && minor >= 12);
   return enough
     ? good("Node is new enough (20.19)")
-    : { level: "bad", text: `Node ${process.versions.node} is not enough: 20.19 or later, or 22.2 or later is needed` };
+    : { level: "bad", text: `Node ${process.versions.node} is not enough: 20.19 or later, or 22.12 or later is needed` };
 }
 
 /** No decision depends on the wall clock. One that is far from this program's build date is surely wrong. */
