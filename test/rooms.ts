@@ -18,7 +18,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/host": { may: ["lib/base"] },
   // Whose folder it is.
   "lib/host/folders": { may: [], node: true },
-  "lib/host/node": { may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/wire"], node: true },
+  "lib/host/node": {
+    may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/host/start", "lib/wire"],
+    node: true,
+  },
   "lib/host/node/tls": { may: ["lib/pki", "lib/base", "lib/host"], node: true },
   "lib/host/sim": { may: ["lib/base", "lib/host"] },
   // Certificates, their requests, JSON web tokens. The sub-room has their formats, which the pure validation reads too.
@@ -1055,6 +1058,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/base/yaml",
       "lib/host/folders",
       "lib/host/proxy",
+      "lib/host/start",
       "lib/host/text",
       "lib/base",
       "lib/host",
