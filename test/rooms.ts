@@ -729,6 +729,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "dashboard/ui": { may: ["dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"] },
   "app/machine": {
     may: [
+      "lib/host/proxy",
       "lib/host/folders",
       "app/cluster",
       "kube/api",

@@ -77,7 +77,8 @@ export class GroupProcess {
     };
     // What it has left running would hold its outputs open, and go on writing to the cluster.
     child.once("exit", () => {
-      this.#killGroup();
+      // On Windows no group keeps the pid, so it may be another program's by now.
+      if (process.platform !== "win32") this.#killGroup();
       setTimeout(closed, OUTPUT_WAIT_MS).unref();
     });
     child.once("close", closed);
