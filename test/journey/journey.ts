@@ -18,7 +18,7 @@ export interface JourneyOptions {
 }
 
 export const CLIENT = "client.mjs";
-export const copyClient = (project: Project): void => cpSync(join(import.meta.dirname, CLIENT), project.path(CLIENT));
+export const copyClient = (project: Project): void => cpSync(join("test/journey", CLIENT), project.path(CLIENT));
 
 /** Shells and Windows give each of these a meaning. */
 export const ODD_ARGUMENTS = ["two words", 'a"b', "%PATH%", "$HOME", "a&b|c", "^(x)!", "", "ends\\", "ü"];
