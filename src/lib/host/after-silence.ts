@@ -2,45 +2,48 @@ import type { Clock } from "./clock.js";
 
 /** After this long without a write, the process may have been stopped. Clients take longer than this to give up on a master. */
 const SILENCE_MS = 250;
+/** Node.js accepts one connection in each turn of the event loop, so the requests of a pause go on arriving for a while after it. */
+const BACKLOG_MS = 250;
 /** Node.js needs three turns of the event loop to read the end of a socket behind a request and to close it. This leaves as many to spare. */
 const DISCONNECT_TURNS = 6;
 
 /**
  * A process that was stopped finds requests in its sockets whose clients have given up long ago, and it reads each request before the disconnect
- * behind it. Such a create would bring back an object that its client has meanwhile created and deleted at another master. So writes that follow
- * a silence wait a few turns of the event loop. A busy process has no silences, and an idle one has the time.
+ * behind it. Such a create would bring back an object that its client has meanwhile created and deleted at another master. So the first writes
+ * after a silence wait a few turns of the event loop. A steady stream of writes has no silences and does not wait.
  */
 export class AfterSilence {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;
   #lastWriteMs = Number.NEGATIVE_INFINITY;
-  #turnsLeft = 0;
-  readonly #waiting: (() => void)[] = [];
+  #backlogEndMs = Number.NEGATIVE_INFINITY;
+  #turn = 0;
+  /** No write waits longer than DISCONNECT_TURNS, which bounds this list. */
+  readonly #waiting: { readonly untilTurn: number; readonly write: () => void }[] = [];
 
   constructor(clock: Pick<Clock, "monotonicMs" | "soon">) {
     this.#clock = clock;
   }
 
-  /** Call this before each write. If it returns true, pass the write to `resume` instead. */
+  /** Call this before each write. If it returns true, pass the write to `defer` instead. */
   mustWait(): boolean {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#lastWriteMs >= SILENCE_MS) {
-      if (this.#turnsLeft === 0) this.#clock.soon(this.#turn);
-      this.#turnsLeft = DISCONNECT_TURNS;
-    }
+    if (nowMs - this.#lastWriteMs >= SILENCE_MS) this.#backlogEndMs = nowMs + BACKLOG_MS;
     this.#lastWriteMs = nowMs;
-    return this.#turnsLeft > 0;
+    return nowMs < this.#backlogEndMs || this.#waiting.length > 0;
   }
 
-  /** Calls `write` when the disconnects have been read. Writes keep their order. */
-  resume(write: () => void): void {
-    this.#waiting.push(write);
+  /** Calls `write` when its client's disconnect would have been read. Writes keep their order. */
+  defer(write: () => void): void {
+    const last = this.#waiting.at(-1);
+    if (last === undefined) this.#clock.soon(this.#nextTurn);
+    const isOnlyInLine = last !== undefined && this.#lastWriteMs >= this.#backlogEndMs;
+    this.#waiting.push({ untilTurn: isOnlyInLine ? last.untilTurn : this.#turn + DISCONNECT_TURNS, write });
   }
 
-  readonly #turn = (): void => {
-    if (--this.#turnsLeft > 0) {
-      this.#clock.soon(this.#turn);
-      return;
-    }
-    for (const write of this.#waiting.splice(0)) write();
+  readonly #nextTurn = (): void => {
+    this.#turn++;
+    const due = this.#waiting.splice(0, this.#waiting.findLastIndex(({ untilTurn }) => untilTurn <= this.#turn) + 1);
+    if (this.#waiting.length > 0) this.#clock.soon(this.#nextTurn);
+    for (const { write } of due) write();
   };
 }

@@ -58,9 +58,13 @@ class GarbageCollector implements RunningController {
     const later = (): void => {
       if (!this.#stopped) clock.after(REDISCOVER_MS, () => void this.#rediscover().then(later));
     };
-    // No key is handled before the graph is whole: an owner that seems to have no dependents would lose its finalizer.
+    // Keys wait for the graph, because an owner that seems to have no dependents would lose its finalizer. As in Kubernetes, they do not
+    // wait for a group whose server is down, nor longer than MONITOR_SYNC_MS.
     const first = async (): Promise<void> => {
       while (!(await this.#rediscover()) && !this.#stopped) await pause(clock, DISCOVER_AGAIN_MS);
+      const timeout = new Promise<void>((resolve) => clock.after(MONITOR_SYNC_MS, resolve));
+      // Another discovery may have begun some of these watches a moment ago.
+      await Promise.race([Promise.all([...this.#monitors.values()].map(({ informer }) => informer.synced())), timeout]);
       later();
     };
     this.#ready = first();
@@ -70,7 +74,7 @@ class GarbageCollector implements RunningController {
     for (const { informer } of this.#monitors.values()) void informer.stop();
   }
 
-  /** Watches the kinds that are served now, and waits for their objects. Returns false if it could not find out which they are. */
+  /** Watches the kinds that are served now. Returns false if it could not find out which they are. */
   async #rediscover(): Promise<boolean> {
     if (this.#stopped) return false;
     try {
@@ -88,9 +92,6 @@ class GarbageCollector implements RunningController {
         void informer.stop();
         for (const object of informer.lister.list()) this.#gone(object.metadata.uid);
       }
-      const timeout = new Promise<void>((resolve) => this.#x.clock.after(MONITOR_SYNC_MS, resolve));
-      // Another discovery may have begun these watches a moment ago.
-      await Promise.race([Promise.all([...this.#monitors.values()].map(({ informer }) => informer.synced())), timeout]);
       return true;
     } catch (error) {
       this.#x.log.warn("cannot discover resources", { why: (error as Error).message });

@@ -44,11 +44,17 @@ export class Proposals {
     const waiter = this.#waiter(command, context, deadlineMs, undefined);
     if (waiter.data.length > this.#options.requestBytesMax) return Later.failed(new EtcdError("requestTooLarge"));
     this.waiters.add(waiter);
+    if (context.caller !== undefined && this.#silence.mustWait()) this.#silence.defer(() => this.#enqueue(waiter));
+    else this.#enqueue(waiter);
+    return waiter;
+  }
+
+  #enqueue(waiter: Waiter<Applied>): void {
+    if (this.waiters.get(waiter.sequence) !== waiter) return;
     this.#queue.push(waiter);
     // Under load the followers start on the first of many requests while the rest are still being read from sockets.
     if (this.#queue.length >= PROPOSALS_BEFORE_TURN) this.#options.loop.runNow();
     else this.#options.loop.wake();
-    return waiter;
   }
 
   /** Only for the log of a leader in `term`. */
@@ -81,10 +87,6 @@ export class Proposals {
    */
   addBatch(events: RaftEvent[], { leader }: RaftStatus): readonly Waiter<Applied>[] {
     if (this.#queue.length === 0 || leader === NO_MEMBER || !this.#options.reaches(leader)) return [];
-    if (this.#silence.mustWait()) {
-      this.#silence.resume(() => this.#options.loop.wake());
-      return [];
-    }
     let bytes = 0;
     let count = 0;
     while (count < this.#queue.length && count < PROPOSAL_BATCH_ENTRIES && bytes < PROPOSAL_BATCH_BYTES) {

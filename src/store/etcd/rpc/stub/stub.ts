@@ -70,10 +70,10 @@ export class EtcdStub implements EtcdApi {
     this.#calls.close();
   }
 
-  /** Only a caller stands for a socket of this process, whose disconnect may still be unread. The carrier sends nothing for an ended request. */
+  /** Only requests with a `caller` came from a client's socket, so only they wait for unread disconnects. */
   #write<Q, A>(method: ClientMethod<Q, A>, context: CallContext, request: Q): Promise<A> {
     if (context.caller === undefined || !this.#silence.mustWait()) return this.#calls.unary(method, context, request);
-    return new Promise<void>((resolve) => this.#silence.resume(resolve)).then(() => this.#calls.unary(method, context, request));
+    return new Promise<void>((resolve) => this.#silence.defer(resolve)).then(() => this.#calls.unary(method, context, request));
   }
 
   // Not async, nor are the other frequent ones: without promises, the API's writes pass the thread of the store with less work.
