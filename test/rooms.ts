@@ -322,6 +322,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // node: the file that events go to.
   "control-plane/apiserver/audit": {
     may: [
+      "lib/host/folders",
       "lib/base",
       "lib/host",
       "kube/meta",

@@ -49,13 +49,13 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
       await workInCopy(project);
     },
     async whileStopped(project) {
-      for (const name of ["logs/m1.log.1", "logs/nodes-1.log.1", "m1/audit.log", "m1/audit.log.2"])
+      for (const name of ["logs/m1.log.1", "logs/nodes-1.log.1", "audit-127.0.0.1-6443.log", "m1/audit.log", "m1/audit.log.2"])
         project.write(`.trimast/${name}`, "old");
     },
   },
   "root with umask 077, lower-case proxies, and a null device as KUBECONFIG": {
     user: "root",
-    folder: "project",
+    folder: "le café",
     umask: "077",
     variables: ({ base, proxy }) => ({ http_proxy: proxy, https_proxy: proxy, no_proxy: "localhost", KUBECONFIG: join(base, NULL_DEVICE) }),
     prepare: (base) => void execFileSync("mknod", ["-m", "666", join(base, NULL_DEVICE), "c", "1", "3"]),
@@ -105,7 +105,9 @@ async function workInCopy(original: Project): Promise<void> {
   });
   const refusal = (words: string) => ({ code: 1, stderr: expect.stringContaining(words) });
   expect(await copy.attempt("kv", "put", "grüße", "from the copy")).toMatchObject(refusal("no master runs in .trimast"));
-  expect(await copy.attempt("kubectl", "delete", "deployment", "web")).toMatchObject(refusal("is a copy of"));
+  expect(await copy.attempt("kubectl", "delete", "deployment", "web")).toMatchObject(refusal("no master runs"));
+  expect(await copy.attempt("kubeconfig", "--for", "ann", "--role", "view")).toMatchObject(refusal("no master runs"));
+  expect((await copy.attempt("verify")).stdout).toContain("cluster.json is intact");
   expect(await copy.trimast("down")).toContain("nothing runs");
   expect((await copy.attempt("up", "--detach", "--ports", "auto")).stderr).toContain("This directory is a copy of");
   await copy.trimast("reset", "--yes");

@@ -59,6 +59,8 @@ export class GroupProcess {
       stdio: [at.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
       detached: process.platform !== "win32",
       windowsHide: true,
+      // cmd.exe does not understand the backslashes with which Node.js would escape the quotes of a step.
+      windowsVerbatimArguments: program === "cmd" && args[1] === "/s",
     });
     this.#child = child;
     at.guard(child);

@@ -47,7 +47,7 @@ export async function startTerminal(session: TerminalSession): Promise<Terminal>
     const child = await startProgram(conmon.conmon, [...supervisorArguments(containerId, program, places), "-l", "none", ...exec], {
       cwd: directory,
       env: {
-        PATH: process.env["PATH"] ?? "",
+        ...conmonEnvironment(),
         _OCI_SYNCPIPE: `${ANSWER_DESCRIPTOR}`,
         _OCI_ATTACHPIPE: `${CONNECTABLE}`,
         _OCI_STARTPIPE: `${GO}`,

@@ -18,6 +18,7 @@ test.each([
   ["npm.CMD", "C:\\node\\npm.CMD"],
   ["x", "C:\\my tools\\x.CMD"],
   ["./e2e.bat", "C:\\app\\e2e.bat"],
+  ["e2e.bat", "C:\\app\\e2e.bat"],
   ["node", undefined],
   ["absent", undefined],
 ])("%s is the batch file %s", (program, file) => expect(findBatchFile(program, lookup)).toBe(file));

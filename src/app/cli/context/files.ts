@@ -69,7 +69,7 @@ export async function whileLocked<T>(files: readonly string[], work: () => Promi
   }
 }
 
-/** A further file in a read-only folder needs no lock, because it cannot be replaced. The one that would get new entries is reported. */
+/** A further file in a read-only folder needs no lock, because it cannot be replaced. For the file that would get new entries, the error is thrown. */
 const unlessReadOnly =
   (file: string, files: readonly string[]) =>
   (error: unknown): readonly string[] => {

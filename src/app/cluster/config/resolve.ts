@@ -48,8 +48,8 @@ const NODES_BY_DEFAULT = 3;
 const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrls";
 
 /** Flags override the file, which overrides the data directory, which overrides the defaults. Pure; throws SettingsRefused. */
-export function resolveSpec(given: SpecSources): Resolution {
-  const sources = { ...given, wanted: withFoundingToken(given) };
+export function resolveSpec(input: SpecSources): Resolution {
+  const sources = { ...input, wanted: withFoundingToken(input) };
   const { way, wanted, isFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
   const { masters, ports } = addressesOf(sources);
   const ignoresAddresses = wantsAuto || ports !== "fixed";

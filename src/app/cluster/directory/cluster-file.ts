@@ -3,13 +3,13 @@ import { dirname } from "node:path";
 import { errnoName } from "../../../lib/host/folders/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../../lib/host/process/index.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits.js";
-import { isElsewhere } from "../machines.js";
 import type { NodeRange } from "../processes/node-groups.js";
 import { isAlive } from "../processes/process-state.js";
 import { withDirectory, withOwnProcesses } from "./copies.js";
 import { replaceFile } from "./durable-file.js";
 import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
-import { clusterFilePath } from "./paths.js";
+import { holdsOurLog } from "./owned.js";
+import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { rebuildClusterFile } from "./rebuild.js";
 
 /** cluster.json is there and cannot be read, and its contents cannot be restored from the rest of the directory. */
@@ -151,9 +151,15 @@ export function withoutSupervisor(file: ClusterFile): ClusterFile {
 }
 
 export const livingMasters = (file: ClusterFile): readonly MasterProcess[] => file.masters.filter((m) => isAlive(m));
-/** True if all masters are of this machine and none runs. A socket counts too: a command in a container cannot see the host's processes. */
-export const isStopped = (dataDir: string, file: ClusterFile): boolean =>
-  !file.spec.masters.some((m) => isElsewhere(dataDir, m)) && !file.masters.some((m) => isAlive(m) || existsSync(m.socket));
+/**
+ * True if all masters have their data here and none runs. A socket counts too, because the processes of a container and of its host
+ * cannot see each other.
+ */
+export function isStopped(dataDir: string, file: ClusterFile): boolean {
+  const hasSocket = ({ name, socket }: MasterProcess): boolean => existsSync(socket) || existsSync(controlSocketPath(dataDir, name));
+  const isWhole = file.spec.masters.every(({ name }) => holdsOurLog(masterDirectory(dataDir, name)));
+  return isWhole && !file.masters.some((master) => isAlive(master) || hasSocket(master));
+}
 export const livingSupervisor = (file: ClusterFile): ClusterFile["supervisor"] =>
   file.supervisor !== undefined && isAlive(file.supervisor) ? file.supervisor : undefined;
 export const livingProcesses = (file: ClusterFile): readonly ComponentProcess[] => (file.nodes ?? []).filter((n) => isAlive(n));

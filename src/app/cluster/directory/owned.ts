@@ -73,7 +73,7 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
   const processes = [...(names === "" ? [] : [names]), "nodes-\\d+", "container-node-\\d+", ...OWN_PROCESSES.map(processName)].join("|");
   return {
     files:
-      /^(cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig)(\.\d+\.tmp)?)$/,
+      /^(audit-[^/]{1,300}-\d{1,5}\.log(\.\d{1,4})?|cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig)(\.\d+\.tmp)?)$/,
     folders: [
       [/^pki$/, PKI],
       [/^recovering$/, { files: NOTHING, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }],

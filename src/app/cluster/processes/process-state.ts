@@ -53,7 +53,7 @@ function isPipeServed(pipe: string): boolean {
   }
 }
 
-/** Node.js cannot connect synchronously, so this takes a process. It is rare, because systems with Unix sockets tell a process's start. */
+/** Node.js cannot connect synchronously, so this takes a process. It is rarely needed, because Unix systems report when a process started. */
 const CONNECT = `require("node:net").connect(process.argv[1]).on("connect", () => process.exit(0)).on("error", () => process.exit(1))`;
 const isSocketServed = (socket: string): boolean =>
   spawnSync(process.execPath, ["-e", CONNECT, socket], { stdio: "ignore", timeout: CONTROL_TIMEOUT_MS }).status === 0;

@@ -16,12 +16,12 @@ const BATCH = /\.(bat|cmd)$/i;
 /** The names of variables ignore case on Windows, but those of a copy of `process.env` do not. */
 const variable = (env: Variables, name: string): string | undefined => Object.entries(env).find(([key]) => key.toUpperCase() === name)?.[1];
 
-/** Returns the batch file that a name stands for, unless a real program comes first on the PATH. */
+/** Returns the batch file that a name stands for, unless a real program comes first. Windows looks in the working directory before the PATH. */
 export function findBatchFile(program: string, { env, cwd, isFile }: Lookup): string | undefined {
   const extensions = STARTABLE.test(program)
     ? [""]
     : (variable(env, "PATHEXT") ?? USUAL_EXTENSIONS).split(";").filter((e) => STARTABLE.test(e));
-  const folders = /[\\/:]/.test(program) ? [cwd] : (variable(env, "PATH") ?? "").split(";").filter((folder) => folder !== "");
+  const folders = /[\\/:]/.test(program) ? [cwd] : [cwd, ...(variable(env, "PATH") ?? "").split(";").filter((folder) => folder !== "")];
   const path = folders
     .flatMap((folder) => extensions.map((extension) => win32.resolve(cwd, folder.replaceAll('"', ""), program + extension)))
     .find(isFile);

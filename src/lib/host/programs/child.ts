@@ -16,7 +16,7 @@ export type PipedChild = Child & { readonly stdin: Writable; readonly stdout: Re
 
 /**
  * Starts a program, which may fail: the child then has no `pid` and emits `error`. Nothing has to listen to it: an `error` without a listener would end this
- * process.
+ * process. Arguments that no program could get throw, as they do in Node.js.
  */
 export function startChild(program: string, args: readonly string[], options: SpawnOptions): Child {
   const env = withSearchPath(options.env ?? process.env);
