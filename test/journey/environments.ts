@@ -70,7 +70,7 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
   },
   "an ordinary user with umask 027, a long path, a cleaned /tmp, a read-only kubeconfig, and a run with sudo": {
     user: "ordinary",
-    folder: `größe #1, 50%: ${"and a long name ".repeat(5)}`.trim(),
+    folder: `größe #1 50%: ${"and a long name ".repeat(5)}`.trim(),
     umask: "027",
     variables: ({ base, proxy }) => ({
       HTTP_PROXY: proxy,

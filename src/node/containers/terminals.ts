@@ -7,7 +7,15 @@ import { identify, type ProcessRef, signal } from "../../lib/host/process/index.
 import { type Child, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.js";
 import { CriError } from "../cri/api/index.js";
 import { connected, startBridge } from "./bridge.js";
-import { ANSWER_DESCRIPTOR, type ConmonDirectories, parseAnswer, supervisorArguments, tellSupervisor, whyOf } from "./conmon.js";
+import {
+  ANSWER_DESCRIPTOR,
+  type ConmonDirectories,
+  conmonEnvironment,
+  parseAnswer,
+  supervisorArguments,
+  tellSupervisor,
+  whyOf,
+} from "./conmon.js";
 import type { OciProgram } from "./oci-program.js";
 
 interface TerminalSession {
