@@ -43,7 +43,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/wire/calls": { may: ["lib/base", "lib/wire"], node: true },
   // HTTPS for every server and client but the store's: no Kubernetes here.
   "lib/http": {
-    may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"],
+    may: ["lib/base", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"],
     node: true,
   },
   "store/etcd/codec": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },

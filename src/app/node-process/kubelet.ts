@@ -3,7 +3,6 @@ import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { ClientMetrics, componentTransport, InformerFactory, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import { ADDONS, type Addon, KUBERNETES_VERSION } from "../../kube/meta/index.js";
-import { useNodeUmask } from "../../lib/host/folders/index.js";
 import type { Log } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
 import { hasIpv6, linkGroup, machineNetwork } from "../../networking/network/index.js";
@@ -156,7 +155,6 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
   const { runtime, address = machineAddress(), name = hostname().toLowerCase() } = args;
   const root = resolve(args.root, name);
   takeNodeFolder(root);
-  useNodeUmask();
   const masters = new Masters(readKubeconfig(args.kubeconfig).server, root);
   const clock = createNodeClock();
   const log = createNodeLog({});

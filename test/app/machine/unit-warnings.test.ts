@@ -3,7 +3,7 @@ import { unitWarnings } from "../../../src/app/machine/index.js";
 
 test.each([
   ["/usr/bin/node", {}, []],
-  ["/root/.nvm/versions/node/v24.1.0/bin/node", {}, ["fails once that version is removed"]],
+  ["/opt/.nvm/versions/node/v24.1.0/bin/node", {}, ["fails once that version is removed"]],
   [
     "/snap/node/10245/bin/node",
     { https_proxy: "proxy:3128" },
