@@ -34,5 +34,4 @@ export {
   withSettingsFile,
 } from "./settings.js";
 export { hasSystemd, installUnit, removeUnit, UNIT, UNIT_PATH, unitOf } from "./systemd.js";
-export { unitWarnings } from "./unit-warnings.js";
 export { mayChange } from "./votes.js";

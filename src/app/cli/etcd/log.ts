@@ -1,7 +1,6 @@
 import { writeSync } from "node:fs";
 import { escapeControls } from "../../../lib/base/index.js";
 import type { Log, LogFields, LogLevel } from "../../../lib/host/index.js";
-import { withSourceStacks } from "../../../lib/host/node/index.js";
 import { CliError } from "../errors.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 import { logFile, type Rotation, rotationOf } from "./log-files.js";
@@ -32,7 +31,7 @@ export function etcdLog(settings: EtcdSettings): Log {
     (of: LogLevel, context: LogFields) =>
     (message: string, fields: LogFields = {}): void => {
       if (SEVERITY[of] < SEVERITY[level]) return;
-      const all = { ...context, ...withSourceStacks(fields) };
+      const all = { ...context, ...fields };
       const line = escapeControls(format === "json" ? jsonLine(of, message, all) : consoleLine(of, message, all));
       for (const write of writers) write(line);
     };

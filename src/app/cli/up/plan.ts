@@ -15,7 +15,6 @@ import {
   withoutTakenPorts,
 } from "../../cluster/index.js";
 import { CliError } from "../errors.js";
-import { quoted } from "../hints.js";
 import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
 import { pick } from "../resolve.js";
@@ -77,12 +76,7 @@ export async function waitingSettings(running: ClusterFile, flags: UpFlags): Pro
 
 export async function refuseTakenPorts({ spec }: Plan, before: ClusterFile | undefined): Promise<void> {
   const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
-  if (taken === undefined) return;
-  const error = portError(taken, before !== undefined);
-  if (before?.copiedFrom === undefined) throw error;
-  throw new CliError(error.code, `${error.message}. This directory is a copy of ${before.copiedFrom}, with the same ports`, {
-    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(before.copiedFrom)}`,
-  });
+  if (taken) throw portError(taken, before !== undefined);
 }
 
 export function checkFlags(flags: UpFlags): void {

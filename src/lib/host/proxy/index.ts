@@ -1,1 +1,0 @@
-export { configuredProxy, type Protocol, proxyFor, type Variables } from "./variables.js";

@@ -1,1 +1,0 @@
-export { withSourcePlaces } from "./source-places.js";
