@@ -67,7 +67,7 @@ export type Surveyed =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
-      /** Undefined without a sound state. */
+      /** The members of the state, and those that the log has added since. Undefined if neither names any. */
       readonly members: readonly Member[] | undefined;
       /** Undefined if the member would refuse to open. */
       readonly loss: Loss | undefined;

@@ -173,6 +173,15 @@ export function decodeChange({ data }: Entry): MembershipChange | null {
   return command.kind === "membership" ? raftChangeOf(command.change) : null;
 }
 
+/** Adds the members and addresses that these entries bring. Removals are left out, so that whoever may still run is listed. */
+export function addLoggedMembers(members: ClusterMembers, entries: readonly Entry[]): void {
+  for (const { data } of entries) {
+    const command = decodeBody(decodeEnvelope(data));
+    if (command.kind !== "membership" || command.change.kind === Kind.REMOVE) continue;
+    if (members.refusal(command.change) === undefined) members.apply(command.change);
+  }
+}
+
 const EMPTY_MEMBER = { name: "", peerUrls: [], clientUrls: [], isLearner: false } as const;
 const compareIds = (a: bigint, b: bigint): number => (a < b ? -1 : a > b ? 1 : 0);
 
