@@ -13,6 +13,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "safety", seed: 154688885, found: "the checker wanted a verdict about a successor from an old member without a state" },
   { campaign: "safety", seed: 161357404, found: "the late end of a fault healed a disk that the accident had filled" },
   { campaign: "starts", seed: 500565, found: "force did not ask a member that had been added since the last checkpoint" },
+  { campaign: "starts", seed: 500791, found: "the checker took a verdict that had been overruled for the next one" },
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
 ];
 

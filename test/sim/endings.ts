@@ -6,8 +6,12 @@ import type { Node } from "./world.js";
 
 const WAIT_MS_MAX = 10_000;
 
-export const isReplaced = ({ member, disk }: Node): boolean =>
-  member === undefined && disk.paths().some((path) => path.startsWith("replaced-"));
+/** Returns the file of a verdict that is in force. One that was overruled stays in the directory too. */
+export function replacedMarkOf({ disk }: Node): string | undefined {
+  const paths = disk.paths();
+  return paths.find((path) => path.startsWith("replaced-") && !paths.includes(path.replace("replaced", "overruled")));
+}
+export const isReplaced = (node: Node): boolean => node.member === undefined && replacedMarkOf(node) !== undefined;
 
 /** All holders of a write lose the end of their logs. Unless a state has it, nobody may be elected, and every member must say why. */
 async function damagedMajority(scene: Scene): Promise<void> {

@@ -1,5 +1,5 @@
 import * as damage from "../damage.js";
-import { isReplaced } from "../endings.js";
+import { isReplaced, replacedMarkOf } from "../endings.js";
 import { bringUp, demand, shuffled, takeDown } from "../scene.js";
 import { AS_ROOT } from "../stage.js";
 import { pick } from "../weather.js";
@@ -66,7 +66,7 @@ export async function forcedWhileAllAreDown(site: Site): Promise<void> {
   for (const node of old) await site.restart(node);
   demand(!(await site.writesWithin(old[0], 2_000)), "old members go on while the forced one is away");
   takeDown(site, [old[0]]);
-  const mark = old[0].disk.paths().find((path) => path.startsWith("replaced-")) as string;
+  const mark = replacedMarkOf(old[0]) as string;
   old[0].disk.place(mark.replace("replaced", "overruled"), Uint8Array.of(10));
   await bringUp(site, [old[0]]);
   for (const node of old) await site.demandService(node, "after the verdict was overruled");
