@@ -14,6 +14,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "safety", seed: 161357404, found: "the late end of a fault healed a disk that the accident had filled" },
   { campaign: "starts", seed: 500565, found: "force did not ask a member that had been added since the last checkpoint" },
   { campaign: "starts", seed: 500791, found: "the checker took a verdict that had been overruled for the next one" },
+  { campaign: "starts", seed: 500893, found: "the checker took the leaders of two clusters with different IDs for those of one" },
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
 ];
 

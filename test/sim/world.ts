@@ -37,8 +37,8 @@ export interface Node {
   unit: Unit;
   /** Its log is on a disk of its own. */
   hasLogDisk: boolean;
-  /** Set while it runs on a directory that does not belong to the world's cluster, whose history is checked apart. */
-  otherRecord: RaftRecord | undefined;
+  /** Set while it runs on a directory that does not belong to the world's cluster, whose history is checked apart, for each cluster ID. */
+  otherRecords: Map<bigint, RaftRecord> | undefined;
   /** Set while a process of today's release runs in a guarded world. */
   guard: StartGuard | undefined;
   clock: SimClock;
@@ -171,7 +171,7 @@ export class World {
       isForced: false,
       unit: { members: this.founders.map(({ name }) => name), initialState: "new" },
       hasLogDisk: false,
-      otherRecord: undefined,
+      otherRecords: undefined,
       guard: undefined,
       clock: new SimClock(this.schedule),
       member: undefined,
@@ -224,11 +224,20 @@ export class World {
     return StartGuard.check(this.#bug(node).guard?.(planned, node) ?? planned);
   }
 
+  /** Empty members whose flags differ found clusters with different IDs, each with its own terms. */
+  #recordOf({ otherRecords }: Node, id: bigint): RaftRecord {
+    if (otherRecords === undefined) return this.record;
+    const record = otherRecords.get(id) ?? new RaftRecord();
+    otherRecords.set(id, record);
+    return record;
+  }
+
   /** The guard of an earlier release lay outside its store. Today's decides its start, and it then answers its peers with its members. */
   async #open(node: Node, parts: MemberParts, checked: StartGuard | undefined): Promise<void> {
     const { life, release } = node;
     const guard = release === TODAY ? checked : undefined;
-    const member = await release.StoreMember.open(this.#bug(node).parts?.(parts, node, this) ?? parts);
+    const recorded = { ...parts, createRaft: this.#recordOf(node, parts.config.clusterId).wrap(parts.createRaft) };
+    const member = await release.StoreMember.open(this.#bug(node).parts?.(recorded, node, this) ?? recorded);
     if (node.life !== life) return;
     this.#bug(node).member?.(member, this.random.fork(`bug ${node.name} ${life}`));
     const api = new release.MemberApi(member);
@@ -310,7 +319,7 @@ export class World {
         return { wal: wrapWal(opened.wal), contents: bug.contents?.(opened.contents, node) ?? opened.contents };
       },
       createWal: async (options) => wrapWal(await release.createWal({ ...options, limits })),
-      createRaft: (node.otherRecord ?? this.record).wrap((config, start) => (bug.raft ?? release.createRaft)(config, start)),
+      createRaft: (config, start) => (bug.raft ?? release.createRaft)(config, start),
       beginLoad: (options) => release.beginLoad(bug.mvcc?.(options, this.nodes.indexOf(node)) ?? options),
       auth: PLAIN_AUTH,
       mvccRange: { from: MVCC_FROM, to: MVCC_TO },

@@ -3,7 +3,7 @@ import { putRequest, rangeRequest } from "../../../src/store/etcd/api/index.js";
 import * as damage from "../damage.js";
 import type { Unit } from "../guarded.js";
 import { Operator } from "../operator.js";
-import { RaftRecord, Violation } from "../record.js";
+import { Violation } from "../record.js";
 import { bringUp, demand, takeDown } from "../scene.js";
 import { AS_ROOT, Stage } from "../stage.js";
 import { pick } from "../weather.js";
@@ -62,7 +62,7 @@ export class Site {
     for (const node of this.nodes)
       for (const { url } of node.member?.peers.views() ?? []) {
         const peer = this.nodes.find((each) => each.url === url);
-        if (peer?.member !== undefined && peer.otherRecord !== node.otherRecord && this.#isLinked(peer, node))
+        if (peer?.member !== undefined && peer.otherRecords !== node.otherRecords && this.#isLinked(peer, node))
           throw new Violation(`${node.name} is linked to ${peer.name}, which has another history`);
       }
   }
@@ -75,7 +75,7 @@ export class Site {
   /** Resolves with true if the write is acknowledged. Only those of the world's own cluster must last. */
   async write(node: Node | undefined, bytes = 1): Promise<boolean> {
     const key = `k${++this.#writes}`;
-    const mustLast = node?.otherRecord === undefined;
+    const mustLast = node?.otherRecords === undefined;
     const answer = await this.stage.ask(node, (api) => api.put(AS_ROOT, putRequest({ key: utf8(key), value: new Uint8Array(bytes) })));
     if (answer !== undefined && mustLast) this.#acknowledged.push(key);
     return answer !== undefined;
@@ -111,12 +111,12 @@ export class Site {
 
   /** The nodes go down, and will start with empty directories, or with these copies. */
   unmount(nodes: readonly Node[], instead = damage.EMPTY_COPY): void {
-    const record = instead === damage.EMPTY_COPY ? new RaftRecord() : undefined;
+    const records = instead === damage.EMPTY_COPY ? new Map() : undefined;
     takeDown(this, nodes);
     for (const node of nodes) {
       this.#unmounted.set(node, damage.copyOf(node));
       damage.putBack(node, instead);
-      node.otherRecord = record;
+      node.otherRecords = records;
       this.world.note(`${node.name} lacks its disk, and has the flags ${node.unit.members} ${node.unit.initialState}`);
     }
   }
@@ -125,14 +125,14 @@ export class Site {
   branch(node: Node): void {
     takeDown(this, [node]);
     this.#unmounted.set(node, damage.copyOf(node));
-    node.otherRecord = new RaftRecord();
+    node.otherRecords = new Map();
   }
 
   async mount(node: Node): Promise<void> {
     takeDown(this, [node]);
     damage.putBack(node, this.#unmounted.get(node) as damage.Copy);
     this.#unmounted.delete(node);
-    node.otherRecord = undefined;
+    node.otherRecords = undefined;
     this.world.note(`${node.name} has its disk back`);
     await bringUp(this, [node]);
   }
