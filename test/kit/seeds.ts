@@ -15,6 +15,7 @@ const PINNED: readonly { readonly campaign: Campaign; readonly seed: number; rea
   { campaign: "starts", seed: 500565, found: "force did not ask a member that had been added since the last checkpoint" },
   { campaign: "starts", seed: 500791, found: "the checker took a verdict that had been overruled for the next one" },
   { campaign: "starts", seed: 500893, found: "the checker took the leaders of two clusters with different IDs for those of one" },
+  { campaign: "starts", seed: 501008, found: "the checker wanted a second founding to go on that cannot tell itself from an old copy" },
   { campaign: "liveness", seed: 88221491, found: "a probe that left just before a link became slow delayed the notice of it" },
 ];
 

@@ -80,6 +80,13 @@ export async function foundedTwice(site: Site): Promise<void> {
   await stage.sleep(GREETED_MS);
   const witness = site.nodes.at(-1) as Node;
   await (empty.includes(witness) ? site.mount(witness) : bringUp(site, without(site, first)));
+  if (empty.includes(witness) && site.withoutOneTag.has(witness)) {
+    // The second founding looks to itself exactly like the old copy of `copyInRestartLoop`, so it may stop. The real member must not.
+    await stage.sleep(3 * GREETED_MS);
+    demand(witness.member !== undefined, `${witness.name} stops on the word of another founding`);
+    for (const node of shuffled(random, empty)) if (node !== witness) await site.mount(node);
+    return;
+  }
   const reportsSplit = ({ guard }: Node): boolean => guard?.succession.rivals.some(({ kind }) => kind === "founding") === true;
   demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(witness)), `${witness.name} does not report the split`);
   demand(await stage.waitFor(SERVICE_MS_MAX, () => reportsSplit(first)), "the second founding does not report the split");
@@ -127,6 +134,7 @@ export const WITHOUT_TAGS = "0.5.0";
 export async function copyInRestartLoop(site: Site): Promise<void> {
   const { victim, witnesses, late } = await revert(site, async (some) => {
     for (const witness of some) witness.release = earlierRelease(WITHOUT_TAGS) ?? TODAY;
+    for (const witness of some) site.withoutOneTag.add(witness);
     for (const witness of some) for (let times = 0; times < RESTART_LOOP; times++) await site.restart(witness);
   });
   for (let times = 0; times < RESTART_LOOP; times++) await site.restart(victim);

@@ -21,6 +21,8 @@ export class Site {
   readonly random: Random;
   /** Any other node that runs on its own directory must never be refused. */
   readonly mayBeRefused = new Set<Node>();
+  /** These have run a release without tags, and have restarted more often than a hello can list. */
+  readonly withoutOneTag = new Set<Node>();
   /** The last refusal of each node. */
   readonly refusals = new Map<Node, string>();
   /** The directories of nodes that run on another one for now. */
