@@ -51,7 +51,7 @@ export async function surveyDirectory(parts: GuardParts, identity: Identity): Pr
     return { kind: "used", members: state?.members.list(), loss: undefined, isChanging: false, lacksEntries: true };
   const changes = plan.entries.filter(({ kind }) => kind === "membership");
   const isChanging = changes.some(({ index }) => index > plan.hardState.commit);
-  // The checkpoint may be older than a member. Force would not ask that one, though the two may be a quorum.
+  // A member that was added after the last checkpoint is only in the log. Force must query it too, because it may complete a quorum.
   const later = changes.filter(({ index }) => index > (state?.appliedIndex ?? 0));
   const listed = state?.members ?? (later.length > 0 ? founders : undefined);
   if (listed !== undefined) addLoggedMembers(listed, later);

@@ -173,7 +173,7 @@ export function decodeChange({ data }: Entry): MembershipChange | null {
   return command.kind === "membership" ? raftChangeOf(command.change) : null;
 }
 
-/** Adds the members and addresses that these entries bring. Removals are left out, so that whoever may still run is listed. */
+/** Applies the membership changes in these entries, except removals: a removed member may still be running, so it stays listed. */
 export function addLoggedMembers(members: ClusterMembers, entries: readonly Entry[]): void {
   for (const { data } of entries) {
     const command = decodeBody(decodeEnvelope(data));
