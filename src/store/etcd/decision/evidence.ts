@@ -67,8 +67,10 @@ export type Surveyed =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
-      /** The members of the state, and those that the log has added since. Undefined if neither names any. */
+      /** Undefined without a sound state. */
       readonly members: readonly Member[] | undefined;
+      /** The members that the log names after the checkpoint. Force queries them too, because they may complete a quorum. */
+      readonly logged?: readonly Member[];
       /** Undefined if the member would refuse to open. */
       readonly loss: Loss | undefined;
       /** The log has a membership change that is not known to be committed. */

@@ -11,7 +11,7 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
   if (survey?.kind !== "used") return { kind: "survey", identity };
   const stored = othersIn(survey, identity);
-  const peers = knownPeers(evidence, stored);
+  const peers = knownPeers(evidence, [...stored, ...(survey.logged ?? [])]);
   const ours = (topic: "members" | "quorum") =>
     listsOf(replies, topic, peers).filter(({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id);
   const [lists, led] = [ours("members"), ours("quorum")];

@@ -1,7 +1,7 @@
 import { clusterId, memberId } from "../../../lib/base/index.js";
 import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
 import { type Directory, type Identity, lossOf, REMOVED_FILE, type Surveyed, WAL_DIRECTORY } from "../decision/index.js";
-import { addLoggedMembers, FORCED_FILE, planOpen, readPromise, surveyMember } from "../member/index.js";
+import { FORCED_FILE, loggedMembers, planOpen, readPromise, surveyMember } from "../member/index.js";
 import { readIdentityFile } from "./identity-file.js";
 import { readReplacedMarks } from "./marks.js";
 import type { GuardParts } from "./ports.js";
@@ -41,20 +41,17 @@ async function readLogOwner({ host, flags }: GuardParts, isNeeded: boolean): Pro
 
 /** Reads the log and the state as an ordinary start would. */
 export async function surveyDirectory(parts: GuardParts, identity: Identity): Promise<Surveyed> {
-  const { findings, wal, store, state, founders } = await surveyMember(parts.surveyParts(identity), {
+  const { findings, wal, store, state } = await surveyMember(parts.surveyParts(identity), {
     hooks: { onQuotaExceeded: () => {} },
   });
   await Promise.all([wal?.close(), store.close()]);
   const plan = planOpen(findings);
   if (plan.kind === "bootstrap") return { kind: "blank" };
-  if (plan.kind === "refuse")
-    return { kind: "used", members: state?.members.list(), loss: undefined, isChanging: false, lacksEntries: true };
-  const changes = plan.entries.filter(({ kind }) => kind === "membership");
-  const isChanging = changes.some(({ index }) => index > plan.hardState.commit);
-  // A member that was added after the last checkpoint is only in the log. Force must query it too, because it may complete a quorum.
-  const later = changes.filter(({ index }) => index > (state?.appliedIndex ?? 0));
-  const listed = state?.members ?? (later.length > 0 ? founders : undefined);
-  if (listed !== undefined) addLoggedMembers(listed, later);
-  const members = listed?.list();
-  return { kind: "used", members, loss: lossOf(plan.state !== "snapshot", plan.floor), isChanging, lacksEntries: plan.floor !== undefined };
+  const members = state?.members.list();
+  const entries = "runs" in findings.log ? findings.log.runs.flatMap((run) => run.entries) : [];
+  const logged = loggedMembers(entries.filter(({ index }) => index > (state?.appliedIndex ?? 0)));
+  const used = { kind: "used", members, logged } as const;
+  if (plan.kind === "refuse") return { ...used, loss: undefined, isChanging: false, lacksEntries: true };
+  const isChanging = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
+  return { ...used, loss: lossOf(plan.state !== "snapshot", plan.floor), isChanging, lacksEntries: plan.floor !== undefined };
 }

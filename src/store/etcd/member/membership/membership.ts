@@ -173,14 +173,12 @@ export function decodeChange({ data }: Entry): MembershipChange | null {
   return command.kind === "membership" ? raftChangeOf(command.change) : null;
 }
 
-/** Applies the membership changes in these entries, except removals: a removed member may still be running, so it stays listed. */
-export function addLoggedMembers(members: ClusterMembers, entries: readonly Entry[]): void {
-  for (const { data } of entries) {
-    const command = decodeBody(decodeEnvelope(data));
-    if (command.kind !== "membership" || command.change.kind === Kind.REMOVE) continue;
-    if (members.refusal(command.change) === undefined) members.apply(command.change);
-  }
-}
+/** Returns the members that these entries name, with the addresses that each entry gives, whether or not it was committed. */
+export const loggedMembers = (entries: readonly Entry[]): readonly Member[] =>
+  entries.flatMap(({ kind, data }) => {
+    const command = kind === "membership" ? decodeBody(decodeEnvelope(data)) : undefined;
+    return command?.kind === "membership" && command.change.member !== undefined ? [toMember(command.change.member)] : [];
+  });
 
 const EMPTY_MEMBER = { name: "", peerUrls: [], clientUrls: [], isLearner: false } as const;
 const compareIds = (a: bigint, b: bigint): number => (a < b ? -1 : a > b ? 1 : 0);
