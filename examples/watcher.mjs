@@ -1,4 +1,5 @@
 // Watches the keys below jobs/ while it writes some, and ends soon after it has lost a master and come back. See README.md.
+// It imports two libraries that npm installs with Trimast. With pnpm, add them to your project.
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";

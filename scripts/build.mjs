@@ -1,17 +1,30 @@
 #!/usr/bin/env node
-// Bundles the programs, whose parts load when they are used, and the library. `level`, which is native, stays outside.
+// Bundles the programs, whose parts load when they are used, and the library. The `dependencies` of package.json stay outside, so that a user's
+// update of one takes effect. All other libraries are bundled, and listed with their licences.
 // `--if-stale`: only when a source is newer than the bundle. `--types`: declarations too, for programs that import the package. npm runs that
 // before it packs, also for people who install from git.
+import "./check-node.mjs";
+
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { build, transform } from "esbuild";
+import { build as esbuild, transform } from "esbuild";
 import { build as buildPage } from "vite";
+import { licensesText } from "./licenses.mjs";
 
 const ROOT = resolve(import.meta.dirname, "..");
 const OUT = join(ROOT, "dist");
 const ENTRY = join(OUT, "trimast.js");
+const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+
+/** Every file that has gone into a bundle. */
+const inputs = [];
+async function build(options) {
+  const result = await esbuild({ ...options, absWorkingDir: ROOT, metafile: true });
+  inputs.push(...Object.keys(result.metafile.inputs).map((path) => join(ROOT, path)));
+  return result;
+}
 
 function newest(folder) {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -24,14 +37,25 @@ function fresh() {
   return statSync(ENTRY).mtimeMs >= sources;
 }
 
+/** With LOG_STREAM or LOG_TOKENS in the environment, yaml prints all that it parses, such as the keys of a kubeconfig. */
+const quietYaml = {
+  name: "quiet-yaml",
+  setup: (bundler) =>
+    bundler.onLoad({ filter: /node_modules[\\/]yaml[\\/]dist[\\/](parse[\\/]parser|compose[\\/]composer)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace(/\w+\.env\.LOG_(STREAM|TOKENS)/, "false"),
+    })),
+};
+
 const COMMON = {
+  plugins: [quietYaml],
   bundle: true,
   splitting: true,
   platform: "node",
   target: "node20",
   format: "esm",
   minifySyntax: true,
-  external: ["level"],
+  external: Object.keys(dependencies),
+  sourcesContent: false,
   inject: [join(ROOT, "scripts/globals.mjs")],
   logLevel: "warning",
 };
@@ -56,6 +80,7 @@ const buildLibrary = (out) =>
       raft: join(ROOT, "src/store/raft/index.ts"),
     },
     outdir: join(out, "lib"),
+    sourcemap: "linked",
     banner: { js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);' },
   });
 
@@ -96,13 +121,17 @@ async function buildPrograms(out) {
     entryNames: "[name]-[hash]",
     define: { "import.meta.dirname": "__dirname" },
     outdir: folder,
+    sourcemap: "inline",
     write: false,
   });
   mkdirSync(folder, { recursive: true });
   const parts = outputFiles.map(({ path, text }) => ({ name: basename(path), text }));
   for (const { name, text } of parts) {
-    const { code } = await transform(text, { format: "cjs", platform: "node", target: "node20", supported: { "dynamic-import": false } });
+    const options = { format: "cjs", platform: "node", target: "node20", supported: { "dynamic-import": false } };
+    const { code, map } = await transform(text, { ...options, sourcemap: "external", sourcesContent: false });
+    // That step keeps every line where it is, so the map still holds.
     writeFileSync(join(folder, name), withPlainExports(code));
+    writeFileSync(join(folder, `${name}.map`), map);
   }
   const digest = createHash("sha256")
     .update(parts.map(({ name }) => name).join())
@@ -114,6 +143,7 @@ async function buildPrograms(out) {
     platform: "node",
     target: "node20",
     format: "cjs",
+    define: { "import.meta.dirname": "__dirname" },
     outfile: join(folder, "load.cjs"),
   });
   for (const program of Object.keys(PROGRAMS)) {
@@ -129,7 +159,9 @@ if (!(process.argv.includes("--if-stale") && fresh())) {
   await buildPrograms(fresh);
   await buildLibrary(fresh);
   await buildBcryptThread(fresh);
-  await buildPage({ configFile: join(ROOT, "vite.config.ts"), build: { outDir: join(fresh, "page") } });
+  const page = await buildPage({ configFile: join(ROOT, "vite.config.ts"), build: { outDir: join(fresh, "page") } });
+  inputs.push(...page.output.flatMap(({ moduleIds = [] }) => moduleIds));
+  writeFileSync(join(fresh, "THIRD-PARTY-LICENSES.md"), licensesText(inputs));
   if (process.argv.includes("--types")) {
     // Whether all is well is what `npm run check` looks at, in four times the time.
     const options = [

@@ -99,9 +99,9 @@ const VARIABLES = [
   ["TRIMAST_PEER_NET", "`grpc-js` uses that library between masters; not with TLS"],
   ["TRIMAST_RECORDINGS", "where `trimast/testing` saves recordings of failed tests"],
   ["ETCD_*", "the flags of `trimast etcd`"],
-  ["KUBECONFIG", "the kubeconfig to which `trimast up` adds its context"],
+  ["KUBECONFIG", "the kubeconfig to which `trimast up` adds its context, if it is a regular file"],
   ["DOCKER_CONFIG", "where `trimast image` finds registry credentials"],
-  ["HTTP_PROXY HTTPS_PROXY NO_PROXY", "the proxy for image pulls"],
+  ["HTTP_PROXY HTTPS_PROXY NO_PROXY", "the [proxy](security.md#proxies) for registries, and for stores that you name; also in lower case"],
   [
     "XDG_DATA_HOME XDG_CACHE_HOME",
     "where the list of clusters (`LOCALAPPDATA` on Windows), the code cache, the peer key and the folders of `trimast envtest` are kept",
@@ -209,7 +209,7 @@ A key that you take out is again as at the founding, or as in the backup after \
 
 ## Keys
 
-An empty default means that the key is unset. Paths are relative to the cluster file; in \`spec.tls\`, \`{name}\` stands for the master's name.
+An empty default means that the key is unset. A list of names may be one string with commas. Paths are relative to the cluster file, and \`~\` is your home; in \`spec.tls\`, \`{name}\` stands for the master's name.
 The last column has the flag of \`trimast etcd\` for the same setting; its units and defaults are etcd's.
 ${table(["key", "type", "default", "description", "etcd flag"], keyRows())}
 ## Components

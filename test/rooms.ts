@@ -18,7 +18,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "lib/host": { may: ["lib/base"] },
   // Whose folder it is.
   "lib/host/folders": { may: [], node: true },
-  "lib/host/node": { may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/wire"], node: true },
+  "lib/host/node": {
+    may: ["lib/base", "lib/base/ip", "lib/host", "lib/host/folders", "lib/host/process", "lib/host/start", "lib/wire"],
+    node: true,
+  },
   "lib/host/node/tls": { may: ["lib/pki", "lib/base", "lib/host"], node: true },
   "lib/host/sim": { may: ["lib/base", "lib/host"] },
   // Certificates, their requests, JSON web tokens. The sub-room has their formats, which the pure validation reads too.
@@ -39,7 +42,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // gRPC to programs beside a node.
   "lib/wire/calls": { may: ["lib/base", "lib/wire"], node: true },
   // HTTPS for every server and client but the store's: no Kubernetes here.
-  "lib/http": { may: ["lib/base", "lib/base/ip", "lib/host", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"], node: true },
+  "lib/http": {
+    may: ["lib/base", "lib/host", "lib/host/proxy", "lib/wire", "lib/wire/socket", "lib/pki/codec", "lib/pki"],
+    node: true,
+  },
   "store/etcd/codec": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
   "store/etcd/auth": { may: ["lib/base", "lib/wire", "store/etcd/api"], pure: true },
   "store/etcd/database": { may: ["lib/base", "store/bbolt", "store/mvcc", "lib/wire", "store/etcd/api", "store/etcd/auth"], pure: true },
@@ -73,7 +79,10 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "store/etcd/rpc": { may: ["lib/base", "lib/host", "lib/wire", "lib/wire/socket", "store/etcd/api", "store/etcd/codec"], node: true },
   // Calls as methods of EtcdApi, whatever carries them.
   "store/etcd/rpc/stub": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/codec"] },
-  "store/etcd/rpc/client": { may: ["lib/base", "lib/host", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"], node: true },
+  "store/etcd/rpc/client": {
+    may: ["lib/base", "lib/host", "lib/host/proxy", "lib/wire", "store/etcd/api", "store/etcd/rpc/stub"],
+    node: true,
+  },
   "store/etcd/thread": { may: ["lib/base", "lib/wire", "store/etcd/api", "store/etcd/rpc", "store/etcd/rpc/stub"] },
   // Types and a table, as etcd/api.
   // node: types of its streams.
@@ -86,6 +95,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // How a bundled program loads: before all else, so without any of it.
   "lib/host/start": { may: [], node: true },
   "lib/host/text": { may: ["lib/base"], node: true },
+  "lib/host/proxy": { may: ["lib/base/ip"], node: true },
   "lib/host/process": { may: ["lib/base"], node: true },
   // Starts programs with lists of arguments.
   "lib/host/programs": { may: ["lib/base"], node: true },
@@ -312,6 +322,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   // node: the file that events go to.
   "control-plane/apiserver/audit": {
     may: [
+      "lib/host/folders",
       "lib/base",
       "lib/host",
       "kube/meta",
@@ -719,6 +730,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "dashboard/ui": { may: ["dashboard/server/feed", "dashboard/server/history", "faults/table", "faults/conduct"] },
   "app/machine": {
     may: [
+      "lib/host/proxy",
       "lib/host/folders",
       "app/cluster",
       "kube/api",
@@ -1047,6 +1059,8 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "kube/meta",
       "lib/base/yaml",
       "lib/host/folders",
+      "lib/host/proxy",
+      "lib/host/start",
       "lib/host/text",
       "lib/base",
       "lib/host",

@@ -69,6 +69,7 @@ jobs:
           - npm run oracle
           - npm run beside -- test/beside/scenarios/*.yaml
           - npm run machine -- ../machine busybox.tar
+          - npm run windows
           - npm run bench -- put failover
     runs-on: ubuntu-24.04
     timeout-minutes: 300
@@ -87,6 +88,11 @@ jobs:
           sudo apt-get install -y debootstrap debian-archive-keyring qemu-system-x86
           docker pull busybox:latest
           docker save busybox:latest --output busybox.tar
+      - name: Wine
+        if: matrix.command == 'npm run windows'
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends wine wine64
       - name: protoc, for the Rust client
         if: endsWith(matrix.command, 'libraries')
         run: |

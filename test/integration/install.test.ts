@@ -1,6 +1,6 @@
 // The package as people get it: packed, installed somewhere else, imported and started.
 import { execFile } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
@@ -71,6 +71,33 @@ describe("the packed package", () => {
     );
     expect(stdout).toBe("");
     expect(await run(process.execPath, join(resolution, "program.js"))).toBe("0 default\n");
+  });
+
+  test("each library is either installed and loaded, or bundled and listed with its licence", ({ skip }) => {
+    if (!isThere) skip("no registry can be reached");
+    const dist = join(app, "node_modules/trimast/dist");
+    const files = readdirSync(dist, { recursive: true, encoding: "utf8" }).filter((name) => /^(program|lib).[^/]*\.js$/.test(name));
+    const code = files.map((name) => readFileSync(join(dist, name), "utf8")).join("\n");
+    const namesIn = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
+    const listed = namesIn(readFileSync(join(dist, "THIRD-PARTY-LICENSES.md"), "utf8"), /^## (\S+) [\d.]+ \(/gm);
+    const sources = files.flatMap((name) => JSON.parse(readFileSync(join(dist, `${name}.map`), "utf8")).sources).join("\n");
+    expect(listed).toEqual(
+      expect.arrayContaining([...namesIn(sources, /node_modules\/([^/]+)\/(?!.*node_modules)/g), "preact", "bcryptjs"]),
+    );
+    const { dependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+    expect(Object.keys(dependencies)).toEqual(["@grpc/grpc-js", "jose", "level", "msgpackr", "protobufjs"]);
+    for (const name of Object.keys(dependencies)) expect(code).toContain(`require("${name}`);
+    // A browser cannot load from node_modules, so the dashboard's page has a copy of msgpackr's decoder.
+    expect(listed.filter((name) => existsSync(join(app, "node_modules", name as string)))).toEqual(["msgpackr"]);
+    expect(sources).not.toMatch(/node_modules\/(@grpc|jose|level|msgpackr|protobufjs)\//);
+  });
+
+  test("a stack trace names the source", async ({ skip }) => {
+    if (!isThere) skip("no registry can be reached");
+    const { stderr } = await exec(process.execPath, ["node_modules/trimast/dist/component-process.js"], { cwd: app }).catch((e) => e);
+    const [, line] = /src\/app\/node-process\/component-process\.ts:(\d+):/.exec(stderr) ?? [];
+    const source = readFileSync(join(ROOT, "src/app/node-process/component-process.ts"), "utf8").split("\n");
+    expect(source[Number(line) - 1], stderr).toContain("needs the file of its arguments");
   });
 
   describe("the examples of docs/embedding.md and its libraries' pages", () => {

@@ -31,7 +31,7 @@ export function ordinaryUser(): number | undefined {
   const can = (command: readonly string[]): boolean => spawnSync("setpriv", [...asUser(id), ...command]).status === 0;
   return can(may) && can(["unshare", "--user", "--net", "--mount", "true"]) ? id : undefined;
 }
-const asUser = (id: number): readonly string[] => [`--reuid=${id}`, `--regid=${NOBODY}`, "--clear-groups"];
+export const asUser = (id: number): readonly string[] => [`--reuid=${id}`, `--regid=${NOBODY}`, "--clear-groups"];
 
 interface JoinOptions {
   readonly isBehindRouter?: boolean;

@@ -17,7 +17,12 @@ export const ENCRYPTION = {
 };
 export const SECRETS = "/api/v1/namespaces/default/secrets";
 export const KEPT_SECRET = { metadata: { name: "kept" }, data: { word: "b3Blbg==" } };
-export const KEPT_IMAGE = makeImage({ layers: [[{ path: "kept", text: "a layer\n" }]] });
+/** These are the bytes that were recorded. Another build of zlib compresses the same layer differently. */
+const KEPT_LAYER = Buffer.from(
+  "H4sIAAAAAAAAA8tOLShhoDEwMDAwMDMxAdMGBgbotIGBoQGDoYmpkYm5uYEJSNzQwNDIhEHBgNYOA4HS4pLEIgYDiu1C99wQAYkKOYmVqUVcA+2OUTAKRsEoGAX0BQC2GzP8AAgAAA==",
+  "base64",
+);
+export const KEPT_IMAGE = makeImage({ layers: [[{ path: "kept", text: "a layer\n" }]], compress: () => KEPT_LAYER });
 
 /** The masters' registry gets an image: `team/kept:1`. */
 async function pushImage(dataDir: string): Promise<void> {

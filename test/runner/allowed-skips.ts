@@ -34,6 +34,7 @@ export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
       "test/integration/container-nodes.test.ts": 2,
       "test/integration/containers.test.ts": 1,
       "test/integration/dual-stack.test.ts": 1,
+      "test/integration/environments.test.ts": 1,
       "test/integration/images.test.ts": 2,
       "test/integration/services.test.ts": 1,
     },

@@ -1,5 +1,5 @@
 // The end of `.ci/run`: `main.ts RECORDS [--complete]` judges the records of both tiers in that folder, with second tries. `--complete`
-// says that all programs were installed, so that only listed skips are allowed.
+// says that all programs were installed, so that only listed skips are allowed. `--rest-path` is the PATH of the second tier.
 import { spawnSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,10 @@ import { failuresOf, judge, type Run, verdictText } from "./verdict.js";
 /** Longer than any test's own time limit. */
 const SECOND_TRY_MS_MAX = 1_200_000;
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { complete: { type: "boolean", default: false } } });
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { complete: { type: "boolean", default: false }, "rest-path": { type: "string" } },
+});
 const [records = ""] = positionals;
 if (records === "") throw new Error("main.ts RECORDS [--complete]");
 
@@ -25,11 +28,16 @@ function runOf(tier: "quick" | "rest"): Run {
   return { name: `the ${tier} tier`, files, ...readRecord(join(records, `${tier}.jsonl`)) };
 }
 
+const quick = runOf("quick");
+
 function tryAgain(file: string): RunRecord {
   console.log(`\nonce more by itself: ${file}`);
   const record = join(records, "again.jsonl");
   rmSync(record, { force: true });
-  const env = { ...process.env, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
+  // A failure that only one version of Node.js has must not pass as flaky on the other.
+  const hasFailedInQuick = quick.results.some((result) => result.file === file && result.failed > 0);
+  const PATH = (hasFailedInQuick ? undefined : values["rest-path"]) ?? process.env["PATH"];
+  const env = { ...process.env, PATH, TRIMAST_SHARD: "1/1", TRIMAST_SEED: String(RUN_SEED), TRIMAST_TEST_RECORD: record };
   spawnSync("npx", ["vitest", "run", file], { stdio: "inherit", env, timeout: SECOND_TRY_MS_MAX });
   return readRecord(record);
 }
@@ -40,7 +48,7 @@ function writeSeconds(results: readonly FileResult[]): void {
   writeFileSync(join(records, "file-seconds.json"), `${JSON.stringify(rows, undefined, 2)}\n`);
 }
 
-const verdict = judge([runOf("quick"), runOf("rest")], { allowedSkips: values.complete ? ALLOWED_SKIPS : undefined, tryAgain });
+const verdict = judge([quick, runOf("rest")], { allowedSkips: values.complete ? ALLOWED_SKIPS : undefined, tryAgain });
 process.stdout.write(`\n${SEED_LINE}\n${verdictText(verdict)}`);
 process.exitCode = failuresOf(verdict) === 0 ? 0 : 1;
 if (process.exitCode === 0) writeSeconds(verdict.results);

@@ -5,7 +5,7 @@ runs:
   steps:
     - uses: actions/setup-node@v4
       with:
-        node-version: 22
+        node-version: 24
         cache: npm
     - uses: mamba-org/setup-micromamba@v2
       with:

@@ -14,7 +14,7 @@ export function askMemberOf(dataDir: string, file: ClusterFile, untimely?: (url:
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
     try {
       const tls = tlsFor({}, [url], { dataDir, file });
-      const options = { endpoints: [url], ...(tls === undefined ? {} : { tls }) };
+      const options = { endpoints: [url], ignoreProxy: true, ...(tls === undefined ? {} : { tls }) };
       return await ownStatus(options, context).catch((error: unknown) => {
         if (error instanceof RemoteError && error.code === GRPC.unimplemented) return etcdStatus(options, context);
         throw error;

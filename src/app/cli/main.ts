@@ -1,3 +1,4 @@
+import { withSourcePlaces } from "../../lib/host/start/index.js";
 import { fullPlace } from "./data-directory.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
@@ -21,7 +22,8 @@ async function main(): Promise<void> {
     const typed = typedDataDir(process.argv.slice(2));
     const known = toCliError(error, () => fullPlace([typed ?? dataDirOf(undefined, process.env), ...process.argv.slice(2)]));
     out.complain(errorText(out.errorStyle, known, process.argv.slice(2)));
-    if (known.code === "TE0003" && known.cause instanceof Error && process.env["TRIMAST_DEBUG"]) out.complain(String(known.cause.stack));
+    if (known.code === "TE0003" && known.cause instanceof Error && process.env["TRIMAST_DEBUG"])
+      out.complain(withSourcePlaces(String(known.cause.stack)));
     process.exitCode = known.exit;
   }
   // Sockets that idle and terminal input would hold the process back; what was printed leaves first.

@@ -3,6 +3,8 @@ import {
   findUnfinishedSetup,
   givenName,
   isMachineDirectory,
+  isStopped,
+  kubeconfigPath,
   namedDirectories,
   nearest,
   type ProcessRef,
@@ -28,6 +30,14 @@ export function clusterIn(dataDir: string): ClusterFile {
   });
 }
 const NAME_LETTERS_MIN = 4;
+
+/** The kubeconfig of a cluster that is not stopped. That of a copied directory would lead to the original's masters, which accept it. */
+export function runningKubeconfig(dataDir: string): string {
+  const file = readClusterFile(dataDir);
+  // `trimast apiserver` may serve this directory's API from a store elsewhere, so the cluster's own masters count only if they have one.
+  if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new CliError("TE0201", `no master runs in ${dataDir}`);
+  return kubeconfigPath(dataDir);
+}
 
 const withoutMaster = (dataDir: string): CliError =>
   readMachineFile(dataDir)?.role === "worker"

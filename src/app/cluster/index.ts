@@ -39,6 +39,7 @@ export {
   ClusterFileBroken,
   ClusterFileTooNew,
   isForeignClusterFile,
+  isStopped,
   livingMasters,
   livingProcesses,
   livingSupervisor,
@@ -48,6 +49,7 @@ export {
   withMaster,
   withoutSupervisor,
 } from "./directory/cluster-file.js";
+export { withOwnProcesses } from "./directory/copies.js";
 export { whenDirectoryIsGone } from "./directory/directory-gone.js";
 export { replaceFile, syncDirectory } from "./directory/durable-file.js";
 export { type ClusterFile, type MasterProcess, requestLimitWarning } from "./directory/formats.js";

@@ -75,3 +75,5 @@ export const DIRECTORY_LOOK_MS = 1_000;
 
 /** By how much a restore raises the revision. Kubernetes' manual suggests it: more than a cluster writes between two backups. */
 export const KUBERNETES_BUMP = 1_000_000_000;
+/** A control socket in the temporary directory is made again within this time after it was deleted. */
+export const SOCKET_LOOK_MS = 250;

@@ -34,4 +34,5 @@ export {
   withSettingsFile,
 } from "./settings.js";
 export { hasSystemd, installUnit, removeUnit, UNIT, UNIT_PATH, unitOf } from "./systemd.js";
+export { unitWarnings } from "./unit-warnings.js";
 export { mayChange } from "./votes.js";

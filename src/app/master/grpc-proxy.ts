@@ -132,7 +132,7 @@ function pageOf(url: string, tls: RemoteTls | undefined): Promise<string | undef
   const { insecureSkipVerify = false, ...files } = tls ?? {};
   const pem = Object.fromEntries(Object.entries(files).map(([name, bytes]) => [name, Buffer.from(bytes)]));
   return new Promise((resolve, reject) => {
-    const options = { ...at, path: "/metrics", timeout: ASK_MS };
+    const options = { ...at, path: "/metrics", timeout: ASK_MS, agent: false };
     const asked = secure
       ? getHttps({ ...options, ...pem, ...trustIn(pem["ca"]), rejectUnauthorized: !insecureSkipVerify })
       : getHttp(options);

@@ -235,6 +235,7 @@ const readRemoteOptions = record({
   },
   tls: optional(record({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(flag) })),
   user: optional(record({ name: text, password: text })),
+  ignoreProxy: optional(flag),
   nowMs: optional(callback<() => number>),
 }) as readers.Read<RemoteOptions>;
 

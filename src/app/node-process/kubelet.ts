@@ -126,6 +126,8 @@ async function openRuntime(
   choice: RuntimeChoice & { readonly kind: "own" },
   { log, ...options }: OwnRuntimeOptions,
 ): Promise<ContainerRuntime> {
+  if (options.directory.includes(","))
+    throw new Error(`runc accepts no comma in ${options.directory}: choose another directory for the node`);
   // Loaded for those that use it.
   const { ContainerRuntime } = await import("../../node/containers/index.js");
   const { NoRoomError, seedImages } = await import("../../node/images/index.js");

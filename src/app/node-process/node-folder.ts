@@ -1,6 +1,6 @@
 import { chmodSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { takeFolder } from "../../lib/host/folders/index.js";
+import { takeFolder, useNodeUmask } from "../../lib/host/folders/index.js";
 
 /** What people, drivers and the restoration of a backup put there before a node starts for the first time. */
 const PREPARED = ["manifests", "plugins", "plugins_registry", "device-plugins", "claims"];
@@ -12,6 +12,7 @@ const FORMER_ALL = [...PREPARED, "runtime", "pki", "logs", "pods"];
 const MODE = 0o700;
 
 export function takeNodeFolder(folder: string): void {
+  useNodeUmask();
   takeFolder(folder, {
     owner: "a node",
     prepared: PREPARED,

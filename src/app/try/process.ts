@@ -59,6 +59,8 @@ export class GroupProcess {
       stdio: [at.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
       detached: process.platform !== "win32",
       windowsHide: true,
+      // cmd.exe does not understand the backslashes with which Node.js would escape the quotes of a step.
+      windowsVerbatimArguments: program === "cmd" && args[1] === "/s",
     });
     this.#child = child;
     at.guard(child);
@@ -77,7 +79,8 @@ export class GroupProcess {
     };
     // What it has left running would hold its outputs open, and go on writing to the cluster.
     child.once("exit", () => {
-      this.#killGroup();
+      // On Windows no group keeps the pid, so it may be another program's by now.
+      if (process.platform !== "win32") this.#killGroup();
       setTimeout(closed, OUTPUT_WAIT_MS).unref();
     });
     child.once("close", closed);

@@ -274,7 +274,7 @@ export class Stage {
     const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
     this.log.add(name, `$ ${text}`);
     const shell = shellFor(text);
-    return this.#spawn(name, shell === undefined ? ["cmd", "/d", "/c", text] : [shell, "-c", text], { ...env, ...forEtcdctl });
+    return this.#spawn(name, shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text], { ...env, ...forEtcdctl });
   }
   async stopProcesses(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.kill()));

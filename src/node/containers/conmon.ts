@@ -43,7 +43,7 @@ export async function superviseContainer(
   for (const directory of [directories.exits, directories.sockets]) await mkdir(directory, { recursive: true });
   const child = await startProgram(directories.conmon, conmonArguments(container, program, directories), {
     cwd: container.bundle,
-    env: { PATH: process.env["PATH"] ?? "", _OCI_SYNCPIPE: `${ANSWER_DESCRIPTOR}` },
+    env: { ...conmonEnvironment(), _OCI_SYNCPIPE: `${ANSWER_DESCRIPTOR}` },
     stdio: ["ignore", "ignore", "ignore", "pipe"],
     detached: true,
   }).catch((error: Error) => Promise.reject(new StartError(error.message, { cause: error })));
@@ -137,3 +137,6 @@ export async function tellSupervisor(bundle: string, message: string): Promise<v
   const pipe = await open(join(bundle, "ctl"), constants.O_WRONLY | constants.O_NONBLOCK);
   await pipe.write(message).finally(() => pipe.close());
 }
+
+/** Without CHARSET, the option parser of conmon refuses every path that has a letter outside ASCII. */
+export const conmonEnvironment = (): NodeJS.ProcessEnv => ({ PATH: process.env["PATH"] ?? "", CHARSET: "UTF-8" });

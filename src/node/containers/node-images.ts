@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { useNodeUmask } from "../../lib/host/folders/index.js";
 import { ImageStore, type LayerId, type PullOptions } from "../images/index.js";
 import { type ImageService, type NodeImages, nodeImages, serveImages } from "../images/service/index.js";
 import { type ContainerRecord, Records } from "./records.js";
@@ -11,6 +12,7 @@ export async function openImages(
   layersInUse: () => Iterable<LayerId>,
   registries?: Omit<PullOptions, "credentials">,
 ): Promise<{ readonly images: ImageStore; readonly service: ImageService }> {
+  useNodeUmask();
   let images: ImageStore | undefined;
   const service = await serveImages(imageSocket(directory), async () => {
     images = await ImageStore.open(join(directory, "images"), { layersInUse });

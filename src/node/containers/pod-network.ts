@@ -1,3 +1,4 @@
+import { basename, dirname } from "node:path";
 import { runProgram } from "../../lib/host/programs/index.js";
 import { KeptTable, type Listener, type NodeNetwork, openMachinePort } from "../../networking/network/index.js";
 import { CriError, type PortMapping } from "../cri/api/index.js";
@@ -66,7 +67,8 @@ export class PodNetwork {
     await this.#enableForwarding();
     if (second !== undefined) await this.#enableSecondForwarding();
     const commands = [
-      `link add ${link} type veth peer name eth0 netns ${namespace}`,
+      // A batch splits its lines at blanks and ends them at "#", and the data directory's path may contain both.
+      `link add ${link} type veth peer name eth0 netns ./${basename(namespace)}`,
       `address add ${gateway}/32 dev ${link}`,
       `link set ${link} group ${this.#group} up`,
       `route replace ${address}/32 dev ${link}`,
@@ -75,7 +77,7 @@ export class PodNetwork {
         ? []
         : [`address add ${second.gateway}/128 dev ${link} nodad`, `route replace ${second.address}/128 dev ${link}`]),
     ];
-    await this.#node.run(["ip", "-batch", "-"], { input: lines(commands) });
+    await this.#node.run(["ip", "-batch", "-"], { input: lines(commands), cwd: dirname(namespace) });
     await runProgram("nsenter", [`--net=${namespace}`, "ip", "-batch", "-"], {
       input: lines([
         "link set lo up",

@@ -7,7 +7,15 @@ import { identify, type ProcessRef, signal } from "../../lib/host/process/index.
 import { type Child, type PipedChild, signalChild, startProgram } from "../../lib/host/programs/index.js";
 import { CriError } from "../cri/api/index.js";
 import { connected, startBridge } from "./bridge.js";
-import { ANSWER_DESCRIPTOR, type ConmonDirectories, parseAnswer, supervisorArguments, tellSupervisor, whyOf } from "./conmon.js";
+import {
+  ANSWER_DESCRIPTOR,
+  type ConmonDirectories,
+  conmonEnvironment,
+  parseAnswer,
+  supervisorArguments,
+  tellSupervisor,
+  whyOf,
+} from "./conmon.js";
 import type { OciProgram } from "./oci-program.js";
 
 interface TerminalSession {
@@ -47,7 +55,7 @@ export async function startTerminal(session: TerminalSession): Promise<Terminal>
     const child = await startProgram(conmon.conmon, [...supervisorArguments(containerId, program, places), "-l", "none", ...exec], {
       cwd: directory,
       env: {
-        PATH: process.env["PATH"] ?? "",
+        ...conmonEnvironment(),
         _OCI_SYNCPIPE: `${ANSWER_DESCRIPTOR}`,
         _OCI_ATTACHPIPE: `${CONNECTABLE}`,
         _OCI_STARTPIPE: `${GO}`,

@@ -47,7 +47,7 @@ interface Coded {
   readonly cause?: unknown;
 }
 
-/** LevelDB reports an errno only as the C library's text (glibc, musl, macOS). */
+/** LevelDB reports an errno only as the system's text: that of glibc, musl, macOS, or an English Windows. */
 const ERRNO_TEXTS = [
   ["No such file or directory", "ENOENT"],
   ["No space left", "ENOSPC"],
@@ -64,6 +64,12 @@ const ERRNO_TEXTS = [
   ["Out of memory", "ENOMEM"],
   ["File too large", "EFBIG"],
   ["Input/output error", "EIO"],
+  ["cannot find the file", "ENOENT"],
+  ["cannot find the path", "ENOENT"],
+  ["not enough space on the disk", "ENOSPC"],
+  ["The disk is full", "ENOSPC"],
+  ["Access is denied", "EACCES"],
+  ["write protected", "EROFS"],
 ] as const;
 
 /** "IO error: FILE: TEXT", or "IO error: lock FILE: TEXT". */

@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseClusterConfig } from "../../../src/app/cluster/config/parse.js";
 import {
+  type ClusterSpec,
   COMPONENTS,
   ConfigError,
   DEFAULT_STORE,
@@ -9,6 +12,7 @@ import {
   parseDuration,
   ROLES,
   readClusterConfig,
+  resolveSpec,
   shippedCluster,
   shippedPath,
 } from "../../../src/app/cluster/index.js";
@@ -179,6 +183,30 @@ describe("cluster configuration", () => {
     ).properties;
     expect(spec.properties["roles"]?.items).toEqual({ enum: ROLES });
     expect(Object.keys(spec.properties)).toEqual(expect.arrayContaining(COMPONENTS.flatMap((c) => c.config)));
+  });
+
+  test.each([
+    ["allowedHosts: a.example,b.example", { masters: [{ serving: { allowedHosts: ["a.example", "b.example"] } }] }],
+    ["allowedOrigins: https://a, https://b", { masters: [{ serving: { allowedOrigins: ["https://a", "https://b"] } }] }],
+    ["mirrorOf: docker.io,quay.io", { mirrorOf: ["docker.io", "quay.io"] }],
+    ["images: a,b.tar", { images: [resolve("a,b.tar")] }],
+    ["backups: { folder: ~/backups }", { backups: { folder: join(homedir(), "backups") } }],
+    ["backups: { folder: 2026.10 }", { backups: { folder: resolve("2026.10") } }],
+    ["podLogsDir: false", { podLogsDir: "off" }],
+    ["store: { token: 0010 }", { store: { token: "0010" } }],
+    ["store: { token: 1.10, maxTxnOps: 0x10 }", { store: { token: "1.10", txnOpsMax: 16 } }],
+  ])("typed by hand, %s is read as it is meant", (line, spec) => {
+    expect(parseClusterConfig(`${HEAD}spec:\n  ${line}\n${ONE}`, "cluster.yaml")).toMatchObject(spec);
+  });
+
+  test("a switch is no path", () => expect(refusal(`${HEAD}spec:\n  auditPolicy: true\n${ONE}`).message).toContain("true is no path"));
+
+  test('a cluster that an earlier release founded with token "10" for 0010 keeps that token', () => {
+    const [stored, wanted] = ["10", "0010"].map((token) => parseClusterConfig(`${HEAD}spec:\n  store: { token: ${token} }\n${ONE}`, "f"));
+    for (const way of ["up", "master"] as const)
+      expect(
+        resolveSpec({ way, isFile: true, wanted: wanted as ClusterSpec, stored: { spec: stored as ClusterSpec } }).spec.store.token,
+      ).toBe("10");
   });
 
   test("origins that are allowed besides our own: an empty key adds none", () => {

@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect } from "node:net";
+import { networkInterfaces } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { proxyFor } from "../../../src/lib/host/proxy/index.js";
 import { dialByVariables, HttpClient } from "../../../src/lib/http/index.js";
-import { proxyFor } from "../../../src/lib/http/proxy-variables.js";
 
 const PROXY = { HTTPS_PROXY: "http://proxy:3128", http_proxy: "other:80" };
 describe("which proxy leads to a server", () => {
@@ -12,6 +13,10 @@ describe("which proxy leads to a server", () => {
     ["localhost", 443, "", undefined],
     ["127.1.2.3", 443, "", undefined],
     ["::1", 443, "", undefined],
+    ["::ffff:127.0.0.1", 443, "", undefined],
+    ["0.0.0.0", 443, "", undefined],
+    ["app.localhost", 443, "", undefined],
+    ["notlocalhost", 443, "", "http://proxy:3128"],
     ["registry.example", 443, "*", undefined],
     ["registry.example", 443, "other, example", undefined],
     ["registry.example", 443, ".example", undefined],
@@ -26,13 +31,24 @@ describe("which proxy leads to a server", () => {
     ["fd00::1", 443, "fd00::/8", undefined],
     ["fd00::1", 443, "[fd00::1]:443", undefined],
   ])("%s:%i beside NO_PROXY=%j: %s", (host, port, NO_PROXY, proxy) =>
-    expect(proxyFor({ host, port, tls: {} }, { ...PROXY, NO_PROXY })).toBe(proxy),
+    expect(proxyFor({ host, port, protocol: "https" }, { ...PROXY, NO_PROXY })).toBe(proxy),
   );
 
   test("each protocol has its own, in letters of either case, and none is set without a variable", () => {
-    const target = { host: "a.example", port: 80 };
+    const target = { host: "a.example", port: 80, protocol: "http" } as const;
     expect(proxyFor(target, PROXY)).toBe("http://other:80");
-    expect([proxyFor(target, {}), proxyFor({ ...target, tls: {} }, { HTTPS_PROXY: "" })]).toEqual([undefined, undefined]);
+    expect([proxyFor(target, {}), proxyFor({ ...target, protocol: "https" }, { HTTPS_PROXY: "" })]).toEqual([undefined, undefined]);
+  });
+
+  test("gRPC takes the proxy of HTTPS as etcdctl does, or that of grpc-js", () => {
+    const store = { host: "a.example", port: 2379, protocol: "grpc" } as const;
+    const variables = [PROXY, { http_proxy: "other:80" }, { ...PROXY, grpc_proxy: "own:1" }, { ...PROXY, no_grpc_proxy: "example" }];
+    expect(variables.map((each) => proxyFor(store, each))).toEqual(["http://proxy:3128", undefined, "http://own:1", undefined]);
+  });
+
+  test("no address of this machine has one", () => {
+    const hosts = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+    expect(hosts.filter((host) => proxyFor({ host, port: 443, protocol: "https" }, PROXY))).toEqual([]);
   });
 });
 

@@ -15,11 +15,12 @@ export interface ImageParts {
   readonly config?: Readonly<Record<string, unknown>>;
   /** Instead of the true ones. */
   readonly diffIds?: readonly string[];
+  readonly compress?: (archive: Buffer) => Buffer;
 }
 
-export function makeImage({ layers, config = {}, diffIds }: ImageParts): TestImage {
+export function makeImage({ layers, config = {}, diffIds, compress = gzipSync }: ImageParts): TestImage {
   const archives = layers.map(tar);
-  const compressed = archives.map((archive) => gzipSync(archive));
+  const compressed = archives.map((archive) => compress(archive));
   const rootfs = { type: "layers", diff_ids: diffIds ?? archives.map(sha256) };
   const configuration = json({ architecture: "amd64", os: "linux", config, rootfs });
   const manifest = json({

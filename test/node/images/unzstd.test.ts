@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { ZstdFrames } from "../../../src/node/images/format/index.js";
-import { unzstd } from "../../../src/node/images/unzstd.js";
+import { uncompressed } from "../../../src/node/images/uncompressed.js";
 import { storedZstd } from "./zstd.js";
+
+// The decompressor depends on the version of Node.js, so test/integration/node-versions.test.ts runs this file with several.
 
 /** What zstd -19 makes of five lines. */
 const COMPRESSED = Buffer.from("KLUv/QRoTQEA+EEgbGF5ZXIsIGFuZCB3aGF0IGlzIGJlbG93IGl0LgoCAINUUYxeQQJDiDPw", "base64");
@@ -13,7 +15,7 @@ async function read(bytes: Buffer, chunkBytes = 7): Promise<Buffer> {
     for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
   }
   const parts: Uint8Array[] = [];
-  for await (const part of unzstd(chunks())) parts.push(part);
+  for await (const part of uncompressed(chunks())) parts.push(part);
   return Buffer.concat(parts);
 }
 
@@ -24,6 +26,11 @@ test("frames follow each other, and some are to be skipped", async () => {
   );
   const large = Buffer.alloc(500_000, "0123456789");
   expect((await read(storedZstd(large), 65_536)).equals(large)).toBe(true);
+});
+
+test.each([1, 7, 4096])("a layer with a frame for each file is read whole in chunks of %i bytes", async (chunkBytes) => {
+  const frames = Array.from({ length: 50 }, () => [COMPRESSED, storedZstd(Buffer.alloc(0))]).flat();
+  expect((await read(Buffer.concat([...frames, SKIPPED]), chunkBytes)).toString()).toBe(LINES.repeat(50));
 });
 
 test("many small frames cannot each ask for much memory", () => {

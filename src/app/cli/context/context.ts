@@ -29,7 +29,7 @@ export type ContextOutcome =
   | { readonly kind: "there"; readonly name: string; readonly file: string; readonly isCurrent: boolean; readonly wasOpen?: true }
   /** The file is as it was, and why. */
   | { readonly kind: "left"; readonly why: string; readonly fix: string }
-  /** The cluster serves no API. */
+  /** The cluster serves no API, or KUBECONFIG names no regular file. */
   | { readonly kind: "none" };
 export type Context = Extract<ContextOutcome, { readonly kind: "there" }>;
 type Left = Extract<ContextOutcome, { readonly kind: "left" }>;
@@ -37,15 +37,16 @@ type Left = Extract<ContextOutcome, { readonly kind: "left" }>;
 /** Adds or renews the cluster's context where kubectl looks for contexts. It becomes the current one where there is none. */
 export async function addContext(dataDir: string, spec: ClusterSpec, env: Env = process.env): Promise<ContextOutcome> {
   const access = adminAccess(dataDir, spec);
-  if (access === undefined) return { kind: "none" };
   const files = kubeconfigFiles(env);
+  if (access === undefined || files.length === 0) return { kind: "none" };
   const target = fileForNew(files);
   try {
     const known = knownWithoutParsing(target, access);
     if (known !== undefined) return { kind: "there", name: access.name, isCurrent: known === access.name, ...forKeys(target) };
     return await whileLocked(files, () => writeContext(files, access, resolve(dataDir)));
   } catch (error) {
-    return leftAlone(target, error);
+    const { path = "" } = error as NodeJS.ErrnoException;
+    return leftAlone(files.find((file) => path === file || path.startsWith(`${file}.`)) ?? target, error);
   }
 }
 

@@ -17,6 +17,7 @@ import {
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { isSpecialFile, writeFailureOf } from "../../../lib/host/folders/index.js";
 
 // The rules of client-go's ModifyConfig, so that kubectl, kind and this program can change the same files at once.
 
@@ -27,10 +28,11 @@ const FILE_MODE = 0o600;
 
 export type Env = Readonly<Record<string, string | undefined>>;
 
-/** All that kubectl reads, the most important one first. */
+/** Returns the files that kubectl reads, the most important one first. `/dev/null` and pipes are left out: replacing one would damage the machine. */
 export function kubeconfigFiles(env: Env): readonly string[] {
   const named = (env["KUBECONFIG"] ?? "").split(delimiter).filter((path) => path !== "");
-  return named.length === 0 ? [join(homedir(), ".kube", "config")] : [...new Set(named.map((path) => resolve(path)))];
+  const files = named.length === 0 ? [join(homedir(), ".kube", "config")] : [...new Set(named.map((path) => resolve(path)))];
+  return files.filter((file) => !isSpecialFile(file));
 }
 /** Where new entries go: the first that exists, or else the last. */
 export const fileForNew = (files: readonly string[]): string => files.find((file) => existsSync(file)) ?? files.at(-1) ?? "";
@@ -60,12 +62,20 @@ export async function whileLocked<T>(files: readonly string[], work: () => Promi
   const held: string[] = [];
   try {
     // All programs lock in the same order: none waits for another that waits for it.
-    for (const file of [...files].sort()) held.push(await lock(file));
+    for (const file of [...files].sort()) held.push(...(await lock(file).then((path) => [path], unlessReadOnly(file, files))));
     return await work();
   } finally {
     for (const file of held) rmSync(file, { force: true });
   }
 }
+
+/** A further file in a read-only folder needs no lock, because it cannot be replaced. For the file that would get new entries, the error is thrown. */
+const unlessReadOnly =
+  (file: string, files: readonly string[]) =>
+  (error: unknown): readonly string[] => {
+    if (file === fileForNew(files) || writeFailureOf(error) !== "notWritable") throw error;
+    return [];
+  };
 
 async function lock(file: string): Promise<string> {
   const path = `${file}.lock`;

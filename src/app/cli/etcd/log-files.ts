@@ -13,6 +13,7 @@ import {
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
+import { isSpecialFile } from "../../../lib/host/folders/index.js";
 import { CliError } from "../errors.js";
 
 /** When a log file is put aside, and how many stay. 0: no limit. */
@@ -61,8 +62,10 @@ export function rotationOf(json: string): Rotation {
 }
 
 /** Appends lines to a file. A file that cannot be opened is an error of the command line; one that is full later costs lines, not the member. */
-export function logFile(path: string, rotation?: Rotation): (line: string) => void {
+export function logFile(path: string, configured?: Rotation): (line: string) => void {
   let fd = opened(path);
+  // A device or a pipe does not grow, and must not be renamed.
+  const rotation = isSpecialFile(path) ? undefined : configured;
   let bytes = fstatSync(fd).size;
   const rotate = (to: Rotation): void => {
     const now = new Date();

@@ -1,6 +1,7 @@
 import { writeSync } from "node:fs";
 import { escapeControls } from "../../../lib/base/index.js";
 import type { Log, LogFields, LogLevel } from "../../../lib/host/index.js";
+import { withSourceStacks } from "../../../lib/host/node/index.js";
 import { CliError } from "../errors.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 import { logFile, type Rotation, rotationOf } from "./log-files.js";
@@ -31,7 +32,7 @@ export function etcdLog(settings: EtcdSettings): Log {
     (of: LogLevel, context: LogFields) =>
     (message: string, fields: LogFields = {}): void => {
       if (SEVERITY[of] < SEVERITY[level]) return;
-      const all = { ...context, ...fields };
+      const all = { ...context, ...withSourceStacks(fields) };
       const line = escapeControls(format === "json" ? jsonLine(of, message, all) : consoleLine(of, message, all));
       for (const write of writers) write(line);
     };

@@ -11,10 +11,10 @@ import {
   type WatchResponse,
 } from "../../../store/etcd/api/index.js";
 import { RemoteError, RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
-import { readClusterFile } from "../../cluster/index.js";
+import { isStopped, readClusterFile } from "../../cluster/index.js";
 import { pause } from "../../cluster/members/index.js";
 import { type TlsFlags, tlsFor } from "../client-tls.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { isQuorumLost } from "../quorum-lost.js";
@@ -61,17 +61,23 @@ export interface KvFlags extends RangeFlags, TlsFlags {
 export function endpointsOf(flags: KvFlags): readonly string[] {
   const named = pick(flags.endpoints, "endpoints", process.env)?.value;
   if (named !== undefined) return named.split(",").map((e) => e.trim());
-  const file = readClusterFile(dataDirOf(flags.dataDir, process.env));
-  return file ? file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1)) : ["http://127.0.0.1:2379"];
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const file = readClusterFile(dataDir);
+  if (file === undefined) return ["http://127.0.0.1:2379"];
+  // Whatever listens on the ports of a stopped cluster is another one, such as the original of a copied folder.
+  if (isStopped(dataDir, file)) throw new CliError("TE0501", `no master runs in ${dataDir}`, { fix: fixFor("stopped") });
+  return file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
 }
 
 /** How to connect to endpoints with the flags' credentials. The password is read once: it may come from standard input. */
 export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => RemoteOptions {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const user = userOf(flags);
+  // The masters of one's own cluster reach each other directly, so this machine reaches them that way too.
+  const ignoreProxy = pick(flags.endpoints, "endpoints", process.env) === undefined;
   return (endpoints) => {
     const tls = tlsFor(flags, endpoints, { dataDir, file: endpoints.some(isSecure) ? readClusterFile(dataDir) : undefined });
-    return { endpoints, ...(tls === undefined ? {} : { tls }), ...(user === undefined ? {} : { user }) };
+    return { endpoints, ignoreProxy, ...(tls === undefined ? {} : { tls }), ...(user === undefined ? {} : { user }) };
   };
 }
 

@@ -13,7 +13,7 @@ import {
   writeMachineFile,
 } from "../../cluster/index.js";
 import { pollUntil, statusOf } from "../../cluster/members/index.js";
-import { changeRecovery, hasSystemd, installUnit, serviceProcesses, UNIT, untilAccepted } from "../../machine/index.js";
+import { changeRecovery, hasSystemd, installUnit, serviceProcesses, UNIT, unitWarnings, untilAccepted } from "../../machine/index.js";
 import { withClient } from "../../node-process/index.js";
 import { CliError, EXIT } from "../errors.js";
 import { asTyped, quoted } from "../hints.js";
@@ -104,6 +104,7 @@ export async function launch({ dataDir, machine, wantsUnit, access }: Launch, ou
       },
     );
     out.print(ok(out.style, `${UNIT} is started, and starts with the machine`));
+    for (const warning of unitWarnings(process.execPath, process.env)) out.complain(warn(out.errorStyle, warning));
   } else if (serviceProcesses(dataDir).service === undefined) {
     out.print(
       warn(out.style, asTyped(`have a service manager run this, and start it again whenever it ends: trimast serve${inMachine(dataDir)}`)),

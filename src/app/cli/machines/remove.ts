@@ -133,7 +133,7 @@ async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (cli
     const answering = members.filter(({ status }) => status !== undefined);
     // A learner refuses changes. If only one is left, it is about to be promoted.
     const endpoints = (answering.some(isVoter) ? answering.filter(isVoter) : members).map((m) => m.clientUrl || m.peerUrl);
-    const client = new RemoteEtcd({ endpoints, ...filled({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
+    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...filled({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
     clients.push(client);
     return client;
   };

@@ -4,6 +4,7 @@ import { createServer } from "node:net";
 import { cpus, freemem, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { existingFolder, writeFailureOf } from "../../../lib/host/folders/index.js";
+import { configuredProxy, type Protocol } from "../../../lib/host/proxy/index.js";
 import {
   advise,
   type ClusterSpec,
@@ -71,11 +72,11 @@ const gigabytes = (bytes: number): string => `${(bytes / 1024 ** 3).toFixed(1)} 
 
 function nodeVersion(): Finding {
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  // 21 and the first of 22 lack `crc32` of node:zlib.
-  const enough = major === 20 ? minor >= 19 : major > 22 || (major === 22 && minor >= 2);
+  // Earlier versions cannot `require` an ES module, such as jose.
+  const enough = major === 20 ? minor >= 19 : major > 22 || (major === 22 && minor >= 12);
   return enough
     ? good("Node is new enough (20.19)")
-    : { level: "bad", text: `Node ${process.versions.node} is not enough: 20.19 or later, or 22.2 or later is needed` };
+    : { level: "bad", text: `Node ${process.versions.node} is not enough: 20.19 or later, or 22.12 or later is needed` };
 }
 
 /** No decision depends on the wall clock. One that is far from this program's build date is surely wrong. */
@@ -140,13 +141,22 @@ function ipv6(): Promise<Finding> {
   });
 }
 
+const PROXY_USES = { https: "registries", http: "registries without TLS", grpc: "stores that --endpoints names" } as const;
+
 function proxies(): Finding {
-  const set = ["http_proxy", "https_proxy", "grpc_proxy", "HTTP_PROXY", "HTTPS_PROXY"].filter((n) => (process.env[n] ?? "") !== "");
-  if (set.length === 0) return good("no proxies");
-  const exempt = /127\.0\.0\.1|localhost/.test(process.env["no_proxy"] ?? process.env["NO_PROXY"] ?? "");
-  return exempt
-    ? good(`proxies set (${set.join(", ")}), loopback exempt`)
-    : careful(`${set.join(", ")} may take loopback connections: set no_proxy=127.0.0.1,localhost`);
+  const uses = Object.entries(PROXY_USES).flatMap(([protocol, use]) => {
+    const proxy = configuredProxy(protocol as Protocol, process.env);
+    if (proxy === undefined) return [];
+    const url = URL.canParse(proxy) ? new URL(proxy) : undefined;
+    const isUsable = url?.protocol === "http:" || (url?.protocol === "https:" && protocol !== "grpc");
+    // The URL may contain a password.
+    return [
+      { isUsable, text: `${use}: ${url === undefined ? "no URL" : `${url.protocol}//${url.host}`}${isUsable ? "" : " (not supported)"}` },
+    ];
+  });
+  if (uses.length === 0) return good("no proxies");
+  const text = `proxies for ${uses.map((use) => use.text).join("; for ")}. This machine and its cluster are reached directly`;
+  return uses.every((use) => use.isUsable) ? good(text) : careful(`${text}   fix: name a proxy as http://HOST:PORT`);
 }
 
 async function ports(dataDir: string): Promise<readonly Finding[]> {

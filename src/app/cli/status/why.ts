@@ -1,11 +1,10 @@
-import { kubeconfigPath } from "../../cluster/index.js";
 import { type PodExplanation, whyPod } from "../../master/loops/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, paint, type Style, textWidth } from "../style.js";
-import { clusterIn } from "../view.js";
+import { clusterIn, runningKubeconfig } from "../view.js";
 
 export interface WhyFlags {
   readonly namespace?: string;
@@ -20,7 +19,7 @@ export async function why(what: string, flags: WhyFlags, out: Out): Promise<Exit
   const dataDir = dataDirOf(flags.dataDir, process.env);
   clusterIn(dataDir);
   const namespace = flags.namespace ?? "default";
-  const explanation = await whyPod(kubeconfigPath(dataDir), namespace, name).catch((error: Error) => {
+  const explanation = await whyPod(runningKubeconfig(dataDir), namespace, name).catch((error: Error) => {
     throw new CliError("TE0503", error.message, {
       fix: `trimast kubectl get pods -n ${quoted(namespace)}, or another namespace: -n NAMESPACE`,
     });

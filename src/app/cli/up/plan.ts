@@ -15,6 +15,7 @@ import {
   withoutTakenPorts,
 } from "../../cluster/index.js";
 import { CliError } from "../errors.js";
+import { quoted } from "../hints.js";
 import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
 import { pick } from "../resolve.js";
@@ -76,7 +77,12 @@ export async function waitingSettings(running: ClusterFile, flags: UpFlags): Pro
 
 export async function refuseTakenPorts({ spec }: Plan, before: ClusterFile | undefined): Promise<void> {
   const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
-  if (taken) throw portError(taken, before !== undefined);
+  if (taken === undefined) return;
+  const error = portError(taken, before !== undefined);
+  if (before?.copiedFrom === undefined) throw error;
+  throw new CliError(error.code, `${error.message}. This directory is a copy of ${before.copiedFrom}, with the same ports`, {
+    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(before.copiedFrom)}`,
+  });
 }
 
 export function checkFlags(flags: UpFlags): void {

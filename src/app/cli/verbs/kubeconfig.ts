@@ -18,7 +18,7 @@ import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { clusterIn } from "../view.js";
+import { clusterIn, runningKubeconfig } from "../view.js";
 
 export interface KubeconfigFlags {
   readonly for?: string;
@@ -112,7 +112,7 @@ interface Binding extends KubeconfigFlags {
   readonly until: string;
 }
 async function bind({ dataDir, role, namespace, group, binding, until }: Binding): Promise<void> {
-  const access = readKubeconfig(kubeconfigPath(dataDir));
+  const access = readKubeconfig(runningKubeconfig(dataDir));
   const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
   const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
     const path = `${collection}/${encodeURIComponent(name)}`;

@@ -3,6 +3,10 @@ import { startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
 import { kubeconfigPath } from "../../cluster/index.js";
 import { CliError, type ExitCode, fixFor } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
+import { runningKubeconfig } from "../view.js";
+
+/** These commands of kubectl change nothing at a server, and work while the cluster is stopped. */
+const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);
 
 /** The kubectl on the path with this cluster's kubeconfig; everything else goes through as it is. */
 export async function kubectl(args: readonly string[], flags: { readonly dataDir?: string }): Promise<ExitCode> {
@@ -11,6 +15,7 @@ export async function kubectl(args: readonly string[], flags: { readonly dataDir
   if (!existsSync(kubeconfig)) {
     throw new CliError("TE0201", `${dataDir} has no kubeconfig: no cluster with an API was started there`, { fix: fixFor("noApi") });
   }
+  if (!NEED_NO_SERVER.has(args[0] ?? "")) runningKubeconfig(dataDir);
   const env = { ...process.env, KUBECONFIG: kubeconfig };
   const child = await startProgram("kubectl", args, { stdio: "inherit", env }).catch((error: Error) => {
     throw new CliError("TE0003", "there is no kubectl on the path", {

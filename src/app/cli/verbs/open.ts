@@ -1,10 +1,10 @@
-import { containerNodes, isPortOfOthers, kubeconfigPath, livingProcesses } from "../../cluster/index.js";
+import { containerNodes, isPortOfOthers, livingProcesses } from "../../cluster/index.js";
 import { answeringAddresses } from "../../node-process/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
-import { clusterIn } from "../view.js";
+import { clusterIn, runningKubeconfig } from "../view.js";
 
 export interface OpenFlags {
   readonly namespace?: string;
@@ -23,7 +23,7 @@ export async function open(what: string, flags: OpenFlags, out: Out): Promise<Ex
   const groups = livingProcesses(cluster).flatMap(({ name, pid }) => (name !== undefined && nodes.has(name) ? [pid] : []));
   const isOthers = (port: number): boolean => groups.length > 0 && isPortOfOthers(port, groups);
   const asked = { namespace, name, isPortOfOthers: isOthers };
-  const addresses = await answeringAddresses(kubeconfigPath(dataDir), asked).catch((error: Error) => {
+  const addresses = await answeringAddresses(runningKubeconfig(dataDir), asked).catch((error: Error) => {
     throw new CliError("TE0503", error.message, { fix: `trimast kubectl get services -n ${quoted(namespace)}` });
   });
   if (addresses.length === 0) throw new CliError("TE0504", `${namespace}/${name} does not answer here`);

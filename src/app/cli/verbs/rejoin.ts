@@ -156,7 +156,7 @@ function clientsOf({ dataDir, spec, master }: Target, flags: RejoinFlags): reado
   const named = pick(flags.endpoints, "endpoints", process.env)?.value.split(",");
   const endpoints = named?.map((url) => url.trim()) ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
   const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
-  const options = filled({ tls: tlsFor(flags, endpoints, { dataDir, file }), user: userOf(flags) });
+  const options = filled({ tls: tlsFor(flags, endpoints, { dataDir, file }), user: userOf(flags), ignoreProxy: named === undefined });
   return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ endpoints: [endpoint], ...options }) }));
 }
 

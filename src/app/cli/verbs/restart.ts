@@ -115,7 +115,7 @@ function byService(dataDir: string, { name, status, clientUrl }: MemberView): ()
     });
   return async () => {
     const tls = tlsFor({}, [clientUrl], { dataDir, file: clusterIn(dataDir) });
-    const admin = new RemoteAdmin({ endpoints: [clientUrl], ...filled({ tls }) });
+    const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...filled({ tls }) });
     await admin
       .restart({ deadlineMonotonicMs: performance.now() + 5 * STATUS_TIMEOUT_MS })
       .catch(({ message }: Error) => Promise.reject(new CliError("TE0204", `${name} did not take the restart: ${message}`)))

@@ -17,6 +17,8 @@ export class Refusal {
 /** The type of a value: what editors check, and how it is read. `read` returns undefined for an empty value that means nothing. */
 export interface ValueType<T> {
   readonly schema: JsonSchema;
+  /** With this, `read` gets a number as it was typed, such as "0010", and not as YAML's value of it. */
+  readonly isLiteral?: true;
   read(written: Written, file: string): T | undefined | Refusal;
 }
 

@@ -206,7 +206,7 @@ export const TLS_CLIENT = sideKeys("client");
 export const TLS_PEER = {
   ...sideKeys("peer"),
   allowedNames: key({
-    type: value.texts,
+    type: value.commonNames,
     about: "only certificates with one of these common names",
     etcd: etcd("peer-cert-allowed-cn", flag.texts, { inSection: "allowed-cn" }),
   }),

@@ -1,6 +1,16 @@
-import { isScalar, isSeq, type Node, type YAMLMap } from "yaml";
+import { isScalar, isSeq, type Node, type YAMLMap, type Scalar as YamlScalar } from "yaml";
 import { errorAt, expectKeys, expectMapping, type YamlFile } from "../../../lib/base/yaml/index.js";
-import { type Key, type Keys, type NeededKey, type Part, Refusal, type Section, type SectionList, type Written } from "./key.js";
+import {
+  type Key,
+  type Keys,
+  type NeededKey,
+  type Part,
+  Refusal,
+  type Scalar,
+  type Section,
+  type SectionList,
+  type Written,
+} from "./key.js";
 
 export interface Reading extends YamlFile {
   /** Its path, against which relative paths in it are resolved. */
@@ -31,7 +41,7 @@ function readKey(reading: Reading, map: YAMLMap, { type }: Key<unknown>, name: s
   if (node === undefined) return undefined;
   if ("keys" in type) return readSection(reading, node, type, `\`${name}\``);
   if ("items" in type) return readList(reading, node, type, name);
-  const value = type.read(writtenIn(reading, node, name), reading.file);
+  const value = type.read(writtenIn(reading, node, name, type.isLiteral), reading.file);
   if (value instanceof Refusal) throw errorAt(reading, node, `${name}: ${value.why}`);
   return value;
 }
@@ -41,9 +51,10 @@ function readList<T>(reading: Reading, node: Node, { items, list, item, make }: 
   return make(node.items.map((one) => readSection(reading, one as Node, items, item)));
 }
 
-function writtenIn(reading: Reading, node: Node, name: string): Written {
-  if (isScalar(node)) return node.value as Written;
-  if (isSeq(node) && node.items.every(isScalar)) return node.items.map((one) => (one as { readonly value: string }).value);
+function writtenIn(reading: Reading, node: Node, name: string, isLiteral = false): Written {
+  const read = ({ value, source }: YamlScalar): Scalar => (isLiteral && typeof value === "number" ? (source ?? value) : (value as Scalar));
+  if (isScalar(node)) return read(node);
+  if (isSeq(node) && node.items.every(isScalar)) return node.items.map((one) => read(one as YamlScalar));
   throw errorAt(reading, node, `${name}: write a text or a list of texts, no mapping`);
 }
 

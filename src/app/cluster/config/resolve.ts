@@ -48,7 +48,8 @@ const NODES_BY_DEFAULT = 3;
 const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrls";
 
 /** Flags override the file, which overrides the data directory, which overrides the defaults. Pure; throws SettingsRefused. */
-export function resolveSpec(sources: SpecSources): Resolution {
+export function resolveSpec(input: SpecSources): Resolution {
+  const sources = { ...input, wanted: withFoundingToken(input) };
   const { way, wanted, isFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
   const { masters, ports } = addressesOf(sources);
   const ignoresAddresses = wantsAuto || ports !== "fixed";
@@ -87,6 +88,14 @@ export function resolveSpec(sources: SpecSources): Resolution {
     ...(isFile ? addressWarnings(wanted, spec, ports) : []),
   ];
   return { spec, ports, warnings, origins: Object.fromEntries(keysOf(layer).map((key) => [key, originOf(key)])) };
+}
+
+/** Releases before 0.6.0 read `token: 0010` as "10". A cluster that was founded so keeps that token, because its IDs follow from it. */
+function withFoundingToken({ wanted, stored }: SpecSources): ClusterSpec {
+  const token = stored?.spec.store.token;
+  const isSameNumber = token !== undefined && Number.isFinite(Number(token)) && token === String(Number(wanted.store.token));
+  if (!isSameNumber || token === wanted.store.token) return wanted;
+  return { ...wanted, store: { ...wanted.store, token } };
 }
 
 function addressesOf({ way, wanted, isFile, wantsAuto = false, stored }: SpecSources): Addresses {

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { dirname, resolve } from "node:path";
+import { homedir } from "node:os";
+import { dirname, join, resolve } from "node:path";
 import { placeOfUrl } from "../../../lib/base/index.js";
 import { parseIp, plainBytes } from "../../../lib/base/ip/index.js";
 import { CIPHER_SUITES, type TlsVersion } from "../../../lib/host/index.js";
@@ -9,7 +10,7 @@ import { ROLES, type Role, refuseRoles } from "./components.js";
 import { parseDuration } from "./duration.js";
 import { type JsonSchema, Refusal, type Scalar, type ValueType } from "./key.js";
 
-/** One value; numbers and switches count as the text that they were written as. */
+/** One value. A number or a switch counts as its usual spelling, unless the type is `literal`. */
 const single = <T>(schema: JsonSchema, read: (text: string, file: string) => T | Refusal): ValueType<T> => ({
   schema,
   read: (written, file) => {
@@ -28,7 +29,13 @@ const list = <T>(schema: JsonSchema, read: (texts: readonly string[], file: stri
 const isList = (written: Scalar | readonly Scalar[]): written is readonly Scalar[] => Array.isArray(written);
 const whole = (texts: readonly string[]): readonly string[] => texts;
 
-export const text = single({ type: "string" }, (value) => value);
+/** YAML reads `0010` and `1.10` as numbers. A type of strings gets them as they were written. */
+const literal = <T>(type: ValueType<T>): ValueType<T> => ({ ...type, isLiteral: true });
+/** A list of values that cannot contain a comma, which therefore separates them as it does in flags. */
+const commaList = <T>(schema: JsonSchema, read: (texts: readonly string[]) => T | Refusal): ValueType<T> =>
+  literal(list(schema, (texts) => read(texts.flatMap((one) => one.split(",").map((value) => value.trim())))));
+
+export const text = literal(single({ type: "string" }, (value) => value));
 export const constant = <const T extends string>(expected: T): ValueType<T> =>
   single({ const: expected }, (value) => (value === expected ? expected : new Refusal(`${value}: this version reads ${expected}`)));
 export const oneOf = <const T extends string>(...choices: readonly T[]): ValueType<T> =>
@@ -84,11 +91,18 @@ export const masterName = single({ type: "string", pattern: DNS_LABEL.source }, 
   DNS_LABEL.test(value) ? value : new Refusal(`${value}: ${MASTER_NAME}`),
 );
 
-/** Beside the configuration file, unless it is absolute: the file means the same from every working directory. */
-export const file = single({ type: "string" }, (value, from) => resolve(dirname(from), value));
+/** A relative path begins beside the configuration file, so that the file means the same from every working directory. */
+function pathOf(value: string, from: string): string | Refusal {
+  if (/^~($|[\\/])/.test(value)) return join(homedir(), value.slice(1));
+  if (value === "true" || value === "false") return new Refusal(`${value} is no path; for a file of that name write ./${value}`);
+  return resolve(dirname(from), value);
+}
+export const file = literal(single({ type: "string" }, pathOf));
 
-/** As `file`, or `off`. */
-export const folderOrOff = single({ type: "string" }, (value, from) => (value === "off" ? value : resolve(dirname(from), value)));
+/** As `file`, or `off`, for which YAML's `false` stands too. */
+export const folderOrOff = literal(
+  single({ type: ["string", "boolean"] }, (value, from) => (value === "off" || value === "false" ? "off" : pathOf(value, from))),
+);
 
 const ADDRESS_PATTERN = "^((https?://)?(\\[[0-9a-fA-F:]+\\]|[A-Za-z0-9.-]+):[0-9]{1,5}|unixs?://\\S+)$";
 /** As it is written; `withScheme` makes it a URL. */
@@ -115,9 +129,11 @@ export const loopbackAddress = single({ type: "string", pattern: `^off$|${ADDRES
 });
 
 const TEXTS = { type: ["array", "string"], items: { type: "string" } };
-export const texts = list(TEXTS, whole);
+export const texts = commaList(TEXTS, whole);
+/** A common name may contain commas. */
+export const commonNames = literal(list(TEXTS, whole));
 export const someOf = (choices: readonly string[]): ValueType<readonly string[]> =>
-  list({ ...TEXTS, items: { enum: choices } }, (names) => {
+  commaList({ ...TEXTS, items: { enum: choices } }, (names) => {
     const unknown = names.find((name) => !choices.includes(name));
     return unknown === undefined ? names : new Refusal(`${unknown}: write some of ${choices.join(", ")}`);
   });
@@ -127,22 +143,27 @@ function isHost(host: string): boolean {
   if (ip !== undefined) return plainBytes(ip).some((byte) => byte !== 0);
   return host.length <= 253 && host.split(".").every((label) => DNS_LABEL.test(label)) && URL.canParse(`https://${host}`);
 }
-export const hosts = list<readonly string[]>(TEXTS, (written) => {
-  const names = written.flatMap((name) => name.toLowerCase().split(","));
+export const hosts = commaList<readonly string[]>(TEXTS, (written) => {
+  const names = written.map((name) => name.toLowerCase());
   const wrong = names.find((name) => !isHost(name));
   return wrong === undefined ? names : new Refusal(`${wrong}: write a host name or one IP address, without a port`);
 });
 /** Each as `file`. */
-export const files = list<readonly string[]>(TEXTS, (paths, from) => paths.map((path) => resolve(dirname(from), path)));
+export const files = literal(
+  list<readonly string[]>(TEXTS, (written, from) => {
+    const paths = written.map((path) => pathOf(path, from));
+    return paths.find((path) => path instanceof Refusal) ?? (paths as readonly string[]);
+  }),
+);
 /** Names or origins that are allowed besides the usual ones: an empty key adds none. */
 const granted = (read: (texts: readonly string[]) => readonly string[]): ValueType<readonly string[]> => {
-  const type = list(TEXTS, read);
+  const type = commaList(TEXTS, read);
   return { ...type, read: (written, from) => (written === null ? [] : type.read(written, from)) };
 };
 export const origins = granted(whole);
 export const hostNames = granted((names) => names.map((name) => name.toLowerCase()));
 
-export const users = list<readonly (number | "*")[]>(
+export const users = commaList<readonly (number | "*")[]>(
   { type: ["array", "string", "integer"], items: { type: ["integer", "string"] } },
   (names) => {
     const wrong = names.find((name) => name !== "*" && !/^\d{1,10}$/.test(name));
@@ -152,8 +173,7 @@ export const users = list<readonly (number | "*")[]>(
 );
 
 /** In the order in which they start. */
-export const roles = list<readonly Role[]>({ type: ["array", "string"], items: { enum: ROLES } }, (written) => {
-  const names = written.flatMap((name) => name.split(","));
+export const roles = commaList<readonly Role[]>({ type: ["array", "string"], items: { enum: ROLES } }, (names) => {
   const why = refuseRoles(names);
   return why === undefined ? ROLES.filter((role) => names.includes(role)) : new Refusal(`${names.join(", ") || "none"}: ${why}`);
 });
@@ -161,7 +181,7 @@ export const roles = list<readonly Role[]>({ type: ["array", "string"], items: {
 export const tlsVersion = single<TlsVersion>({ type: ["string", "number"], enum: ["1.2", "1.3", 1.2, 1.3] }, (value) =>
   value === "1.2" || value === "1.3" ? `TLSv${value}` : new Refusal(`${value}: write 1.2 or 1.3`),
 );
-export const cipherSuites = list(TEXTS, (names) => {
+export const cipherSuites = commaList(TEXTS, (names) => {
   const unknown = names.find((name) => !CIPHER_SUITES.includes(name));
   return unknown === undefined ? names : new Refusal(`${unknown} is not known, write names such as ${CIPHER_SUITES[0]}`);
 });

@@ -1,13 +1,15 @@
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { errnoName } from "../../../lib/host/folders/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../../lib/host/process/index.js";
 import { DIRECTORY_MODE, FILE_LOCK_HELD_MS_MAX, FILE_LOCK_RETRY_MS, FILE_LOCK_WAIT_MS, FILE_MODE } from "../limits.js";
 import type { NodeRange } from "../processes/node-groups.js";
 import { isAlive } from "../processes/process-state.js";
+import { withDirectory, withOwnProcesses } from "./copies.js";
 import { replaceFile } from "./durable-file.js";
 import { type ClusterFile, type ComponentProcess, formatFor, type MasterProcess, refuseLaterFormat } from "./formats.js";
-import { clusterFilePath } from "./paths.js";
+import { holdsOurLog } from "./owned.js";
+import { clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
 import { rebuildClusterFile } from "./rebuild.js";
 
 /** cluster.json is there and cannot be read, and its contents cannot be restored from the rest of the directory. */
@@ -28,10 +30,12 @@ export function readClusterFile(dataDir: string): ClusterFile | undefined {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return rebuildClusterFile(dataDir);
+    // The file is sound, and probably belongs to root after a start with sudo.
+    if (code === "EACCES" || code === "EPERM") throw error;
     throw new ClusterFileBroken(`${path} cannot be read: ${message}`);
   }
   const value = parse(path, text);
-  if (!(value instanceof ClusterFileBroken)) return value;
+  if (!(value instanceof ClusterFileBroken)) return value && withOwnProcesses(value, dataDir);
   const rebuilt = rebuildClusterFile(dataDir);
   if (rebuilt === undefined) throw value;
   return rebuilt;
@@ -73,7 +77,7 @@ export function updateClusterFile(
   try {
     const next = change(readClusterFile(dataDir));
     if (next === undefined) return undefined;
-    const written = { ...next, formatVersion: formatFor(next.spec) };
+    const written = { ...withDirectory(next, dataDir), formatVersion: formatFor(next.spec) };
     replaceFile(path, `${JSON.stringify(written, undefined, 2)}\n`);
     return written;
   } finally {
@@ -147,6 +151,15 @@ export function withoutSupervisor(file: ClusterFile): ClusterFile {
 }
 
 export const livingMasters = (file: ClusterFile): readonly MasterProcess[] => file.masters.filter((m) => isAlive(m));
+/**
+ * True if all masters have their data here and none runs. A socket counts too, because the processes of a container and of its host
+ * cannot see each other.
+ */
+export function isStopped(dataDir: string, file: ClusterFile): boolean {
+  const hasSocket = ({ name, socket }: MasterProcess): boolean => existsSync(socket) || existsSync(controlSocketPath(dataDir, name));
+  const isWhole = file.spec.masters.every(({ name }) => holdsOurLog(masterDirectory(dataDir, name)));
+  return isWhole && !file.masters.some((master) => isAlive(master) || hasSocket(master));
+}
 export const livingSupervisor = (file: ClusterFile): ClusterFile["supervisor"] =>
   file.supervisor !== undefined && isAlive(file.supervisor) ? file.supervisor : undefined;
 export const livingProcesses = (file: ClusterFile): readonly ComponentProcess[] => (file.nodes ?? []).filter((n) => isAlive(n));

@@ -1,4 +1,3 @@
-import type { ProcessRef } from "../../../lib/host/process/index.js";
 import { CLUSTER_WIDE, STORE } from "../config/keys.js";
 import type { Provenance } from "../config/layers.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
@@ -45,7 +44,7 @@ export function requestLimitWarning({ requestBytesMax }: ClusterSpec["store"]): 
   return `maxRequest is ${requestBytesMax}, but the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes: that limit applies`;
 }
 
-export interface MasterProcess extends ProcessRef {
+export interface MasterProcess extends ClusterProcess {
   readonly name: string;
   readonly socket: string;
 }
@@ -60,12 +59,14 @@ export interface ClusterFile {
   readonly startedBy?: "up" | "master";
   /** Absent in files of releases before 0.5.0. */
   readonly provenance?: Provenance | undefined;
+  /** The directory of which this one is a copy, until masters have started here. */
+  readonly copiedFrom?: string;
   /** The recording that this cluster replays. */
   readonly recording?: string;
   /** Where the dashboard was put at the last start. */
   readonly dashboard?: string;
   /** `up` while it is attached to its masters. */
-  readonly supervisor?: ProcessRef & { readonly socket: string; readonly restart: boolean };
+  readonly supervisor?: ClusterProcess & { readonly socket: string; readonly restart: boolean };
   readonly masters: readonly MasterProcess[];
   /** Processes of components that do not run in masters. The name is from when hollow nodes were the only ones. */
   readonly nodes?: readonly ComponentProcess[];

@@ -47,7 +47,7 @@ const MEMBER_DATA: OwnedFolder = {
 /** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
 export const MEMBER_FOLDER: OwnedFolder = {
   files:
-    /^(LOCK|control\.sock|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
+    /^(LOCK|control\.sock|audit\.log(\.\d+)?|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
   folders: [
     [/^wal$/, LOG],
     [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
@@ -73,12 +73,12 @@ export function clusterFolder(masters: readonly string[]): OwnedFolder {
   const processes = [...(names === "" ? [] : [names]), "nodes-\\d+", "container-node-\\d+", ...OWN_PROCESSES.map(processName)].join("|");
   return {
     files:
-      /^(cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig)(\.\d+\.tmp)?)$/,
+      /^(audit-[^/]{1,300}-\d{1,5}\.log(\.\d{1,4})?|cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig)(\.\d+\.tmp)?)$/,
     folders: [
       [/^pki$/, PKI],
       [/^recovering$/, { files: NOTHING, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }],
       [/^started$/, { files: /\.json(\.\d+\.tmp)?$/ }],
-      [/^logs$/, { files: new RegExp(`^(${processes})\\.log$`) }],
+      [/^logs$/, { files: new RegExp(`^(${processes})\\.log(\\.1)?$`) }],
       [/^run$/, { files: new RegExp(`^(control\\.sock|service\\.pids(\\.\\d+\\.tmp)?|(${processes})\\.json)$`) }],
       ...(names === "" ? [] : [[new RegExp(`^(${names})$`), MEMBER_FOLDER] as const]),
       [/^backups$/, BACKUPS],

@@ -1,6 +1,9 @@
-import { chmodSync, rmSync } from "node:fs";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { CONTROL_BODY_BYTES_MAX, FILE_MODE } from "../limits.js";
+import { once } from "node:events";
+import { chmodSync, existsSync, rmSync } from "node:fs";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { tmpdir } from "node:os";
+import { dirname, resolve as resolvePath } from "node:path";
+import { CONTROL_BODY_BYTES_MAX, FILE_MODE, SOCKET_LOOK_MS } from "../limits.js";
 
 /** One row a request: method and path to what answers it. A thrown error is a refusal with its text. */
 export type ControlRoutes = Readonly<Record<string, (body: unknown) => Promise<unknown> | unknown>>;
@@ -11,21 +14,31 @@ export interface ControlServer {
 
 /** Listens on a Unix socket (a named pipe on Windows). A socket file that a dead process left behind is replaced. */
 export async function serveControl(socket: string, routes: ControlRoutes): Promise<ControlServer> {
-  if (!socket.startsWith("\\\\")) rmSync(socket, { force: true });
   const server = createServer((request, response) => void answer(routes, request, response));
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(socket, () => resolve());
-  });
-  // Write access to the socket is full control of the master. With a permissive umask, a socket in the temporary directory would be open to all users.
-  if (!socket.startsWith("\\\\")) chmodSync(socket, FILE_MODE);
+  await listen(server, socket);
+  // The temporary directory may be cleaned at any time. Without its socket, a healthy master would count as unreachable.
+  const renew = (): void => {
+    if (existsSync(socket)) return;
+    if (server.listening) server.close();
+    listen(server, socket).catch(() => {});
+  };
+  const renewal = resolvePath(dirname(socket)) === resolvePath(tmpdir()) ? setInterval(renew, SOCKET_LOOK_MS).unref() : undefined;
   return {
     close: () =>
       new Promise((resolve) => {
+        clearInterval(renewal);
         server.close(() => resolve());
         server.closeAllConnections();
       }),
   };
+}
+
+async function listen(server: Server, socket: string): Promise<void> {
+  const isFile = !socket.startsWith("\\\\");
+  if (isFile) rmSync(socket, { force: true });
+  await once(server.listen(socket), "listening");
+  // Write access to the socket is full control of the master. With a permissive umask, a socket in the temporary directory would be open to all users.
+  if (isFile) chmodSync(socket, FILE_MODE);
 }
 
 async function answer(routes: ControlRoutes, request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { closeSync, openSync } from "node:fs";
 import { type ProcessRef, signalGroup, signalPid, stateOf } from "../../../lib/host/process/index.js";
 import { CONTROL_TIMEOUT_MS } from "../limits.js";
 
@@ -6,6 +7,8 @@ import { CONTROL_TIMEOUT_MS } from "../limits.js";
 export interface ClusterProcess extends ProcessRef {
   /** Where it takes orders; components have one only where the system does not tell a process's start. */
   readonly socket?: string;
+  /** The real path of the data directory that it serves. Releases before 0.6.0 did not record it. */
+  readonly directory?: string;
 }
 export type ClusterProcessState = "running" | "paused" | "gone";
 
@@ -38,7 +41,19 @@ export function killGroup(entry: ClusterProcess): void {
   if (isAlive(entry)) signalGroup(entry.pid, "SIGKILL");
 }
 
-/** A Unix socket refuses connections, and a named pipe does not exist, when the process that served it has ended. */
+const isServed = (socket: string): boolean => (socket.startsWith("\\\\") ? isPipeServed(socket) : isSocketServed(socket));
+
+/** A named pipe exists only while its process does, and can be opened as a file. It is busy while all its instances have clients. */
+function isPipeServed(pipe: string): boolean {
+  try {
+    closeSync(openSync(pipe, "r+"));
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EBUSY";
+  }
+}
+
+/** Node.js cannot connect synchronously, so this takes a process. It is rarely needed, because Unix systems report when a process started. */
 const CONNECT = `require("node:net").connect(process.argv[1]).on("connect", () => process.exit(0)).on("error", () => process.exit(1))`;
-const isServed = (socket: string): boolean =>
-  spawnSync(process.execPath, ["-e", CONNECT, socket], { stdio: "ignore", timeout: CONTROL_TIMEOUT_MS, windowsHide: true }).status === 0;
+const isSocketServed = (socket: string): boolean =>
+  spawnSync(process.execPath, ["-e", CONNECT, socket], { stdio: "ignore", timeout: CONTROL_TIMEOUT_MS }).status === 0;

@@ -9,6 +9,7 @@ import {
   clusterKindOf,
   pkiDirectory,
   readClusterFile,
+  withOwnProcesses,
 } from "../../cluster/index.js";
 import { type Finding, messageOf, sound, unknown, unreadable, unsound } from "./checks.js";
 
@@ -26,7 +27,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
     // A file that is damaged or gone is made again in memory, from the arguments of the last start.
-    if (isTextOf(file, text)) return { file, finding: sound("configuration", `${path} is intact`) };
+    if (isTextOf(file, text, dataDir)) return { file, finding: sound("configuration", `${path} is intact`) };
     return {
       file,
       finding: unsound(
@@ -42,8 +43,8 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
   }
 }
 
-function isTextOf(file: ClusterFile, text: string | undefined): boolean {
-  const stored = parsed(() => JSON.parse(text ?? "") as unknown);
+function isTextOf(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
+  const stored = parsed(() => withOwnProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
   return JSON.stringify(stored) === JSON.stringify(file);
 }
 

@@ -1,4 +1,5 @@
 import { appendFile, rename, stat, truncate } from "node:fs/promises";
+import { isSpecialFile } from "../../../lib/host/folders/index.js";
 import { FILE_BYTES_MAX, OLD_FILES_MAX, WAITING_BYTES_MAX } from "./limits.js";
 import type { AuditMeasures } from "./measures.js";
 
@@ -66,7 +67,9 @@ export class AuditFile {
   }
   /** audit.log becomes audit.log.1, and so on; the last one goes. */
   async #turn(): Promise<void> {
-    for (let n = this.#rotation.oldFilesMax - 1; n >= 0; n--) {
+    // A device such as /dev/stdout does not grow, and must not be renamed.
+    const isFile = !isSpecialFile(this.#path);
+    for (let n = this.#rotation.oldFilesMax - 1; isFile && n >= 0; n--) {
       const from = n === 0 ? this.#path : `${this.#path}.${n}`;
       await rename(from, `${this.#path}.${n + 1}`).catch((error: NodeJS.ErrnoException) => {
         if (error.code !== "ENOENT") throw error;

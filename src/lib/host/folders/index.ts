@@ -2,6 +2,8 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 export { errnoName } from "./errno-name.js";
+export { isSpecialFile } from "./special-file.js";
+export { useNodeUmask } from "./umask.js";
 export { requireExecution, requireFileOwners, UnfitDisk } from "./unfit.js";
 export { existingFolder, freeBytesAt, ignoreFullDisk, type WriteFailure, writeFailureOf } from "./write-failure.js";
 

@@ -2,7 +2,7 @@ export { createNodeClock } from "./clock.js";
 export { createNodeDisk } from "./disk.js";
 export type { EtcdCaller } from "./foreign-peer.js";
 export { isDirectoryLocked } from "./lock.js";
-export { createNodeLog, type NodeLogOptions } from "./log.js";
+export { createNodeLog, type NodeLogOptions, withSourceStacks } from "./log.js";
 export { openAtEachAddress } from "./name-addresses.js";
 export type { NetLimits, PeerPortCalls } from "./net.js";
 export { grpcNet } from "./net-lazily.js";

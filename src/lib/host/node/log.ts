@@ -1,6 +1,7 @@
 import { writeSync } from "node:fs";
 import { escapeControls } from "../../base/index.js";
 import type { Log, LogFields, LogLevel } from "../index.js";
+import { withSourcePlaces } from "../start/index.js";
 
 const SEVERITY: Readonly<Record<LogLevel, number>> = { debug: 10, info: 20, warn: 30, error: 40 };
 
@@ -35,7 +36,7 @@ export function createNodeLog(options: NodeLogOptions = {}): Log {
 function logWith(sink: Sink, context: LogFields): Log {
   const at = (level: LogLevel) => (message: string, fields?: LogFields) => {
     if (SEVERITY[level] < sink.severity) return;
-    const all = fields === undefined ? context : { ...context, ...fields };
+    const all = fields === undefined ? context : { ...context, ...withSourceStacks(fields) };
     // Logs hold what clients sent, and are read in terminals.
     sink.write(escapeControls(sink.format === "json" ? jsonLine(sink, level, message, all) : textLine(sink, level, message, all)));
   };
@@ -47,6 +48,10 @@ function logWith(sink: Sink, context: LogFields): Log {
     with: (fields) => logWith(sink, { ...context, ...fields }),
   };
 }
+
+/** Any field may contain a stack trace, whose frames name the bundle's files. */
+export const withSourceStacks = (fields: LogFields): LogFields =>
+  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, typeof value === "string" ? withSourcePlaces(value) : value]));
 
 function jsonLine(sink: Sink, level: LogLevel, message: string, fields: LogFields): string {
   const line: Record<string, unknown> = { time: new Date(sink.wallMs()).toISOString(), level, message };

@@ -50,6 +50,7 @@ export function grpcNet(limits: NetLimits, admit?: AdmitSocket, calls?: UnaryCal
     // Each dial gets its own channel: with a shared one, the back-off after a failed dial would delay the next.
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_retries": 0,
+    "grpc.enable_http_proxy": 0,
   };
   return {
     dial: (address, handlers) => dial(address, handlers, options, limits),

@@ -71,10 +71,23 @@ export function signalPid(pid: number, name: NodeJS.Signals | number): boolean {
   }
 }
 
-/** For the first process of a group, with all that it started except what left the group. Windows has no groups. */
+/** For the first process of a group, with all that it started except what left the group. Windows has no groups, but can end a tree. */
 export function signalGroup(pid: number, name: NodeJS.Signals): boolean {
+  if (process.platform === "win32" && name === "SIGKILL" && isTaken(pid) && killTree(pid)) return true;
   // -1 would be every process.
   return signalPid(process.platform === "win32" || pid <= 1 ? pid : -pid, name);
+}
+
+const TASKKILL_MS_MAX = 10_000;
+/** A program that a batch file has started would outlive its cmd.exe. */
+function killTree(pid: number): boolean {
+  try {
+    const taskkill = `${process.env["SystemRoot"] ?? "C:\\Windows"}\\System32\\taskkill.exe`;
+    execFileSync(taskkill, ["/F", "/T", "/PID", `${pid}`], { stdio: "ignore", timeout: TASKKILL_MS_MAX, windowsHide: true });
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Children, their children and so on. Empty where the system has no /proc. */

@@ -1,6 +1,8 @@
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { resolve as resolvePath } from "node:path";
 import type { Readable, Writable } from "node:stream";
+import { batchCommand, findBatchFile } from "./batch-files.js";
 import { withSearchPath } from "./find-program.js";
 import { notInstalled } from "./packages.js";
 import { ProgramError } from "./program-error.js";
@@ -14,12 +16,26 @@ export type PipedChild = Child & { readonly stdin: Writable; readonly stdout: Re
 
 /**
  * Starts a program, which may fail: the child then has no `pid` and emits `error`. Nothing has to listen to it: an `error` without a listener would end this
- * process.
+ * process. Arguments that no program could get throw, as they do in Node.js.
  */
 export function startChild(program: string, args: readonly string[], options: SpawnOptions): Child {
-  const child = spawn(program, args, { ...options, env: withSearchPath(options.env ?? process.env) });
+  const env = withSearchPath(options.env ?? process.env);
+  const batch =
+    process.platform === "win32" ? findBatchFile(program, { env, cwd: resolvePath(String(options.cwd ?? "")), isFile }) : undefined;
+  const child =
+    batch === undefined
+      ? spawn(program, args, { ...options, env })
+      : spawn(...batchCommand(batch, args, env), { ...options, env, windowsVerbatimArguments: true });
   child.on("error", () => {});
   return child;
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }
 
 /** Starts a program. Rejects with ProgramError, which says what is missing, if it cannot. */

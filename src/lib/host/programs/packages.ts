@@ -24,5 +24,6 @@ export function packageOf(program: string): string {
 }
 export function notInstalled(...programs: readonly string[]): string {
   const packages = [...new Set(programs.map(packageOf))].join(" ");
-  return `${programs.join(", ")} ${programs.length === 1 ? "is" : "are"} not installed: apt-get install ${packages}`;
+  const missing = `${programs.join(", ")} ${programs.length === 1 ? "is" : "are"} not installed`;
+  return process.platform === "linux" ? `${missing}: apt-get install ${packages}` : `${missing}, or not on the PATH`;
 }

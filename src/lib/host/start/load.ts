@@ -4,6 +4,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { type CodeCache, openCodeCache } from "./code-cache.js";
+import { withSourcePlaces } from "./source-places.js";
 
 /** A part of a program, as a CommonJS module. */
 type Part = (exports: object, require: (id: string) => unknown, module: { exports: object }, dirname: string) => void;
@@ -78,10 +79,16 @@ function ensureHome(): void {
   }
 }
 
+/** Node.js prints the error after this. */
+function showSource(error: unknown): void {
+  if (error instanceof Error && error.stack !== undefined) Reflect.set(error, "stack", withSourcePlaces(error.stack, __dirname));
+}
+
 let parts: Parts | undefined;
 /** What the small files in `dist` call. */
 export function run(program: string, build: string): void {
   ensureHome();
+  if (parts === undefined) process.on("uncaughtExceptionMonitor", showSource);
   parts ??= new Parts(__dirname, openCodeCache(__dirname, build));
   parts.run(program);
 }

@@ -17,6 +17,7 @@ export class GrpcCalls {
       grpc.credentials.createInsecure(),
       {
         "grpc.max_receive_message_length": options.answerBytesMax,
+        "grpc.enable_http_proxy": 0,
         "grpc.initial_reconnect_backoff_ms": RECONNECT_MS.min,
         "grpc.max_reconnect_backoff_ms": RECONNECT_MS.max,
       },

@@ -1,4 +1,4 @@
-import { rm } from "node:fs/promises";
+import { chmod, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
 import { shortSocketPath } from "../../../lib/http/index.js";
 import type { CriApi } from "../api/index.js";
@@ -27,11 +27,11 @@ export async function serveCri(api: CriApi, socketPath: string): Promise<CriServ
   });
   await rm(socketPath, { force: true });
   const place = shortSocketPath(socketPath);
-  const before = process.umask(0o177);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen(place.path, resolve);
-  }).finally(() => process.umask(before));
+  });
+  await chmod(place.path, 0o600);
   return {
     close: async () => {
       server.close();

@@ -33,4 +33,4 @@ export {
   taggedName,
 } from "./reference.js";
 export { type TarEvent, type TarHeader, type TarKind, TarReader } from "./tar.js";
-export { ZstdFrames } from "./zstd-frames.js";
+export { beginsZstdFrame, ZstdFrames } from "./zstd-frames.js";

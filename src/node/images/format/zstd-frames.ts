@@ -11,6 +11,13 @@ const FRAME = 0xfd2fb528;
 const SKIPPABLE = 0x184d2a50;
 const CHECKSUM_BYTES = 4;
 
+/** True for the first four bytes of a frame, which may be a skippable one. */
+export function beginsZstdFrame(bytes: Buffer): boolean {
+  const magic = bytes.length < 4 ? 0 : bytes.readUInt32LE();
+  return magic === FRAME || isSkippable(magic);
+}
+const isSkippable = (magic: number): boolean => (magic & 0xfffffff0) >>> 0 === SKIPPABLE;
+
 type State = "frame" | "descriptor" | "window" | "skippable" | "block";
 
 /** Reads where frames of zstd begin and end (RFC 8878), so that none is uncompressed that wants too much memory. */
@@ -25,8 +32,17 @@ export class ZstdFrames {
   #descriptor = 0;
   #windowsBytes = 0;
 
+  get isBetweenFrames(): boolean {
+    return this.#state === "frame" && this.#shift === 0 && this.#skipped === 0;
+  }
+
   check(bytes: Bytes): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length; ) at += this.checkFrame(bytes.subarray(at));
+  }
+  /** Stops at the end of a frame, and returns the number of bytes that it has read. */
+  checkFrame(bytes: Bytes): number {
+    let at = 0;
+    while (at < bytes.length && (at === 0 || !this.isBetweenFrames)) {
       if (this.#skipped > 0) {
         const count = Math.min(this.#skipped, bytes.length - at);
         this.#skipped -= count;
@@ -37,6 +53,7 @@ export class ZstdFrames {
       this.#shift += 8;
       if (--this.#rest === 0) this.#read(this.#value);
     }
+    return at;
   }
   #next(state: State, fieldBytes: number, skipped = 0): void {
     this.#state = state;
@@ -49,7 +66,7 @@ export class ZstdFrames {
     switch (this.#state) {
       case "frame":
         if (value === FRAME) return this.#next("descriptor", 1);
-        if ((value & 0xfffffff0) >>> 0 === SKIPPABLE) return this.#next("skippable", 4);
+        if (isSkippable(value)) return this.#next("skippable", 4);
         throw new ImageFormatError("zstd: a frame begins with other bytes");
       case "skippable":
         return this.#next("frame", 4, value);

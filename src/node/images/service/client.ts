@@ -30,7 +30,7 @@ interface Call {
 }
 async function exchange<T>(socketPath: string, { verb, headers, body }: Call): Promise<T> {
   const place = shortSocketPath(socketPath);
-  const outgoing = request({ socketPath: place.path, method: "POST", path: `/${verb}`, headers });
+  const outgoing = request({ socketPath: place.path, method: "POST", path: `/${verb}`, headers, agent: false });
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       outgoing.once("response", resolve);

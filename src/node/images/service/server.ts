@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { utf8Text } from "../../../lib/base/index.js";
@@ -45,16 +45,13 @@ export async function serveImages(socketPath: string, open: () => Promise<NodeIm
 
 /** The file of a process that died is replaced. */
 async function takeSocket(server: Server, path: string): Promise<void> {
-  const before = process.umask(0o177);
-  try {
-    const isTaken = await listen(server, path);
-    if (!isTaken) return;
+  const isTaken = await listen(server, path);
+  if (isTaken) {
     if (await isServed(path)) throw new ImageServiceError("another process has the images of this node open: end it, or wait for it");
     rmSync(path, { force: true });
-    await listen(server, path);
-  } finally {
-    process.umask(before);
+    if (await listen(server, path)) return;
   }
+  chmodSync(path, 0o600);
 }
 function listen(server: Server, path: string): Promise<boolean> {
   return new Promise((resolve, reject) => {

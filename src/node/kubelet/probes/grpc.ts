@@ -13,6 +13,7 @@ export function askHealth(address: string, service: string, timeoutSeconds: numb
   const client = new grpc.Client(dialled, grpc.credentials.createInsecure(), {
     "grpc.max_receive_message_length": ANSWER_BYTES_MAX,
     "grpc.default_authority": address,
+    "grpc.enable_http_proxy": 0,
   });
   const options = { deadline: Date.now() + timeoutSeconds * 1_000 };
   return new Promise((resolve) => {

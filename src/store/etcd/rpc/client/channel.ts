@@ -1,8 +1,10 @@
 import { isIP } from "node:net";
+import { unescape as unescapeUrl } from "node:querystring";
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { asBuffer, trustIn } from "../../../../lib/base/index.js";
 import { endpointOf } from "../../../../lib/host/index.js";
+import { proxyFor } from "../../../../lib/host/proxy/index.js";
 
 /** PEM contents. Without any of them the system's authorities are trusted. */
 export interface RemoteTls {
@@ -17,6 +19,7 @@ export interface ChannelOptions {
   readonly receiveBytesMax?: number;
   /** For https and unixs endpoints; given, endpoints without a scheme are taken for https. */
   readonly tls?: RemoteTls;
+  readonly ignoreProxy?: boolean;
 }
 
 function targetOf(url: string): string {
@@ -49,11 +52,28 @@ const LOCALHOST = "localhost";
 const targetName = (url: string): grpc.ChannelOptions =>
   isIP(hostOf(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": targetOf(url) };
 
-export const clientOf = (endpoint: string, { tls, receiveBytesMax }: ChannelOptions): grpc.Client =>
-  new grpc.Client(targetOf(endpoint), credentialsOf(endpoint, tls), {
+/** grpc-js would read the proxy variables by rules of its own, so that is turned off, and a tunnel is set up through its channel options. */
+function routeOf(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
+  const endpoint = endpointOf(url);
+  const proxy = endpoint.kind === "unix" || ignoreProxy ? undefined : proxyFor({ ...endpoint, protocol: "grpc" }, process.env);
+  // grpc-js speaks plain HTTP to a proxy. With any other kind it has always connected directly.
+  if (proxy === undefined || !URL.canParse(proxy) || new URL(proxy).protocol !== "http:") return { target: targetOf(url), options: {} };
+  const { hostname, port, username, password } = new URL(proxy);
+  const login = username === "" ? {} : { "grpc.http_connect_creds": unescapeUrl(`${username}:${password}`) };
+  const options = { "grpc.http_connect_target": `dns:${targetOf(url)}`, "grpc.default_authority": targetOf(url), ...login };
+  return { target: `dns:${hostname}:${port || HTTP_PORT}`, options };
+}
+const HTTP_PORT = 80;
+
+export function clientOf(endpoint: string, { tls, receiveBytesMax, ignoreProxy = false }: ChannelOptions): grpc.Client {
+  const { target, options } = routeOf(endpoint, ignoreProxy);
+  return new grpc.Client(target, credentialsOf(endpoint, tls), {
+    ...options,
     ...targetName(endpoint),
+    "grpc.enable_http_proxy": 0,
     "grpc.max_receive_message_length": receiveBytesMax ?? -1,
     "grpc.max_send_message_length": -1,
     "grpc.initial_reconnect_backoff_ms": 50,
     "grpc.max_reconnect_backoff_ms": 1_000,
   });
+}

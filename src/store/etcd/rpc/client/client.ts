@@ -19,6 +19,8 @@ export interface RemoteOptions {
   readonly tls?: RemoteTls;
   /** The user, where authentication is on. A context's own token goes first. */
   readonly user?: Credentials;
+  /** Connects directly. Otherwise endpoints on other machines follow `HTTPS_PROXY` and `NO_PROXY`, as with etcdctl. */
+  readonly ignoreProxy?: boolean;
   readonly nowMs?: () => number;
 }
 

@@ -1,0 +1,15 @@
+import { configuredProxy, type Variables } from "../../lib/host/proxy/index.js";
+
+/** Version managers and snap keep each Node.js in a folder that an update or an uninstall removes. */
+const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cellar)\//;
+
+/** Names what the service will lack of the shell in which `init` or `join` ran. */
+export function unitWarnings(node: string, variables: Variables): readonly string[] {
+  const hasProxy = (["http", "https"] as const).some((protocol) => configuredProxy(protocol, variables) !== undefined);
+  return [
+    VERSIONED_FOLDER.test(node) &&
+      `the service starts ${node}, and fails once that version is removed   fix: install Node.js for the whole system, and repeat the command with it`,
+    hasProxy &&
+      "the service does not inherit this shell's proxy, so it pulls images directly   fix: systemctl edit trimast, with Environment=HTTPS_PROXY=URL",
+  ].filter((warning) => warning !== false);
+}

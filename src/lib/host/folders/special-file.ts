@@ -1,0 +1,29 @@
+import { readlinkSync, statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+
+/**
+ * True for a device, a pipe or a socket, also behind a link. Check a path that a user has named before renaming a file to it or away from it:
+ * as root, that would replace `/dev/null` with a regular file.
+ */
+export function isSpecialFile(path: string): boolean {
+  // Windows has its null device in every folder, and cannot stat it.
+  if (process.platform === "win32" && /(^|[\\/])nul$/i.test(path)) return true;
+  // /dev/stdout leads to a regular file if the output is redirected, and the link itself would be replaced.
+  if (leadsToDescriptor(path)) return true;
+  try {
+    const stats = statSync(path);
+    return !stats.isFile() && !stats.isDirectory();
+  } catch {
+    // Whoever opens the path gets the error.
+    return false;
+  }
+}
+
+function leadsToDescriptor(path: string): boolean {
+  const isDescriptor = (place: string): boolean => /^\/(dev|proc\/\w+)\/fd\/\d+$/.test(place);
+  try {
+    return isDescriptor(resolve(path)) || isDescriptor(resolve(dirname(path), readlinkSync(path)));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,50 @@
+import { win32 } from "node:path";
+
+// Windows starts a .cmd or .bat file, such as npm, only through cmd.exe, which reads the arguments as a line of its language.
+
+type Variables = Readonly<Record<string, string | undefined>>;
+export interface Lookup {
+  readonly env: Variables;
+  readonly cwd: string;
+  isFile(path: string): boolean;
+}
+
+const USUAL_EXTENSIONS = ".COM;.EXE;.BAT;.CMD";
+const STARTABLE = /\.(com|exe|bat|cmd)$/i;
+const BATCH = /\.(bat|cmd)$/i;
+
+/** The names of variables ignore case on Windows, but those of a copy of `process.env` do not. */
+const variable = (env: Variables, name: string): string | undefined => Object.entries(env).find(([key]) => key.toUpperCase() === name)?.[1];
+
+/** Returns the batch file that a name stands for, unless a real program comes first. Windows looks in the working directory before the PATH. */
+export function findBatchFile(program: string, { env, cwd, isFile }: Lookup): string | undefined {
+  const extensions = STARTABLE.test(program)
+    ? [""]
+    : (variable(env, "PATHEXT") ?? USUAL_EXTENSIONS).split(";").filter((e) => STARTABLE.test(e));
+  const folders = /[\\/:]/.test(program) ? [cwd] : [cwd, ...(variable(env, "PATH") ?? "").split(";").filter((folder) => folder !== "")];
+  const path = folders
+    .flatMap((folder) => extensions.map((extension) => win32.resolve(cwd, folder.replaceAll('"', ""), program + extension)))
+    .find(isFile);
+  return path !== undefined && BATCH.test(path) ? path : undefined;
+}
+
+/** These mean nothing to cmd.exe. A batch file that compares `%1` must get them without quotes. */
+const PLAIN = /^[\w#$*+./:?@\\-]+$/;
+/** An empty part of the variable `cd`. After a percent sign, it keeps cmd.exe from reading `%NAME%` as a variable. */
+const NOTHING = "%cd:~,%";
+
+/** The result also survives the second reading in a batch file that passes `%*` on, which escapes with carets do not. */
+function quote(argument: string): string {
+  if (PLAIN.test(argument) && !argument.endsWith("\\")) return argument;
+  // Backslashes count double before a quote, and a doubled quote leaves cmd.exe inside the string.
+  const escaped = argument.replace(/\\+/g, (run, at: number) => ((argument[at + run.length] ?? '"') === '"' ? run + run : run));
+  return `"${escaped.replaceAll('"', '""').replaceAll("%", `%${NOTHING}`)}"`;
+}
+
+/** Returns the program and the arguments that start a batch file. They must be passed on verbatim. */
+export function batchCommand(file: string, args: readonly string[], env: Variables): readonly [string, readonly string[]] {
+  if (args.some((argument) => /[\r\n]/.test(argument)))
+    throw new Error(`${file} is a batch file, whose arguments cannot contain a line break`);
+  const shell = win32.join(variable(env, "SYSTEMROOT") ?? "C:\\Windows", "System32", "cmd.exe");
+  return [shell, ["/e:ON", "/v:OFF", "/d", "/s", "/c", `"${[`"${file.replaceAll("%", `%${NOTHING}`)}"`, ...args.map(quote)].join(" ")}"`]];
+}

@@ -1,0 +1,1 @@
+export { configuredProxy, type Protocol, proxyFor, type Variables } from "./variables.js";

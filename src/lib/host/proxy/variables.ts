@@ -1,0 +1,78 @@
+import { networkInterfaces } from "node:os";
+import { contains, formatIp, type Ip, parseCidr, parseIp, plainBytes } from "../../base/ip/index.js";
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** The first variable that is set counts, as in Go's programs. Go's gRPC takes the proxy of HTTPS for plain text too, and grpc-js has its own variable. */
+const PROXY_VARIABLES = {
+  http: ["HTTP_PROXY", "http_proxy"],
+  https: ["HTTPS_PROXY", "https_proxy"],
+  grpc: ["grpc_proxy", "HTTPS_PROXY", "https_proxy"],
+} as const;
+export type Protocol = keyof typeof PROXY_VARIABLES;
+
+export interface Server {
+  readonly protocol: Protocol;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Returns the URL of the proxy that the variables name for a protocol, whatever the server. */
+export function configuredProxy(protocol: Protocol, variables: Variables): string | undefined {
+  const proxy = PROXY_VARIABLES[protocol].map((name) => variables[name]).find(Boolean);
+  return proxy === undefined || proxy.includes("://") ? proxy : `http://${proxy}`;
+}
+
+/** Returns the URL of the proxy that leads to a server, or undefined for a direct connection. */
+export function proxyFor({ protocol, host, port }: Server, variables: Variables): string | undefined {
+  const proxy = configuredProxy(protocol, variables);
+  if (proxy === undefined) return undefined;
+  const name = host.toLowerCase();
+  const exceptions = (protocol === "grpc" && variables["no_grpc_proxy"]) || variables["NO_PROXY"] || variables["no_proxy"] || "";
+  return isThisMachine(name) || isExcepted(name, port, exceptions) ? undefined : proxy;
+}
+
+const LOOPBACK = [parseCidr("127.0.0.0/8"), parseCidr("::1/128")];
+/** Go exempts loopback alone. The machine's other addresses are exempt too, because a proxy may well have no route back to them. */
+function isThisMachine(host: string): boolean {
+  const ip = parseIp(host);
+  if (ip === undefined) return /(^|\.)localhost\.?$/.test(host);
+  if (plainBytes(ip).every((byte) => byte === 0) || LOOPBACK.some((range) => range !== undefined && contains(range, ip))) return true;
+  return ownAddresses().some((own) => formatIp(plainBytes(own)) === formatIp(plainBytes(ip)));
+}
+
+function ownAddresses(): readonly Ip[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap(({ address }) => parseIp(address) ?? []));
+  } catch {
+    // Some sandboxes refuse to list interfaces.
+    return [];
+  }
+}
+
+function isExcepted(host: string, port: number, list: string): boolean {
+  const ip = parseIp(host);
+  return list
+    .toLowerCase()
+    .split(",")
+    .map((entry) => entry.trim())
+    .some((entry) => {
+      if (entry === "" || entry === "*") return entry === "*";
+      const range = parseCidr(entry);
+      if (range !== undefined) return ip !== undefined && contains(range, ip);
+      const { name, only } = placeOf(entry);
+      if (only !== undefined && Number(only) !== port) return false;
+      const wanted = name.startsWith("*") ? name.slice(1) : name;
+      return wanted.startsWith(".") ? host.endsWith(wanted) : host === wanted || (ip === undefined && host.endsWith(`.${wanted}`));
+    });
+}
+
+/** `host`, `host:port`, `[address]:port`, or an address with colons of its own. */
+function placeOf(entry: string): { readonly name: string; readonly only?: string | undefined } {
+  if (entry.startsWith("[")) {
+    const end = entry.indexOf("]");
+    return { name: entry.slice(1, end), only: entry.slice(end + 2) || undefined };
+  }
+  const [name = "", only, ...more] = entry.split(":");
+  return more.length > 0 ? { name: entry } : { name, only };
+}

@@ -1,0 +1,1 @@
+export { withSourcePlaces } from "./source-places.js";

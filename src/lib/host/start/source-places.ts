@@ -1,0 +1,40 @@
+import { readFileSync } from "node:fs";
+import { SourceMap } from "node:module";
+import { join } from "node:path";
+
+/** A part of a program with a line and a column, as the end of a stack frame has it. The folder before it is cut separately. */
+const PLACE = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
+
+/** A decoded map takes megabytes, so it may be collected between two errors. */
+const maps = new Map<string, WeakRef<SourceMap>>();
+
+function mapOf(file: string): SourceMap {
+  const map = maps.get(file)?.deref() ?? new SourceMap(JSON.parse(readFileSync(`${file}.map`, "utf8")));
+  maps.set(file, new WeakRef(map));
+  return map;
+}
+
+function sourcePlaceOf(folder: string, [, part = "", line, column]: RegExpExecArray): string | undefined {
+  try {
+    const entry = mapOf(join(folder, part)).findEntry(Number(line) - 1, Number(column) - 1);
+    if (!("originalSource" in entry)) return undefined;
+    return `${entry.originalSource.replace(/^(\.\.\/)+/, "")}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
+  } catch {
+    // The package may have been replaced since this process started.
+    return undefined;
+  }
+}
+
+/** Replaces each place in the bundled programs of `folder` with its place in the source. The maps are read only if the text has one. */
+export function withSourcePlaces(text: string, folder: string = import.meta.dirname): string {
+  const prefix = join(folder, "/");
+  if (!text.includes(prefix)) return text;
+  const [first, ...frames] = text.split(prefix);
+  const mapped = frames.map((frame) => {
+    PLACE.lastIndex = 0;
+    const match = PLACE.exec(frame);
+    const place = match === null ? undefined : sourcePlaceOf(folder, match);
+    return place === undefined ? prefix + frame : place + frame.slice(match?.[0].length);
+  });
+  return first + mapped.join("");
+}

@@ -1,0 +1,60 @@
+// `npm run windows`: the packed package and the journey without containers, with the Windows build of Node.js under Wine.
+// It needs `wine`, and `micromamba` to install that build. WINDOWS_NODE names the folder of another one.
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { CLIENT, copyClient, ODD_ARGUMENTS, travel } from "./journey.js";
+import { Project } from "./project.js";
+
+/** conda-forge has no newer one for Windows. */
+const NODE_PACKAGE = "nodejs=22.22";
+/** Wine's cmd.exe expands variables once more in what `%*` stands for. That of Windows does not. */
+const BATCH_ARGUMENTS = ODD_ARGUMENTS.filter((argument) => !argument.includes("%"));
+
+const run = (program: string, args: readonly string[], options: object = {}): string =>
+  execFileSync(program, args, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"], ...options });
+
+function windowsNode(): string {
+  const folder = resolve(process.env["WINDOWS_NODE"] ?? ".clients/node-windows");
+  const create = ["create", "--yes", "--prefix", folder, "--platform", "win-64", "--channel", "conda-forge", NODE_PACKAGE];
+  if (!existsSync(join(folder, "node.exe"))) run("micromamba", create, { env: { ...process.env, CONDA_OVERRIDE_WIN: "10" } });
+  return folder;
+}
+
+function installPackage(project: Project, base: string): void {
+  const archive = run("npm", ["pack", "--silent", "--pack-destination", base]).trim().split("\n").at(-1) ?? "";
+  project.write("package.json", JSON.stringify({ private: true, scripts: { test: `node ${CLIENT} arguments` } }));
+  run("npm", ["install", "--os=win32", "--cpu=x64", "--ignore-scripts", join(base, archive)], { cwd: project.directory });
+  copyClient(project);
+}
+
+async function runBatchFiles(project: Project): Promise<void> {
+  const inCluster = (...command: readonly string[]) => project.trimast("run", "--masters", "1", "--nodes", "0", "--", ...command);
+  assert.match(await inCluster("npm", "test"), /^\[\]\s*$/m);
+  project.write("my e2e.cmd", `@node ${CLIENT} arguments %*\r\n`);
+  const output = await inCluster("./my e2e", ...BATCH_ARGUMENTS);
+  assert.ok(output.includes(JSON.stringify(BATCH_ARGUMENTS)), output);
+}
+
+const node = windowsNode();
+const base = mkdtempSync(join(tmpdir(), "trimast-wine-"));
+const wine = { WINEPREFIX: join(base, "wine"), WINEDEBUG: "-all", WINEPATH: `Z:${node.replaceAll("/", "\\")}`, LANG: "C.UTF-8" };
+const env = { PATH: process.env["PATH"], HOME: base, ...wine };
+// Node.js under Wine cannot write to the sockets that it gets as outputs, so it writes to files.
+const throughFiles = 'o=$(mktemp "$HOME/out.XXXXXX"); wine "$@" >"$o" 2>&1 & trap "kill $!" TERM; wait $!; c=$?; cat "$o"; exit $c';
+const project = new Project(join(base, "Meine Projekte ü"), { node: ["sh", "-c", throughFiles, "sh", join(node, "node.exe")], env });
+try {
+  mkdirSync(project.directory);
+  installPackage(project, base);
+  run("wine", ["winecfg", "-v", "win10"], { env, stdio: "ignore" });
+  await travel(project, { node: "node", progress: (step) => console.log(`  ${step}`) });
+  console.log("  batch files");
+  await runBatchFiles(project);
+  console.log("the journey passed under Wine");
+} finally {
+  spawnSync("wineserver", ["-k"], { env });
+  spawnSync("wineserver", ["-w"], { env });
+  rmSync(base, { recursive: true, force: true });
+}

@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { batchCommand, findBatchFile } from "../../../src/lib/host/programs/batch-files.js";
+
+// `npm run windows` starts real batch files. These tables hold the rules on any system.
+
+const FILES = [
+  "C:\\node\\npm",
+  "C:\\node\\npm.CMD",
+  "C:\\node\\node.EXE",
+  "C:\\my tools\\node.CMD",
+  "C:\\app\\e2e.bat",
+  "C:\\my tools\\x.CMD",
+];
+const lookup = { env: { Path: 'C:\\node;;"C:\\my tools"' }, cwd: "C:\\app", isFile: (path: string) => FILES.includes(path) };
+
+test.each([
+  ["npm", "C:\\node\\npm.CMD"],
+  ["npm.CMD", "C:\\node\\npm.CMD"],
+  ["x", "C:\\my tools\\x.CMD"],
+  ["./e2e.bat", "C:\\app\\e2e.bat"],
+  ["e2e.bat", "C:\\app\\e2e.bat"],
+  ["node", undefined],
+  ["absent", undefined],
+])("%s is the batch file %s", (program, file) => expect(findBatchFile(program, lookup)).toBe(file));
+
+test.each([
+  ["--watch", "--watch"],
+  ["", '""'],
+  ["a&b", '"a&b"'],
+  ['a" & calc', '"a"" & calc"'],
+  ['a\\"b\\c', '"a\\\\""b\\c"'],
+  ["C:\\a\\", '"C:\\a\\\\"'],
+  ["%PATH%", '"%%cd:~,%PATH%%cd:~,%"'],
+])("the argument %s is written as %s", (argument, written) =>
+  expect(batchCommand("C:\\x.cmd", [argument], {})[1].at(-1)).toBe(`""C:\\x.cmd" ${written}"`),
+);
+
+test("a line break is refused, because cmd.exe would drop the rest", () =>
+  expect(() => batchCommand("C:\\x.cmd", ["a\nb"], {})).toThrow("cannot contain a line break"));
