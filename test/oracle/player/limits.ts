@@ -3,7 +3,7 @@ export const SHELL_MS_MAX = 60_000;
 /** A request fails after this much silence. */
 export const REQUEST_IDLE_MS_MAX = 30_000;
 /** A `~` step gives up after this time. */
-export const RETRY_MS_MAX = 40_000;
+export const RETRY_MS_MAX = 120_000;
 /** Each try starts kubectl, which takes CPU from the cluster that it waits for. So the pause doubles, from the first to the second. */
 export const RETRY_PAUSE_MS = 200;
 export const RETRY_PAUSE_MS_MAX = 1_000;
