@@ -8,7 +8,7 @@ import { leaderFirst } from "./members.js";
 import { SERVICE_MS_MAX, type Site } from "./site.js";
 
 /** A flag that was in the unit all along is spent, so the operator takes that mark away too. */
-async function force(site: Site, node: Node): Promise<void> {
+export async function force(site: Site, node: Node): Promise<void> {
   takeDown(site, [node]);
   node.disk.place("forced", undefined);
   node.isForced = true;

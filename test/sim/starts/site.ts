@@ -13,6 +13,12 @@ import type { Node, World } from "../world.js";
 export const SERVICE_MS_MAX = 20_000;
 const REFUSALS = ["StartRefused", "CannotRecover", "MemberRemoved", "CannotJoin"];
 
+interface Addition {
+  readonly isLearner: boolean;
+  /** The member is also listed at these addresses, where nothing listens. */
+  readonly otherUrls?: readonly string[];
+}
+
 /** A cluster of machines with service managers, which start whatever has ended. It remembers the writes that the cluster acknowledged. */
 export class Site {
   readonly world: World;
@@ -167,8 +173,8 @@ export class Site {
   // ---------------------------------------------------------------- members
 
   /** Adds the member, and does not start it. A node that was removed gets a new id and an empty directory. */
-  async add(at: number, { isLearner }: { readonly isLearner: boolean }): Promise<Node> {
-    const peerUrls = [`http://m${at + 1}:2380`];
+  async add(at: number, { isLearner, otherUrls = [] }: Addition): Promise<Node> {
+    const peerUrls = [`http://m${at + 1}:2380`, ...otherUrls];
     let id: Node["id"] | undefined;
     // An id follows from the address and the second.
     await this.stage.sleep(1_000);

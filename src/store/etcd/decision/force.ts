@@ -10,8 +10,8 @@ const othersIn = (survey: Surveyed, { id }: Identity): readonly Member[] =>
 export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
   if (survey?.kind !== "used") return { kind: "survey", identity };
-  const stored = othersIn(survey, identity);
-  const peers = knownPeers(evidence, [...stored, ...(survey.logged ?? [])]);
+  const named = [...othersIn(survey, identity), ...(survey.logged ?? [])];
+  const peers = knownPeers(evidence, named);
   const ours = (topic: "members" | "quorum") =>
     listsOf(replies, topic, peers).filter(({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id);
   const [lists, led] = [ours("members"), ours("quorum")];
@@ -32,8 +32,9 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const askForLeader = askUnasked(replies, questionsAfter(lists, "quorum"));
   if (askForLeader !== undefined) return askForLeader;
   if (led.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: namesOf(led) });
-  const silent = stored.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
-  return { kind: "force", identity, effects: stored.length > 0 ? [{ kind: "warnOfLoss", removed: stored, silent }] : [] };
+  const removed = named.filter(({ id }, at) => id !== identity.id && named.findIndex((m) => m.id === id) === at);
+  const silent = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
+  return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent }] : [] };
 }
 
 /** For a flag that has acted already. The member itself ignores it, with a warning. */

@@ -209,6 +209,12 @@ table("force", { flags: { forceNewCluster: true }, directory: USED, survey: foun
   ["one peer makes a majority with it", { peers: { 2: sound() } }, CAN_ELECT],
   ["that peer is of an earlier release", { peers: { 2: { members: ALL } } }, CAN_ELECT],
   ["that peer is known only to the state", { flags: { members: [unstarted(1)] }, peers: { 2: sound() } }, CAN_ELECT],
+  [
+    "that peer is known only to the log",
+    { flags: { members: [unstarted(1)] }, survey: found({ members: [started(1)], logged: [unstarted(2)] }), peers: { 2: sound() } },
+    CAN_ELECT,
+  ],
+  ["its log names only itself", { survey: found({ members: [started(1)], logged: [unstarted(1)] }) }, "force 1/c1 founder"],
   ["that peer has a torn write", { peers: { 2: lossy("possible") } }, FORCED],
   ["all have a torn write", { survey: found({ loss: "possible" }), peers: { 2: lossy("possible"), 3: lossy("possible") } }, CAN_ELECT],
   ["all answer, and two have lost entries", { peers: { 2: lossy("proven"), 3: lossy("proven") } }, FORCED],
@@ -247,6 +253,15 @@ table("force", { flags: { forceNewCluster: true }, directory: USED, survey: foun
   [
     "it has acted, and the member is still alone",
     { flags: { refusesSpentForce: true }, directory: { hasForceActed: true }, survey: found({ members: [started(1)] }) },
+    "restart 1/c1 founder",
+  ],
+  [
+    "it has acted, and the log names a member that may have left again",
+    {
+      flags: { refusesSpentForce: true },
+      directory: { hasForceActed: true },
+      survey: found({ members: [started(1)], logged: [unstarted(2)] }),
+    },
     "restart 1/c1 founder",
   ],
 ]);
@@ -296,6 +311,12 @@ test("force names the members whose writes may be lost, and those of them that a
   expect(play({ flags: { forceNewCluster: true }, directory: USED, survey: found(), peers }).decision).toMatchObject({
     effects: [{ silent: [] }],
   });
+});
+
+test("force also names the members that only its log knows, and each member once", () => {
+  const survey = found({ members: ALL.slice(0, 2), logged: [unstarted(2), unstarted(3), unstarted(3)] });
+  const { decision } = play({ flags: { forceNewCluster: true }, directory: USED, survey });
+  expect(decision).toMatchObject({ effects: [{ removed: [{ name: "m2" }, { name: "m3" }] }] });
 });
 
 test("a refusal names each peer that it rests on once, or its address if it has no name", () => {
