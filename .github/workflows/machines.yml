@@ -8,6 +8,21 @@ on:
 permissions:
   contents: read
 jobs:
+  quick-tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm test
   first-minutes:
     strategy:
       fail-fast: false

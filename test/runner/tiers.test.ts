@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { SECONDS } from "./seconds.js";
 import { parseShard } from "./shards.js";
-import { type Tier, testFiles } from "./tiers.js";
+import { runsOn, type Tier, testFiles } from "./tiers.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const filesOf = (tier: Tier, shard?: string): string[] => Object.values(testFiles(ROOT, tier, parseShard(shard))).flat();
@@ -16,6 +16,14 @@ test("the two runs of CI cover every file that is named like a test", () => {
     .filter((file) => /\.(test|spec)\.\w+$/.test(file));
   expect([...new Set([...filesOf("quick"), ...filesOf("rest")])].sort()).toEqual(named.sort());
   expect(filesOf("quick")).toEqual(expect.arrayContaining(["test/integration/leader-killed.test.ts", "test/sim/few-seeds.test.ts"]));
+});
+
+test.each([
+  ["", ["linux", "darwin", "win32"]],
+  ["// Needs Unix: it checks file modes.", ["linux", "darwin"]],
+  ["// A heading.\n// Needs Linux: it reads /proc.", ["linux"]],
+])("a file that begins with %j runs on %j", (source, platforms) => {
+  expect(["linux", "darwin", "win32"].filter((platform) => runsOn(platform, source))).toEqual(platforms);
 });
 
 test.each([2, 5])("%i shards have each file once, and about the same time", (count) => {

@@ -24,6 +24,14 @@ const LONG = [
 const NEEDS_OWN_PROCESS =
   /\bvi\.(mock|doMock|stub|useFake)|\bfakeTime\(|liveMb|memoryUsage|heapUsed|process\.chdir|process\.env(\[[^\]]+\]|\.\w+) = |delete process\.env/;
 
+/** A file declares its system in a comment such as `// Needs Linux: it reads /proc.` Other systems leave it out of their quick tier. */
+const NEEDS_SYSTEM = /^\/\/ Needs (Linux|Unix): \S/m;
+
+export function runsOn(platform: string, source: string): boolean {
+  const system = NEEDS_SYSTEM.exec(source)?.[1];
+  return system === undefined || (system === "Linux" ? platform === "linux" : platform !== "win32");
+}
+
 export interface TestFiles {
   /** These share a few processes: loading the product again for each file took almost half of a run. */
   readonly together: string[];
@@ -31,7 +39,8 @@ export interface TestFiles {
 }
 
 function isInTier(tier: Tier, name: string, source: string): boolean {
-  const isQuick = QUICK.some((start) => name.startsWith(start)) && !LONG.includes(name) && !/\blacks\(/.test(source);
+  const needsMore = /\blacks\(/.test(source) || !runsOn(process.platform, source);
+  const isQuick = QUICK.some((start) => name.startsWith(start)) && !LONG.includes(name) && !needsMore;
   return { quick: isQuick, rest: !isQuick || /\bneeding\(/.test(source), all: true }[tier];
 }
 

@@ -7,10 +7,19 @@ import { beginsZstdFrame, ImageFormatError, ZstdFrames } from "./format/index.js
 const CHUNKS = { chunkSize: 128 * 1024 };
 const GZIP = Buffer.from([0x1f, 0x8b]);
 const MAGIC_BYTES = 4;
+/** A frame with more content than this goes through a stream, so that it neither blocks the process nor fills its memory. */
+const SMALL_FRAME_BYTES_MAX = 1024 * 1024;
 
 /** Node.js has this from 22.15 on. */
 interface NewerZlib {
   readonly createZstdDecompress?: (options: { readonly chunkSize: number }) => Transform;
+  readonly zstdDecompressSync?: (frame: Bytes, options: { readonly maxOutputLength: number }) => Buffer;
+}
+
+interface ZstdFrame {
+  /** The frame's bytes, if one chunk of the source holds all of them. */
+  readonly whole: Bytes | undefined;
+  readonly pieces: AsyncGenerator<Bytes>;
 }
 
 /** A source's bytes, uncompressed if it is compressed. Its first bytes tell, because media types are often wrong. */
@@ -21,7 +30,21 @@ export async function* uncompressed(source: ByteSource): AsyncGenerator<Bytes> {
   else if (!beginsZstdFrame(begin)) yield* all;
   else if (createZstdDecompress === undefined) yield* (await import("./unzstd.js")).unzstd(all);
   // Node.js 22 and 24 stop after the first frame, and podman's zstd:chunked has one for each file.
-  else for await (const frame of zstdFramesOf(all)) yield* through(createZstdDecompress(CHUNKS), frame);
+  else
+    for await (const { whole, pieces } of zstdFramesOf(all)) {
+      const content = whole && smallContentOf(whole);
+      if (content === undefined) yield* through(createZstdDecompress(CHUNKS), pieces);
+      else if (content.length > 0) yield content;
+    }
+}
+
+/** Setting up a stream takes longer than decompressing a small file. If this fails, the stream reads the frame or reports its error. */
+function smallContentOf(frame: Bytes): Bytes | undefined {
+  try {
+    return (zlib as NewerZlib).zstdDecompressSync?.(frame, { maxOutputLength: SMALL_FRAME_BYTES_MAX });
+  } catch {
+    return undefined;
+  }
 }
 
 async function* through(decompressor: Transform, source: AsyncIterable<Bytes>): AsyncGenerator<Bytes> {
@@ -37,8 +60,8 @@ async function* through(decompressor: Transform, source: AsyncIterable<Bytes>): 
   }
 }
 
-/** Each frame must be read to its end before the next one is taken. */
-async function* zstdFramesOf(source: AsyncGenerator<Bytes>): AsyncGenerator<AsyncGenerator<Bytes>> {
+/** A frame that is not whole must be read to its end before the next one is taken. */
+async function* zstdFramesOf(source: AsyncGenerator<Bytes>): AsyncGenerator<ZstdFrame> {
   const frames = new ZstdFrames();
   let rest: Bytes = NO_BYTES;
   const hasMore = async (): Promise<boolean> => {
@@ -49,16 +72,23 @@ async function* zstdFramesOf(source: AsyncGenerator<Bytes>): AsyncGenerator<Asyn
     }
     return true;
   };
-  async function* frame(): AsyncGenerator<Bytes> {
-    do {
+  const takePiece = (): Bytes => {
+    const piece = rest.subarray(0, frames.checkFrame(rest));
+    rest = rest.subarray(piece.length);
+    return piece;
+  };
+  async function* piecesFrom(first: Bytes): AsyncGenerator<Bytes> {
+    yield first;
+    while (!frames.isBetweenFrames) {
       if (!(await hasMore())) throw new ImageFormatError("zstd: unexpected end of file");
-      const piece = rest.subarray(0, frames.checkFrame(rest));
-      rest = rest.subarray(piece.length);
-      yield piece;
-    } while (!frames.isBetweenFrames);
+      yield takePiece();
+    }
   }
   try {
-    while (await hasMore()) yield frame();
+    while (await hasMore()) {
+      const first = takePiece();
+      yield { whole: frames.isBetweenFrames ? first : undefined, pieces: piecesFrom(first) };
+    }
   } finally {
     await source.return(undefined);
   }

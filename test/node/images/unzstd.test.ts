@@ -33,6 +33,13 @@ test.each([1, 7, 4096])("a layer with a frame for each file is read whole in chu
   expect((await read(Buffer.concat([...frames, SKIPPED]), chunkBytes)).toString()).toBe(LINES.repeat(50));
 });
 
+test("a frame of few bytes may have more content than is decompressed in one call", async () => {
+  const repeatedBlock = (isLast: boolean) => [isLast ? 0x03 : 0x02, 0x00, 0x10, 0x41];
+  const blocks = Array.from({ length: 20 }, (_, at) => repeatedBlock(at === 19)).flat();
+  const content = await read(Buffer.concat([Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0, 0x38, ...blocks]), COMPRESSED]), 4096);
+  expect(content.equals(Buffer.concat([Buffer.alloc(20 * 128 * 1024, "A"), Buffer.from(LINES)]))).toBe(true);
+});
+
 test("many small frames cannot each ask for much memory", () => {
   const frames = (count: number, windowLog: number): Buffer =>
     Buffer.concat(Array.from({ length: count }, () => storedZstd(Buffer.alloc(0), { windowLog })));

@@ -1,4 +1,4 @@
-import { type ClusterFile, contextName, namedDirectories, readClusterFile } from "../../cluster/index.js";
+import { type ClusterFile, ClusterFileBroken, contextName, namedDirectories, readClusterFile } from "../../cluster/index.js";
 import { type ClusterView, observeMembers, verdictOf } from "../../cluster/members/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
@@ -14,7 +14,7 @@ interface ListedCluster {
   readonly name: string;
   /**
    * `degraded`: some masters are down or sick, and the others go on. `unknown`: too few masters on other machines answer to tell whether
-   * there is a quorum. `damaged`: its cluster.json cannot be read.
+   * there is a quorum, or this user may not read its directory. `damaged`: its cluster.json is broken.
    */
   readonly state: "running" | "degraded" | "noQuorum" | "unknown" | "stopped" | "damaged";
   readonly masters: { readonly up: number; readonly members: number };
@@ -42,8 +42,9 @@ async function look({ name, directory }: { readonly name: string; readonly direc
   let file: ClusterFile | undefined;
   try {
     file = readClusterFile(directory);
-  } catch {
-    return { name, state: "damaged", masters: { up: 0, members: 0 }, version: null, dataDir: directory, context: null };
+  } catch (error) {
+    const state = error instanceof ClusterFileBroken ? "damaged" : "unknown";
+    return { name, state, masters: { up: 0, members: 0 }, version: null, dataDir: directory, context: null };
   }
   // It was deleted by hand, or its first start failed.
   if (file === undefined) return undefined;
