@@ -81,6 +81,7 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
     prepare(base) {
       mkdirSync(join(base, "read-only"));
       chmodSync(join(base, "read-only"), 0o555);
+      // The file keeps root's group when the ordinary user gets it, as it does after `sudo chown`.
       execFileSync("touch", [join(base, "home/config")]);
     },
     async whileRunning(project, asRoot) {

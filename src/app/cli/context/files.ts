@@ -11,6 +11,7 @@ import {
   realpathSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   writeFileSync,
 } from "node:fs";
@@ -103,6 +104,19 @@ export function closeToOthers(file: string): boolean {
   return true;
 }
 
+const GROUP_RIGHTS = 0o070;
+/** After `sudo chown USER FILE` a file has a group that its owner cannot assign. The owner's own group must not inherit that group's rights. */
+function copyAccess(fd: number, { uid, gid, mode }: Stats): void {
+  const isOwn = uid === process.getuid?.();
+  try {
+    if (!isOwn || gid !== process.getgid?.()) fchownSync(fd, uid, gid);
+  } catch (error) {
+    if (!isOwn || (error as NodeJS.ErrnoException).code !== "EPERM") throw error;
+    return fchmodSync(fd, mode & ~GROUP_RIGHTS);
+  }
+  fchmodSync(fd, mode);
+}
+
 /** Replaces the file whole: a full disk or a crash leaves it as it was. Its mode and owner stay, and a link to it stays a link. */
 export function writeKubeconfigFile(file: string, text: string): void {
   const target = existsSync(file) ? realpathSync(file) : file;
@@ -111,9 +125,7 @@ export function writeKubeconfigFile(file: string, text: string): void {
   try {
     const fd = openSync(temporary, "wx", FILE_MODE);
     try {
-      if (before !== undefined && (before.uid !== process.getuid?.() || before.gid !== process.getgid?.()))
-        fchownSync(fd, before.uid, before.gid);
-      if (before !== undefined) fchmodSync(fd, before.mode);
+      if (before !== undefined) copyAccess(fd, before);
       writeFileSync(fd, text);
       fsyncSync(fd);
     } finally {
