@@ -1,7 +1,7 @@
 // Force must ask every member that may still run, also one that only the log names.
 import { expect, test } from "vitest";
 import { LINEAGE_FILES } from "../../../src/store/etcd/member/index.js";
-import { type Copy, copyOf, putStateBack } from "../damage.js";
+import { type Copy, copyOf, EMPTY_COPY, putStateBack } from "../damage.js";
 import { takeDown } from "../scene.js";
 import { AS_ROOT } from "../stage.js";
 import { CALM } from "../weather.js";
@@ -12,15 +12,15 @@ import { Site } from "./site.js";
 const HISTORY_MS_MAX = 300_000;
 const urlOf = (name: string): string => `http://${name}:2380`;
 
-/** Plays the history on a lone member, whose flags name only itself. `alone` is its directory before any other member was added. */
-async function play(history: (site: Site, first: Node, alone: Copy) => Promise<void>): Promise<void> {
+/** Plays the history on a new cluster. `alone` is the first member's directory before any member was added. */
+async function play(history: (site: Site, first: Node, alone: Copy) => Promise<void>, members = 1): Promise<void> {
   const settings = { ...CALM.settings, keepEntries: 5_000, strictReconfigCheck: false };
-  const world = new World({ seed: 1, members: 1, weather: { ...CALM, settings }, isGuarded: true });
+  const world = new World({ seed: 1, members, weather: { ...CALM, settings }, isGuarded: true, isVerbose: true });
   const site = new Site(world);
   const first = site.nodes[0] as Node;
   let isOver = false;
   site.stage.spawn(async () => {
-    site.operator.start(first);
+    for (const node of site.nodes) site.operator.start(node);
     await site.demandAll("at first");
     await history(site, first, copyOf(first));
     isOver = true;
@@ -67,6 +67,12 @@ test("that also holds for a directory which would not start without force", () =
     await expectRefusal(site, first, alone, /m2.*m3/);
   }));
 
+test("a member that has lost its state asks the founders, although its flags name only itself", () =>
+  play(async (site, first) => {
+    first.unit = { members: [first.name], initialState: "new" };
+    await expectRefusal(site, first, EMPTY_COPY, /m2.*m3/);
+  }, 3));
+
 test("a member is asked at its old address if the change of that address was never committed", () =>
   play(async (site, first, alone) => {
     const [second, third] = await grow(site);
@@ -90,10 +96,12 @@ test("a member that has taken over one address of a removed member is also asked
     await expectRefusal(site, first, alone, /m2/);
   }));
 
-test("force acts on a lone member whose log names a member that has come and gone", () =>
+test("force warns of no loss for a member that has come and gone", () =>
   play(async (site, first, alone) => {
     const learner = await site.stage.ask(first, (api) => api.memberAdd(AS_ROOT, { peerUrls: [urlOf("m8")], isLearner: true }));
     await site.stage.ask(first, (api) => api.memberRemove(AS_ROOT, learner?.member.id as Node["id"]));
+    await site.demandService(first, "before force");
     await forceWithState(site, first, alone);
     await site.demandService(first, "after force");
+    expect(site.world.trace.join("\n")).not.toContain("are lost");
   }));

@@ -69,8 +69,10 @@ export type Surveyed =
       readonly kind: "used";
       /** Undefined without a sound state. */
       readonly members: readonly Member[] | undefined;
-      /** The members that the log names after the checkpoint. Force queries them too, because they may complete a quorum. */
+      /** The members that the log names after the checkpoint, and the founders if there is no state. Force queries them too, because they may complete a quorum. */
       readonly logged?: readonly Member[];
+      /** The members whose removal is committed in the log. Force does not warn of losing their writes. */
+      readonly gone?: readonly MemberId[];
       /** Undefined if the member would refuse to open. */
       readonly loss: Loss | undefined;
       /** The log has a membership change that is not known to be committed. */

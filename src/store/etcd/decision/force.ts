@@ -6,6 +6,9 @@ import { askUnasked, canElectWith, knownPeers, listsMember, listsOf, namesOf, qu
 const othersIn = (survey: Surveyed, { id }: Identity): readonly Member[] =>
   survey.kind === "used" ? (survey.members ?? []).filter((m) => m.id !== id) : [];
 
+const eachOnce = (members: readonly Member[]): readonly Member[] =>
+  members.filter((member) => members.find(({ id }) => id === member.id) === member);
+
 /** Force removes the other members, unless that would split a cluster that works or can work. */
 export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
@@ -32,7 +35,7 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const askForLeader = askUnasked(replies, questionsAfter(lists, "quorum"));
   if (askForLeader !== undefined) return askForLeader;
   if (led.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: namesOf(led) });
-  const removed = named.filter(({ id }, at) => id !== identity.id && named.findIndex((m) => m.id === id) === at);
+  const removed = eachOnce(named).filter(({ id }) => id !== identity.id && !survey.gone?.includes(id));
   const silent = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
   return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent }] : [] };
 }

@@ -1,7 +1,7 @@
 import { clusterId, memberId } from "../../../lib/base/index.js";
 import { hasSegments, readIdentity, WalCorrupt, type WalIdentity } from "../../wal/index.js";
 import { type Directory, type Identity, lossOf, REMOVED_FILE, type Surveyed, WAL_DIRECTORY } from "../decision/index.js";
-import { FORCED_FILE, loggedMembers, planOpen, readPromise, surveyMember } from "../member/index.js";
+import { FORCED_FILE, loggedMembers, planOpen, readPromise, removedBy, surveyMember } from "../member/index.js";
 import { readIdentityFile } from "./identity-file.js";
 import { readReplacedMarks } from "./marks.js";
 import type { GuardParts } from "./ports.js";
@@ -41,7 +41,7 @@ async function readLogOwner({ host, flags }: GuardParts, isNeeded: boolean): Pro
 
 /** Reads the log and the state as an ordinary start would. */
 export async function surveyDirectory(parts: GuardParts, identity: Identity): Promise<Surveyed> {
-  const { findings, wal, store, state } = await surveyMember(parts.surveyParts(identity), {
+  const { findings, wal, store, state, founders } = await surveyMember(parts.surveyParts(identity), {
     hooks: { onQuotaExceeded: () => {} },
   });
   await Promise.all([wal?.close(), store.close()]);
@@ -49,9 +49,12 @@ export async function surveyDirectory(parts: GuardParts, identity: Identity): Pr
   if (plan.kind === "bootstrap") return { kind: "blank" };
   const members = state?.members.list();
   const entries = "runs" in findings.log ? findings.log.runs.flatMap((run) => run.entries) : [];
-  const logged = loggedMembers(entries.filter(({ index }) => index > (state?.appliedIndex ?? 0)));
-  const used = { kind: "used", members, logged } as const;
+  const later = entries.filter(({ index }) => index > (state?.appliedIndex ?? 0));
+  // Without a state the member replays its log, which begins with the founders.
+  const first = state === undefined ? (founders?.list() ?? []) : [];
+  const used = { kind: "used", members, logged: [...first, ...loggedMembers(later)] } as const;
   if (plan.kind === "refuse") return { ...used, loss: undefined, isChanging: false, lacksEntries: true };
   const isChanging = plan.entries.some(({ kind, index }) => kind === "membership" && index > plan.hardState.commit);
-  return { ...used, loss: lossOf(plan.state !== "snapshot", plan.floor), isChanging, lacksEntries: plan.floor !== undefined };
+  const gone = removedBy(plan.entries.filter(({ index }) => index <= plan.hardState.commit));
+  return { ...used, gone, loss: lossOf(plan.state !== "snapshot", plan.floor), isChanging, lacksEntries: plan.floor !== undefined };
 }

@@ -6,7 +6,7 @@ export { UpgradeRefused } from "./membership/cluster-version.js";
 export { FORCED_FILE, hasForceActed, recordForce } from "./membership/force.js";
 export type { Successor } from "./membership/incarnation.js";
 export { LINEAGE_FILES } from "./membership/lineage.js";
-export { ClusterMembers, loggedMembers } from "./membership/membership.js";
+export { ClusterMembers, loggedMembers, removedBy } from "./membership/membership.js";
 export { beginIncarnation } from "./membership/new-incarnation.js";
 export { type Deadlock, describeDeadlock } from "./membership/quorum.js";
 export type { AuthParts, AutoCompaction, MemberConfig, MemberParts, Tokens } from "./options.js";

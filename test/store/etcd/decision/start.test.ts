@@ -214,6 +214,7 @@ table("force", { flags: { forceNewCluster: true }, directory: USED, survey: foun
     { flags: { members: [unstarted(1)] }, survey: found({ members: [started(1)], logged: [unstarted(2)] }), peers: { 2: sound() } },
     CAN_ELECT,
   ],
+  ["its only other member has been removed", { survey: found({ members: ALL.slice(0, 2), gone: [id(2)] }) }, "force 1/c1 founder"],
   ["its log names only itself", { survey: found({ members: [started(1)], logged: [unstarted(1)] }) }, "force 1/c1 founder"],
   ["that peer has a torn write", { peers: { 2: lossy("possible") } }, FORCED],
   ["all have a torn write", { survey: found({ loss: "possible" }), peers: { 2: lossy("possible"), 3: lossy("possible") } }, CAN_ELECT],

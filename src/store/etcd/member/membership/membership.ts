@@ -173,12 +173,18 @@ export function decodeChange({ data }: Entry): MembershipChange | null {
   return command.kind === "membership" ? raftChangeOf(command.change) : null;
 }
 
-/** Returns the members that these entries name, with the addresses that each entry gives, whether or not it was committed. */
-export const loggedMembers = (entries: readonly Entry[]): readonly Member[] =>
+const changesIn = (entries: readonly Entry[]) =>
   entries.flatMap(({ kind, data }) => {
     const command = kind === "membership" ? decodeBody(decodeEnvelope(data)) : undefined;
-    return command?.kind === "membership" && command.change.member !== undefined ? [toMember(command.change.member)] : [];
+    return command?.kind === "membership" && command.change.member !== undefined
+      ? [{ isRemoval: command.change.kind === Kind.REMOVE, member: toMember(command.change.member) }]
+      : [];
   });
+
+/** Returns the members that these entries name, at the addresses that each entry gives. A removal counts too, because it may never commit. */
+export const loggedMembers = (entries: readonly Entry[]): readonly Member[] => changesIn(entries).map(({ member }) => member);
+export const removedBy = (entries: readonly Entry[]): readonly MemberId[] =>
+  changesIn(entries).flatMap(({ isRemoval, member }) => (isRemoval ? [member.id] : []));
 
 const EMPTY_MEMBER = { name: "", peerUrls: [], clientUrls: [], isLearner: false } as const;
 const compareIds = (a: bigint, b: bigint): number => (a < b ? -1 : a > b ? 1 : 0);
