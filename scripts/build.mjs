@@ -10,7 +10,6 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { build as esbuild, transform } from "esbuild";
-import { build as buildPage } from "vite";
 import { licensesText } from "./licenses.mjs";
 
 const ROOT = resolve(import.meta.dirname, "..");
@@ -159,6 +158,8 @@ if (!(process.argv.includes("--if-stale") && fresh())) {
   await buildPrograms(fresh);
   await buildLibrary(fresh);
   await buildBcryptThread(fresh);
+  // An old Node.js fails when it links Vite, which a static import would do before the check of the version has run.
+  const { build: buildPage } = await import("vite");
   const page = await buildPage({ configFile: join(ROOT, "vite.config.ts"), build: { outDir: join(fresh, "page") } });
   inputs.push(...page.output.flatMap(({ moduleIds = [] }) => moduleIds));
   writeFileSync(join(fresh, "THIRD-PARTY-LICENSES.md"), licensesText(inputs));

@@ -707,6 +707,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/folders",
       "lib/host/process",
       "lib/host/programs",
+      "lib/host/proxy",
       "lib/host/text",
       "store/etcd/decision",
       "store/etcd/member",

@@ -45,7 +45,7 @@ export const ENVIRONMENTS: Readonly<Record<string, Environment>> = {
     async whileRunning(project) {
       expect(project.read("kube/config")).toMatch(HAS_CONTEXT);
       expect(await project.trimast("up", "--detach", "--ports", "auto")).toMatch(/^\s*\S+ already running[^\n]*\n[^\n]*\n$/);
-      expect((await project.attempt("doctor")).stdout).toContain("This machine and its cluster are reached directly");
+      expect((await project.attempt("doctor")).stdout).toContain("Trimast reaches this machine and its cluster directly");
       await workInCopy(project);
     },
     async whileStopped(project) {
@@ -108,9 +108,13 @@ async function workInCopy(original: Project): Promise<void> {
   expect(await copy.attempt("kv", "put", "grüße", "from the copy")).toMatchObject(refusal("no master runs in .trimast"));
   expect(await copy.attempt("kubectl", "delete", "deployment", "web")).toMatchObject(refusal("no master runs"));
   expect(await copy.attempt("kubeconfig", "--for", "ann", "--role", "view")).toMatchObject(refusal("no master runs"));
+  expect(await copy.attempt("token", "create", "--worker")).toMatchObject(refusal("no master runs"));
+  for (const verb of ["start", "restart", "rejoin"]) expect(await copy.attempt(verb, "m1")).toMatchObject(refusal("is a copy of"));
   expect((await copy.attempt("verify")).stdout).toContain("cluster.json is intact");
   expect(await copy.trimast("down")).toContain("nothing runs");
   expect((await copy.attempt("up", "--detach", "--ports", "auto")).stderr).toContain("This directory is a copy of");
+  rmSync(copy.path(".trimast/cluster.json"));
+  expect(await copy.trimast("down")).toContain("nothing runs");
   await copy.trimast("reset", "--yes");
   expect(await original.trimast("status")).toContain("3 of 3");
 }

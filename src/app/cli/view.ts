@@ -5,6 +5,7 @@ import {
   isMachineDirectory,
   isStopped,
   kubeconfigPath,
+  livingMasters,
   namedDirectories,
   nearest,
   type ProcessRef,
@@ -13,7 +14,7 @@ import {
 } from "../cluster/index.js";
 import { askEverywhere, type ClusterView, type MemberView, observeMembers } from "../cluster/members/index.js";
 import { CliError, fixFor } from "./errors.js";
-import { inDirectory } from "./hints.js";
+import { inDirectory, quoted } from "./hints.js";
 
 /** The cluster that the data directory names, or the error that nothing was started there. */
 export function clusterIn(dataDir: string): ClusterFile {
@@ -37,6 +38,23 @@ export function runningKubeconfig(dataDir: string): string {
   // `trimast apiserver` may serve this directory's API from a store elsewhere, so the cluster's own masters count only if they have one.
   if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new CliError("TE0201", `no master runs in ${dataDir}`);
   return kubeconfigPath(dataDir);
+}
+
+/** Says that a directory is a copy, and how to go on. `what` is the obstacle that was found. */
+export const copyError = (code: CliError["code"], what: string, original: string): CliError =>
+  new CliError(code, `${what}. This directory is a copy of ${original}, with the same ports`, {
+    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
+  });
+
+/** A master that started in a copy would take the place of the original's master in the original's cluster. */
+export function refuseBesideOriginal(dataDir: string): void {
+  const file = readClusterFile(dataDir);
+  if (file?.copiedFrom === undefined) return;
+  const original = readClusterFile(file.copiedFrom);
+  if (original === undefined || livingMasters(original).length === 0) return;
+  const ours = file.spec.masters.flatMap(({ peerUrls }) => peerUrls);
+  if (original.spec.masters.some(({ peerUrls }) => peerUrls.some((url) => ours.includes(url))))
+    throw copyError("TE0203", "the original's masters are running", file.copiedFrom);
 }
 
 const withoutMaster = (dataDir: string): CliError =>

@@ -1,4 +1,8 @@
 import { join } from "node:path";
+import { proxyExceptions } from "../../lib/host/proxy/index.js";
+
+/** A temporary cluster listens on loopback. */
+const LOOPBACK_NAMES = ["127.0.0.1", "localhost"];
 
 export interface ClientPlace {
   /** The file. It is named also if it does not exist: kubectl must not fall back to the user's own cluster. */
@@ -12,5 +16,12 @@ export interface ClientPlace {
 export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientPlace): NodeJS.ProcessEnv {
   // Nor is ETCDCTL_ENDPOINTS set anew: beside it, etcdctl refuses --endpoints.
   const { ETCDCTL_ENDPOINTS, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, TRIMAST_NAME, ...inherited } = process.env;
-  return { ...inherited, KUBECONFIG: kubeconfig, KUBECACHEDIR: join(temporary, "kubectl-cache"), ETCD_ENDPOINTS: endpoints.join(",") };
+  const direct = proxyExceptions(LOOPBACK_NAMES, inherited);
+  return {
+    ...inherited,
+    ...direct,
+    KUBECONFIG: kubeconfig,
+    KUBECACHEDIR: join(temporary, "kubectl-cache"),
+    ETCD_ENDPOINTS: endpoints.join(","),
+  };
 }

@@ -75,6 +75,8 @@ export interface MasterArguments {
   readonly dataDecides?: boolean;
   /** The cluster's own directory: certificates of the API are there. */
   readonly clusterDir?: string;
+  /** The absolute path of the cluster's directory. If cluster.json is lost, it tells a copy from its original. */
+  readonly startedIn?: string;
   /** The open front socket, inherited. */
   readonly frontFd?: number;
   /** Others answer there already: this one joins them when it can, and not before. */

@@ -42,6 +42,8 @@ export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "endText"
 interface ProcessOptions extends Pick<Surroundings, "guard"> {
   readonly env: NodeJS.ProcessEnv;
   readonly log: RunLog;
+  /** For a line of cmd.exe, which does not understand the backslashes with which Node.js would escape its quotes. */
+  readonly isVerbatim?: boolean;
   /** Gets the output in place of the log. Such a process also has an `input`. */
   readonly onOutput?: (text: string) => void;
 }
@@ -59,8 +61,7 @@ export class GroupProcess {
       stdio: [at.onOutput ? "pipe" : "ignore", "pipe", "pipe"],
       detached: process.platform !== "win32",
       windowsHide: true,
-      // cmd.exe does not understand the backslashes with which Node.js would escape the quotes of a step.
-      windowsVerbatimArguments: program === "cmd" && args[1] === "/s",
+      windowsVerbatimArguments: at.isVerbatim === true,
     });
     this.#child = child;
     at.guard(child);

@@ -274,7 +274,8 @@ export class Stage {
     const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
     this.log.add(name, `$ ${text}`);
     const shell = shellFor(text);
-    return this.#spawn(name, shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text], { ...env, ...forEtcdctl });
+    const command = shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text];
+    return this.#spawn(name, command, { ...env, ...forEtcdctl }, { isVerbatim: shell === undefined });
   }
   async stopProcesses(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.kill()));
@@ -326,8 +327,9 @@ export class Stage {
     const { scenario, image } = this.base;
     return scenario.isolates && image !== undefined ? this.#networks.enter(name === SECOND_COPY ? "second" : "first", env) : [];
   }
-  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv): Promise<GroupProcess> {
-    const started = new GroupProcess(name, [...(await this.#enter(name, env)), ...command], { env, log: this.log, guard: this.base.guard });
+  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv, { isVerbatim = false } = {}): Promise<GroupProcess> {
+    const options = { env, log: this.log, guard: this.base.guard, isVerbatim };
+    const started = new GroupProcess(name, [...(await this.#enter(name, env)), ...command], options);
     this.#processes.push(started);
     return started;
   }

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { proxyFor } from "../../../src/lib/host/proxy/index.js";
+import { proxyExceptions, proxyFor } from "../../../src/lib/host/proxy/index.js";
 import { dialByVariables, HttpClient } from "../../../src/lib/http/index.js";
 
 const PROXY = { HTTPS_PROXY: "http://proxy:3128", http_proxy: "other:80" };
@@ -86,4 +86,19 @@ describe("a machine behind a proxy", () => {
   test("hears why it cannot be used", async () => {
     await expect(ask("socks5://127.0.0.1:1")).rejects.toThrow("socks5 proxies are not supported; use http or https");
   });
+});
+
+test.each([
+  [{}, {}],
+  [{ http_proxy: "p" }, { NO_PROXY: "h", no_proxy: "h", no_grpc_proxy: "h" }],
+  [
+    { HTTPS_PROXY: "p", no_proxy: "a,b" },
+    { NO_PROXY: "a,b,h", no_proxy: "a,b,h", no_grpc_proxy: "a,b,h" },
+  ],
+  [
+    { https_proxy: "p", NO_PROXY: "*" },
+    { NO_PROXY: "*", no_proxy: "*", no_grpc_proxy: "*,h" },
+  ],
+])("with %j another program gets the exceptions %j", (variables, expected) => {
+  expect(proxyExceptions(["h"], variables)).toEqual(expected);
 });

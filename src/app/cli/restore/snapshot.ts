@@ -18,8 +18,11 @@ export interface SaveFlags extends KvFlags {
  *  keys) goes into a second file beside it, where its data directory is at hand, and its volumes into a third one if they are asked for. */
 export const save = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
-    if (isSpecialFile(file))
-      throw new CliError("TE0002", `${file} is no regular file`, { fix: "name a file: a snapshot is read back before it gets its name" });
+    const special = [file, clusterBackupPath(file)].find(isSpecialFile);
+    if (special !== undefined)
+      throw new CliError("TE0002", `${special} is no regular file`, {
+        fix: "name a file: a snapshot is read back before it gets its name",
+      });
     const began = performance.now();
     const dataDir = dataDirOfCluster(flags);
     if (flags.volumes === true && dataDir === undefined)

@@ -155,7 +155,7 @@ function proxies(): Finding {
     ];
   });
   if (uses.length === 0) return good("no proxies");
-  const text = `proxies for ${uses.map((use) => use.text).join("; for ")}. This machine and its cluster are reached directly`;
+  const text = `proxies for ${uses.map((use) => use.text).join("; for ")}. Trimast reaches this machine and its cluster directly; kubectl does so only for loopback and NO_PROXY`;
   return uses.every((use) => use.isUsable) ? good(text) : careful(`${text}   fix: name a proxy as http://HOST:PORT`);
 }
 

@@ -41,7 +41,8 @@ export async function run(
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...environmentOf(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
     const child = await startProgram(program, args, { stdio: "inherit", env }).catch(notStarted);
-    cleanup.guard(child, false);
+    // On Windows a group is the tree of a process. A batch file, such as npm, runs its programs below cmd.exe.
+    cleanup.guard(child, process.platform === "win32");
     const ended = follow(child);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.during(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;

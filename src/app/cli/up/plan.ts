@@ -15,12 +15,12 @@ import {
   withoutTakenPorts,
 } from "../../cluster/index.js";
 import { CliError } from "../errors.js";
-import { quoted } from "../hints.js";
 import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
 import { pick } from "../resolve.js";
 import { schedulerNotes } from "../scheduler-config.js";
 import { checkNewEncryption, flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
+import { copyError } from "../view.js";
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
@@ -79,10 +79,7 @@ export async function refuseTakenPorts({ spec }: Plan, before: ClusterFile | und
   const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
   if (taken === undefined) return;
   const error = portError(taken, before !== undefined);
-  if (before?.copiedFrom === undefined) throw error;
-  throw new CliError(error.code, `${error.message}. This directory is a copy of ${before.copiedFrom}, with the same ports`, {
-    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(before.copiedFrom)}`,
-  });
+  throw before?.copiedFrom === undefined ? error : copyError(error.code, error.message, before.copiedFrom);
 }
 
 export function checkFlags(flags: UpFlags): void {

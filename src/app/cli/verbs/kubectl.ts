@@ -1,12 +1,20 @@
 import { existsSync } from "node:fs";
+import { placeOfUrl } from "../../../lib/base/index.js";
 import { startProgram, waitForEnd } from "../../../lib/host/programs/index.js";
-import { kubeconfigPath } from "../../cluster/index.js";
+import { proxyExceptions } from "../../../lib/host/proxy/index.js";
+import { apiAddress, kubeconfigPath, readClusterFile } from "../../cluster/index.js";
 import { CliError, type ExitCode, fixFor } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
 import { runningKubeconfig } from "../view.js";
 
 /** These commands of kubectl change nothing at a server, and work while the cluster is stopped. */
 const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);
+
+function apiHostsOf(dataDir: string): readonly string[] {
+  const spec = readClusterFile(dataDir)?.spec;
+  const urls = spec?.masters.flatMap((master) => [apiAddress(spec, master), apiAddress({}, master)]) ?? [];
+  return urls.flatMap((url) => (url === undefined ? [] : [placeOfUrl(url).host]));
+}
 
 /** The kubectl on the path with this cluster's kubeconfig; everything else goes through as it is. */
 export async function kubectl(args: readonly string[], flags: { readonly dataDir?: string }): Promise<ExitCode> {
@@ -16,7 +24,7 @@ export async function kubectl(args: readonly string[], flags: { readonly dataDir
     throw new CliError("TE0201", `${dataDir} has no kubeconfig: no cluster with an API was started there`, { fix: fixFor("noApi") });
   }
   if (!NEED_NO_SERVER.has(args[0] ?? "")) runningKubeconfig(dataDir);
-  const env = { ...process.env, KUBECONFIG: kubeconfig };
+  const env = { ...process.env, ...proxyExceptions(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
   const child = await startProgram("kubectl", args, { stdio: "inherit", env }).catch((error: Error) => {
     throw new CliError("TE0003", "there is no kubectl on the path", {
       cause: error,

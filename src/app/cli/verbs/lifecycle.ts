@@ -61,7 +61,7 @@ import { keepSchedulerConfig } from "../scheduler-config.js";
 import { endedAfterStart, Started } from "../started.js";
 import { warnOfStored } from "../stored-warnings.js";
 import { ok, warn } from "../style.js";
-import { clusterIn, observe } from "../view.js";
+import { clusterIn, observe, refuseBesideOriginal } from "../view.js";
 
 export interface LifeFlags {
   readonly dataDir?: string;
@@ -78,6 +78,7 @@ const dataDirIn = (flags: LifeFlags): string => ownDataDirOf(flags.dataDir, proc
 export async function start(names: readonly string[], flags: LifeFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirIn(flags);
   refuseUnfinishedRestore(dataDir);
+  refuseBesideOriginal(dataDir);
   const file = clusterIn(dataDir);
   const alive = new Set(livingMasters(file).map((m) => m.name));
   const { nodes, masters } = apart(dataDir, file, names);

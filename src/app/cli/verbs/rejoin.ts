@@ -33,7 +33,7 @@ import { keepSchedulerConfig } from "../scheduler-config.js";
 import { settingsOfMaster } from "../settings.js";
 import { Started } from "../started.js";
 import { ok, warn } from "../style.js";
-import { clusterIn } from "../view.js";
+import { clusterIn, refuseBesideOriginal } from "../view.js";
 import { durationOf } from "./faults.js";
 import { start } from "./lifecycle.js";
 
@@ -94,6 +94,7 @@ async function promote(api: RemoteEtcd, id: string, out: Out): Promise<void> {
 async function targetOf(name: string, flags: RejoinFlags): Promise<Target> {
   const dataDir = ownDataDirOf(flags.dataDir, process.env);
   refuseUnfinishedRestore(dataDir);
+  refuseBesideOriginal(dataDir);
   const isConfigured = pick(flags.config, "config", process.env) !== undefined;
   const { spec } = isConfigured ? await settingsOfMaster(flags) : clusterIn(dataDir);
   masterName(spec, name);

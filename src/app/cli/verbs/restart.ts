@@ -26,7 +26,7 @@ import { dataDirOf, masterName, masterNames } from "../resolve.js";
 import { type Restartable, restartInTurn } from "../rolling-restart.js";
 import { Started } from "../started.js";
 import { warnOfStored } from "../stored-warnings.js";
-import { clusterIn, observe, observeEverywhere } from "../view.js";
+import { clusterIn, observe, observeEverywhere, refuseBesideOriginal } from "../view.js";
 import { explaining, type LifeFlags, membersAmong, startWhatIsDown, withConfig } from "./lifecycle.js";
 
 /** Restarts masters and nodes. With --rolling and no names, all run what is installed afterwards: that is how a cluster is upgraded. */
@@ -124,6 +124,7 @@ function byService(dataDir: string, { name, status, clientUrl }: MemberView): ()
 }
 
 async function restartHere(dataDir: string, names: readonly string[], started: Started): Promise<void> {
+  refuseBesideOriginal(dataDir);
   await explaining(dataDir, restartMasters(dataDir, await withConfig(dataDir, clusterIn(dataDir)), names));
   started.add(...names);
   const supervisor = livingSupervisor(clusterIn(dataDir));

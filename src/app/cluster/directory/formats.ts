@@ -2,7 +2,7 @@ import { CLUSTER_WIDE, STORE } from "../config/keys.js";
 import type { Provenance } from "../config/layers.js";
 import { REQUEST_BYTES_SETTING_MAX } from "../limits.js";
 import type { NodeGroup, NodeRange } from "../processes/node-groups.js";
-import type { ClusterProcess } from "../processes/process-state.js";
+import type { ClusterProcess, DirectoryRef } from "../processes/process-state.js";
 import type { ClusterSpec } from "../spec.js";
 
 /** The formats of cluster.json that this release reads. */
@@ -59,7 +59,9 @@ export interface ClusterFile {
   readonly startedBy?: "up" | "master";
   /** Absent in files of releases before 0.5.0. */
   readonly provenance?: Provenance | undefined;
-  /** The directory of which this one is a copy, until masters have started here. */
+  /** The directory in which masters last started. Absent in files of releases before 0.6.0. */
+  readonly directory?: DirectoryRef;
+  /** The directory of which this one is a copy, until masters have started here. It is derived when the file is read, and not stored. */
   readonly copiedFrom?: string;
   /** The recording that this cluster replays. */
   readonly recording?: string;

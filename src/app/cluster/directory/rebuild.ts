@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { parseRef } from "../../../lib/host/process/index.js";
 import { isAlive } from "../processes/process-state.js";
 import type { ClusterSpec, MasterArguments } from "../spec.js";
+import { isOtherDirectory } from "./copies.js";
 import type { ClusterFile, MasterProcess } from "./formats.js";
 import { holdsOurLog } from "./owned.js";
 import { argumentsPath, clusterFilePath, controlSocketPath, masterDirectory } from "./paths.js";
@@ -47,11 +48,23 @@ function readArguments(path: string): Partial<MasterArguments> | undefined {
 /** A member's lock names the process that has it open. */
 function livingMaster(dataDir: string, name: string): MasterProcess | undefined {
   try {
-    const owner = parseRef(readFileSync(join(masterDirectory(dataDir, name), "LOCK"), "latin1"));
+    const owner = isCopiedLock(dataDir, name) ? undefined : parseRef(lockText(dataDir, name));
     const process = owner && { ...owner, name, socket: controlSocketPath(dataDir, name) };
     return process !== undefined && isAlive(process) ? process : undefined;
   } catch {
     return undefined;
+  }
+}
+
+const lockText = (dataDir: string, name: string): string => readFileSync(join(masterDirectory(dataDir, name), "LOCK"), "latin1");
+
+/** In a copied directory the lock names a master of the original, whose own lock then has the same text. */
+function isCopiedLock(dataDir: string, name: string): boolean {
+  const startedIn = readArguments(argumentsPath(dataDir, name))?.startedIn;
+  try {
+    return startedIn !== undefined && isOtherDirectory(startedIn, dataDir) && lockText(startedIn, name) === lockText(dataDir, name);
+  } catch {
+    return false;
   }
 }
 

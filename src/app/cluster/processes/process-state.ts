@@ -3,12 +3,18 @@ import { closeSync, openSync } from "node:fs";
 import { type ProcessRef, signalGroup, signalPid, stateOf } from "../../../lib/host/process/index.js";
 import { CONTROL_TIMEOUT_MS } from "../limits.js";
 
+export interface DirectoryRef {
+  readonly path: string;
+  /** The numbers of its device and its inode, which stay the same when it is renamed. */
+  readonly inode: string;
+}
+
 /** A process of the cluster, as cluster.json has it. */
 export interface ClusterProcess extends ProcessRef {
   /** Where it takes orders; components have one only where the system does not tell a process's start. */
   readonly socket?: string;
-  /** The real path of the data directory that it serves. Releases before 0.6.0 did not record it. */
-  readonly directory?: string;
+  /** The data directory that it serves. Releases before 0.6.0 did not record it. */
+  readonly directory?: DirectoryRef;
 }
 export type ClusterProcessState = "running" | "paused" | "gone";
 

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { Readable } from "node:stream";
 import { type Child, signalChild, startChild } from "../../../lib/host/programs/index.js";
 import { argumentsPath, controlSocketPath, logDirectory, logPath, masterDirectory } from "../directory/paths.js";
@@ -113,6 +113,7 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     controlSocket,
     attached: options.attached,
     clusterDir: options.dataDir,
+    startedIn: resolve(options.dataDir),
     // Machines are replaced while the others keep their data: the cluster's file then names other founders than the log.
     ...(options.cluster.masters.some((m) => m.name === name && isSpread(options.cluster, m)) ? { dataDecides: true } : {}),
     ...(options.frontFd === undefined ? {} : { frontFd: FRONT_FD }),

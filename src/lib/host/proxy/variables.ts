@@ -32,6 +32,20 @@ export function proxyFor({ protocol, host, port }: Server, variables: Variables)
   return isThisMachine(name) || isExcepted(name, port, exceptions) ? undefined : proxy;
 }
 
+/** Returns the variables that keep other programs, such as kubectl, curl and gRPC's libraries, from asking a proxy for these hosts. */
+export function proxyExceptions(hosts: readonly string[], variables: Variables): Variables {
+  if (!Object.values(PROXY_VARIABLES).some((names) => names.some((name) => variables[name]))) return {};
+  const { NO_PROXY, no_proxy, no_grpc_proxy } = variables;
+  const extended = (list: string | undefined): string => [...new Set([list ?? "", ...hosts])].filter(Boolean).join(",");
+  // curl understands the asterisk only if it stands alone, and grpc-js does not understand it at all.
+  const unlessAll = (list: string | undefined): string => (list === "*" ? list : extended(list));
+  return {
+    NO_PROXY: unlessAll(NO_PROXY || no_proxy),
+    no_proxy: unlessAll(no_proxy || NO_PROXY),
+    no_grpc_proxy: extended(no_grpc_proxy || no_proxy || NO_PROXY),
+  };
+}
+
 const LOOPBACK = [parseCidr("127.0.0.0/8"), parseCidr("::1/128")];
 /** Go exempts loopback alone. The machine's other addresses are exempt too, because a proxy may well have no route back to them. */
 function isThisMachine(host: string): boolean {
