@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { seedsFrom } from "../kit/seeds.js";
 import { BUGS, type Bug } from "./bugs.js";
+import { sweep } from "./clean.js";
 import { earlierRelease, FIRST_FORMAT_VERSION } from "./earlier-releases.js";
 import { WITHOUT_TAGS } from "./starts/lost-disks.js";
-import { sweep } from "./sweep.js";
 
 const SEEDS_MAX = 1_500;
 const NEEDS_RELEASE: Partial<Record<Bug, string>> = { stampedTooNew: FIRST_FORMAT_VERSION, refusedStartCounts: WITHOUT_TAGS };

@@ -1,6 +1,14 @@
+import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
+import { bundleOf } from "../kit/bundle.js";
 import { violation } from "../kit/violation.js";
-import { type Scenario, sweep } from "./sweep.js";
+import type { Found, Scenario, SweepOptions } from "./sweep.js";
+
+/** Runs `sweep` from a bundle. In Vitest's modules each use of an import calls a getter, which makes a seed two fifths slower. */
+export async function sweep(options: SweepOptions): Promise<Found | undefined> {
+  const bundled: typeof import("./sweep.js") = await import(pathToFileURL(bundleOf("test/sim/sweep.ts")).href);
+  return bundled.sweep(options);
+}
 
 /** Plays the seeds, and returns how often each fault struck. Time is virtual, so a missed time limit is a finding too. */
 export async function expectClean(scenario: Scenario, seeds: readonly number[]): Promise<ReadonlyMap<string, number>> {
