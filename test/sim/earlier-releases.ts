@@ -42,9 +42,12 @@ function load(version: string): Release | undefined {
     build(commit, bundle);
   }
   const release = createRequire(bundle)(bundle);
-  // The simulated disk and backend throw today's classes.
+  // The simulated disk and backend throw today's classes. A test and the simulator's bundle may both load the release.
   for (const name of ["DiskError", "BackendDamaged"].filter((each) => each in release))
-    Object.defineProperty(release[name], Symbol.hasInstance, { value: (error: Error | undefined) => error?.name === name });
+    Object.defineProperty(release[name], Symbol.hasInstance, {
+      configurable: true,
+      value: (error: Error | undefined) => error?.name === name,
+    });
   return { ...release, version };
 }
 

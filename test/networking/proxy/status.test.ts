@@ -22,7 +22,8 @@ test.each([
   expect([response.status, await response.text()]).toEqual([code, expect.stringMatching(text)]);
 });
 
-test("other addresses of the machine do not answer", async () => {
+// macOS does not have this address.
+test.skipIf(process.platform === "darwin")("other addresses of the machine do not answer", async () => {
   await expect(fetch(`http://127.0.0.2:${(await serve()).port}/metrics`)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } });
 });
 

@@ -1,3 +1,4 @@
+// Needs Linux: other systems lack 127.0.0.2, and share ports by other rules.
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// Needs Linux: it opens files through /proc.
 import { execFileSync, spawn } from "node:child_process";
 import {
   existsSync,

@@ -80,7 +80,9 @@ describe("a probe", () => {
     ];
     expect(await probe({ httpGet: { ...page("/fine", webPort).httpGet, httpHeaders } })).toBe("fine");
     expect(lastHeaders).toMatchObject({ host: "site.example", "x-probe": "yes" });
-    // All of 127/8 is this machine, and nothing listens there.
+  });
+  // All of 127/8 is this machine, except on macOS, and nothing listens there.
+  test.skipIf(process.platform === "darwin")("goes to the host that it names", async () => {
     expect(await probe({ httpGet: { ...page("/fine", webPort).httpGet, host: "127.0.0.2" } })).toContain("connection refused");
     expect(await probe({ tcpSocket: { port: webPort, host: "127.0.0.2" } })).toContain("connection refused");
   });
