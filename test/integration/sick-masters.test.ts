@@ -174,7 +174,8 @@ describe("status", () => {
   });
 
   test("asks members that its data directory does not know", async () => {
-    const file = at.clusterFile("d");
+    // With its record of the directory, the file would count as a copy, whose processes are not its own.
+    const { directory: _, ...file } = at.clusterFile("d");
     const first = <T extends { name: string }>(all: readonly T[]): T[] => all.filter((m) => m.name === "m1");
     at.write(
       "other/cluster.json",
