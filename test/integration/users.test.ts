@@ -1,7 +1,7 @@
 // Loopback is everybody's on a machine with several users: the store's plain-text ports answer their owner. Needs root, to be somebody else.
-import { execFile, execFileSync } from "node:child_process";
+import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -21,9 +21,10 @@ describe.skipIf(lacks(missingRoot()))("somebody else on this machine", () => {
   beforeAll(async () => {
     cluster = await TestCluster.start(1);
     url = new URL(cluster.masters[0]?.endpoint as string);
-    // A program that the other user may read, wherever this one's lies.
     directory = mkdtempSync(join(tmpdir(), "trimast-users-"));
-    cpSync(process.execPath, join(directory, "node"));
+    // The other user may be unable to reach this Node.js. A copy does not always work either, because some builds have libraries beside them.
+    const isReachable = spawnSync(process.execPath, ["--version"], { uid: STRANGER, gid: STRANGER, cwd: "/" }).status === 0;
+    (isReachable ? symlinkSync : cpSync)(process.execPath, join(directory, "node"));
     execFileSync("chmod", ["-R", "a+rX", directory]);
   });
   afterAll(async () => {
