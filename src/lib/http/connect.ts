@@ -56,17 +56,18 @@ export async function connect(
 }
 
 async function secured(socket: Duplex, { host }: Target, { refuses, ...options }: ClientTls, signal: AbortSignal): Promise<Duplex> {
-  // TLS has no names for addresses: the certificate is then checked for `host`.
-  const servername = options.servername ?? (isIP(host) === 0 ? host : "");
+  const name = options.servername || host;
+  // An address is no server name in TLS, and Node.js 26 throws for one. The certificate is still checked against it.
+  const servername = isIP(name) === 0 ? (options.servername ?? host) : "";
   const { ca, rejectUnauthorized = true } = options;
   const isJudgedHere = ca !== undefined && rejectUnauthorized;
   const judged = isJudgedHere ? { rejectUnauthorized: false } : {};
-  const secure = tls.connect({ ...options, ...trustIn(ca), ...judged, socket, host, servername, ALPNProtocols: ["http/1.1"] });
+  const secure = tls.connect({ ...options, ...trustIn(ca), ...judged, socket, host: name, servername, ALPNProtocols: ["http/1.1"] });
   socket.on("error", (error) => secure.destroy(error));
   await opened(secure, "secureConnect", signal);
   // Once: Node takes it out of the connection.
   const certificate = secure.getPeerX509Certificate();
-  const distrusted = isJudgedHere ? distrust(secure, { name: servername || host, certificate }, ca) : undefined;
+  const distrusted = isJudgedHere ? distrust(secure, { name, certificate }, ca) : undefined;
   const fault = distrusted ?? errorOf(refuses?.(certificate, host));
   if (fault === undefined) return secure;
   secure.destroy();

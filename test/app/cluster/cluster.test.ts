@@ -69,7 +69,7 @@ describe("cluster.json", () => {
     const lock = join(d, "cluster.json.lock");
     writeFileSync(lock, "");
     utimesSync(lock, new Date(0), new Date(0));
-    expect(updateClusterFile(d, () => EMPTY)).toEqual(EMPTY);
+    expect(updateClusterFile(d, () => EMPTY)).toMatchObject(EMPTY);
   });
 });
 

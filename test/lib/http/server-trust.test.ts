@@ -34,8 +34,8 @@ async function serveAs({ signer, days = 1, host = "127.0.0.1" }: { signer: Issue
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
   return (server.address() as AddressInfo).port;
 }
-async function ask(port: number, ca: string): Promise<string> {
-  const target = { host: "127.0.0.1", port, tls: { ca } };
+async function ask(port: number, ca: string, more = {}): Promise<string> {
+  const target = { host: "127.0.0.1", port, tls: { ca, ...more } };
   const sent = await new HttpClient().send({ target, method: "GET", path: "/", headers: [] });
   if (sent.kind === "upgraded") throw new Error("upgraded");
   return (await whole(sent.response)).toString();
@@ -47,6 +47,13 @@ describe("a server whose certificate has its authority's name", () => {
   test("is trusted if the authority signed it", async () => {
     const [signer, other] = [authority(), authority()];
     expect(await ask(await serveAs({ signer }), other.certPem + signer.certPem)).toBe("hello");
+  });
+
+  test("is checked against an address that is given as its name", async () => {
+    const signer = authority();
+    const port = await serveAs({ signer, host: "192.0.2.1" });
+    expect(await ask(port, signer.certPem, { servername: "192.0.2.1" })).toBe("hello");
+    await expect(ask(port, signer.certPem, { servername: "192.0.2.2" })).rejects.toMatchObject({ code: "ERR_TLS_CERT_ALTNAME_INVALID" });
   });
 
   const refused = [

@@ -61,6 +61,8 @@ export class Field {
   }
   client(credentials = this.#credentials()): grpc.Client {
     return new grpc.Client(`127.0.0.1:${this.port.port}`, credentials, {
+      // grpc-js would send the address as the server's name, which Node.js 26 refuses.
+      "grpc.ssl_target_name_override": "localhost",
       "grpc.max_receive_message_length": -1,
       "grpc.use_local_subchannel_pool": 1,
     });

@@ -122,12 +122,15 @@ describe("HTTP/2 at the server in front of services", () => {
   test("serves requests that offer HTTP/2 as ordinary ones, one after the other, with their bodies", async () => {
     const socket = connect(ports.http, address);
     const offer = "connection: upgrade, http2-settings\r\nupgrade: h2c\r\nhttp2-settings: AAMAAABkAAQAAP__\r\n";
+    let received = "";
+    socket.on("data", (part) => (received += part));
     for (const path of ["/1", "/2"]) {
       socket.write(`POST ${path} HTTP/1.1\r\nhost: h2c\r\n${offer}content-length: 5\r\n\r\nhello`);
-      const [part] = await once(socket, "data");
-      expect(String(part)).toMatch(/^HTTP\/1.1 200 OK/);
-      expect(String(part)).toContain(`"url":"${path}"`);
-      expect(String(part)).toContain(createHash("sha256").update("hello").digest("hex"));
+      const answer = await until("the answer has ended", () => received.endsWith("\r\n0\r\n\r\n") && received);
+      received = "";
+      expect(answer).toMatch(/^HTTP\/1.1 200 OK/);
+      expect(answer).toContain(`"url":"${path}"`);
+      expect(answer).toContain(createHash("sha256").update("hello").digest("hex"));
     }
     socket.destroy();
   });
