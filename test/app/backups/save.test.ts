@@ -7,6 +7,7 @@ import { parseClusterConfig } from "../../../src/app/cluster/config/parse.js";
 import { clusterFolder, DEFAULT_BACKUPS, foreignFiles, VERSION } from "../../../src/app/cluster/index.js";
 import { createNodeClock, createNodeLog } from "../../../src/lib/host/node/index.js";
 import { folderFor } from "../../kit/folder.js";
+import { HAS_MODES } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
 
 const ROOT = folderFor("trimast-backups-");
@@ -46,7 +47,7 @@ test("the last few are kept with their .cluster files, and nothing else is delet
   expect(listBackups(dataDir, {})).toMatchObject([third, second, other, { ...recovery, reason: "recovery", release: VERSION }]);
   expect(existsSync(`${first.path}.cluster`)).toBe(false);
   expect(readClusterBackup(third.path)?.spec.backups?.keep).toBe(2);
-  expect(statSync(third.path).mode & 0o777).toBe(0o600);
+  if (HAS_MODES) expect(statSync(third.path).mode & 0o777).toBe(0o600);
   expect(foreignFiles(dataDir, clusterFolder(["m1"]))).toEqual([join("backups", `${basename(first.path)}.gz`)]);
 });
 

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { addContext, removeContext } from "../../../src/app/cli/context/context.js";
 import { type ClusterSpec, ensurePki, shippedCluster } from "../../../src/app/cluster/index.js";
+import { HAS_MODES } from "../../kit/systems.js";
 
 let root = "";
 beforeEach(() => {
@@ -93,7 +94,7 @@ describe("the context of a cluster in a kubeconfig", () => {
       isCurrent: true,
     });
     expect(config("new/config")["current-context"]).toBe("trimast-shop");
-    expect(statSync(at("new/config")).mode & 0o777).toBe(0o600);
+    if (HAS_MODES) expect(statSync(at("new/config")).mode & 0o777).toBe(0o600);
     expect(readdirSync(at("new"))).toEqual(["config"]);
   });
 
@@ -113,7 +114,7 @@ describe("the context of a cluster in a kubeconfig", () => {
       users: [...before.users, expect.objectContaining({ name: "trimast-shop" })],
       contexts: [...before.contexts, { name: "trimast-shop", context: { cluster: "trimast-shop", user: "trimast-shop" } }],
     });
-    expect(statSync(at("config")).mode & 0o777).toBe(0o640);
+    if (HAS_MODES) expect(statSync(at("config")).mode & 0o777).toBe(0o640);
     expect(await removeContext(at("shop", ".trimast"), files("config"))).toEqual([]);
     if (text.startsWith("{")) expect(config()).toEqual(before);
     else expect(read()).toBe(text);

@@ -50,7 +50,7 @@ describe("cluster configuration", () => {
   test("a server for audit events gets what a policy names, with kube-apiserver's defaults", () => {
     const webhook = "  auditWebhook: { config: hook.yaml, batchThrottleQps: 0.5 }\n";
     expect(parseClusterConfig(`${HEAD}spec:\n${ONE}  auditPolicy: audit.yaml\n${webhook}`, "/etc/c.yaml").auditWebhook).toEqual({
-      config: "/etc/hook.yaml",
+      config: resolve("/etc/hook.yaml"),
       mode: "batch",
       initialBackoffMs: 10_000,
       batchBufferSize: 10_000,
@@ -218,7 +218,7 @@ describe("cluster configuration", () => {
     expect(parseClusterConfig(`${HEAD}spec:\n${ONE}${said}`, "/etc/trimast/c.yaml")).toMatchObject({
       roles: ["store", "apiserver", "controllers"],
       nodes: 5,
-      schedulerConfig: "/etc/trimast/scheduler.yaml",
+      schedulerConfig: resolve("/etc/trimast/scheduler.yaml"),
     });
   });
 
@@ -233,9 +233,9 @@ describe("cluster configuration", () => {
     expect(m1?.tls).toEqual({
       client: {
         kind: "files",
-        certFile: "/etc/trimast/m1.pem",
-        keyFile: "/k/m1.key",
-        trustedCaFile: "/etc/trimast/ca.pem",
+        certFile: resolve("/etc/trimast/m1.pem"),
+        keyFile: resolve("/k/m1.key"),
+        trustedCaFile: resolve("/etc/trimast/ca.pem"),
         clientCertAuth: true,
         allowedHostnames: ["a", "b"],
       },

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ensurePki, type FrontProxy, readPki } from "../../../src/app/cluster/index.js";
+import { HAS_MODES } from "../../kit/systems.js";
 
 let directory: string;
 beforeEach(() => {
@@ -23,7 +24,7 @@ test("the proxy's certificate has an authority of its own and no groups, and is 
   expect(certificate.verify(new X509Certificate(readPki(directory).ca).publicKey)).toBe(false);
   expect(ensurePki(directory, { server: "https://127.0.0.1:6443", ips: [] }).frontProxy).toEqual(first);
   expect(proxy()).toEqual(first);
-  for (const name of FILES) expect([name, statSync(file(name)).mode & 0o077]).toEqual([name, 0]);
+  if (HAS_MODES) for (const name of FILES) expect([name, statSync(file(name)).mode & 0o077]).toEqual([name, 0]);
 });
 
 test("a directory of release 0.1.0 gets the files, whoever reads it first", () => {

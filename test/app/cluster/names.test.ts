@@ -3,16 +3,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { claimName, clustersFolder, namedDirectories, releaseName } from "../../../src/app/cluster/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 let root = "";
-const DATA_HOME = process.env["XDG_DATA_HOME"];
+const VARIABLE = IS_WINDOWS ? "LOCALAPPDATA" : "XDG_DATA_HOME";
+const DATA_HOME = process.env[VARIABLE];
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "trimast-names-"));
-  process.env["XDG_DATA_HOME"] = join(root, "home");
+  process.env[VARIABLE] = join(root, "home");
 });
 afterEach(() => {
-  if (DATA_HOME === undefined) delete process.env["XDG_DATA_HOME"];
-  else process.env["XDG_DATA_HOME"] = DATA_HOME;
+  if (DATA_HOME === undefined) delete process.env[VARIABLE];
+  else process.env[VARIABLE] = DATA_HOME;
   rmSync(root, { recursive: true, force: true });
 });
 

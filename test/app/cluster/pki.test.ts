@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { ensurePki, KeyDamaged, type Pki } from "../../../src/app/cluster/index.js";
+import { HAS_MODES } from "../../kit/systems.js";
 
 const DAY_MS = 86_400_000;
 const SERVER = "https://127.0.0.1:6443";
@@ -46,7 +47,7 @@ describe("certificates of a cluster", () => {
     expect(make()).toEqual(first);
     expectWhole(first);
     expect(readdirSync(path("pki")).filter((name) => !/\.(crt|key)$/.test(name))).toEqual([]);
-    expect(readdirSync(path("pki")).filter((name) => (statSync(path(join("pki", name))).mode & 0o077) !== 0)).toEqual([]);
+    if (HAS_MODES) expect(readdirSync(path("pki")).filter((name) => (statSync(path(join("pki", name))).mode & 0o077) !== 0)).toEqual([]);
   });
 
   test.each([

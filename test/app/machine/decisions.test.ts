@@ -6,6 +6,7 @@ import { refuseRecovery } from "../../../src/app/machine/recovery.js";
 import { unitText } from "../../../src/app/machine/systemd.js";
 import { mayChange, nextVoteChange, type Seat } from "../../../src/app/machine/votes.js";
 import { memberId } from "../../../src/lib/base/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 describe("votes", () => {
   /** `L` leads, `V` votes, `l` learns. After it: `-` silent, `~` behind, `x` not run by `serve`. Ids count from 1. */
@@ -156,7 +157,8 @@ describe("addresses", () => {
   ])("%s", (_, own, expected) => expect(movedAddress(at("eth0", "10.0.0.1"), "10.0.0.100", own)).toBe(expected));
 });
 
-test("the unit runs serve without flags, and quotes a directory that needs it", () => {
+// Windows has no systemd, and other paths.
+test.skipIf(IS_WINDOWS)("the unit runs serve without flags, and quotes a directory that needs it", () => {
   const facts = { node: "/usr/bin/node", program: "/usr/bin/trimast", stayDownCode: 78 };
   expect(unitText({ ...facts, dataDir: "/var/lib/trimast" })).toMatch(/^ExecStart=\/usr\/bin\/node --.* \/usr\/bin\/trimast serve$/m);
   expect(unitText({ ...facts, dataDir: '/srv/a b/100%$"' })).toContain('serve --data-dir "/srv/a b/100%%$$\\""\n');

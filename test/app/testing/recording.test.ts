@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fromBytes, readRecording } from "../../../src/app/recording/index.js";
 import { RESOURCES, type TestCluster, withCluster } from "../../../src/app/testing/index.js";
 import { utf8Text } from "../../../src/lib/base/index.js";
+import { HAS_MODES } from "../../kit/systems.js";
 
 let directory: string;
 beforeEach(() => {
@@ -27,8 +28,8 @@ function recorded(): readonly string[] {
 
 describe("a test that fails", () => {
   test("leaves a recording behind, and its error says where", async () => {
-    await expect(withCluster({ recordings: directory }, failing)).rejects.toThrow(`trimast replay ${directory}/failed-`);
-    expect(readdirSync(directory).map((file) => statSync(join(directory, file)).mode & 0o777)).toEqual([0o600]);
+    await expect(withCluster({ recordings: directory }, failing)).rejects.toThrow(`trimast replay ${join(directory, "failed-")}`);
+    if (HAS_MODES) expect(readdirSync(directory).map((file) => statSync(join(directory, file)).mode & 0o777)).toEqual([0o600]);
     expect(recorded()).toContain("/registry/configmaps/default/evidence");
   });
   test("does so in virtual time, where the environment says it", async () => {

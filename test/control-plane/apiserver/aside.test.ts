@@ -12,6 +12,7 @@ import { ApiServers, fromKubeconfig, httpsTransport, InformerFactory, RestClient
 import { seededRandom } from "../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import type { EtcdApi } from "../../../src/store/etcd/api/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
 
 const NAMESPACE = "/api/v1/namespaces/default";
@@ -170,7 +171,8 @@ test("the endpoints of kubernetes are the servers' own addresses, without one th
   await until("both are again", async () => (await listed()) === "192.0.2.1,192.0.2.2");
 });
 
-test("a shared address that was not inherited goes to the other master, and can be taken again", async () => {
+// A socket has no descriptor on Windows, so the test cannot see who holds it.
+test.skipIf(IS_WINDOWS)("a shared address that was not inherited goes to the other master, and can be taken again", async () => {
   const free = await wire({ port: 0 });
   free.close();
   const holders = new Set<RunningApiServer>();

@@ -8,6 +8,7 @@ import { afterEach, describe, expect, test } from "vitest";
 import { ConfiguredServer } from "../../../src/control-plane/apiserver/webhooks/index.js";
 import { fromKubeconfig, httpsTransport } from "../../../src/kube/client/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 import { serveWebhook, type TestWebhook } from "../../kit/webhook.js";
 
 const ends: (() => unknown)[] = [];
@@ -84,7 +85,8 @@ const clusterOf = ({ url, caBundle }: Pick<TestWebhook, "url" | "caBundle">): st
 const LIMITS = { timeoutMs: 10_000, bytesMax: 1_000 };
 const GET = { method: "GET", path: "/x", headers: {}, body: undefined, signal: undefined, stream: false } as const;
 
-describe("a program with credentials", () => {
+// The programs are shell scripts.
+describe.skipIf(IS_WINDOWS)("a program with credentials", () => {
   test("is run once for many requests, and again when the server refuses them", async () => {
     const { at, runs, webhook, directory } = await guarded();
     const transport = httpsTransport(at);

@@ -6,6 +6,7 @@ import { type CodeCache, openCodeCache } from "../../../src/lib/host/start/code-
 import { Parts } from "../../../src/lib/host/start/load.js";
 import { missingRoot } from "../../kit/missing.js";
 import { needing } from "../../kit/needs.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 const PARTS = {
   "main.js": `const { count } = require("./count.js"); const { join } = require("node:path"); exports.value = join("a", String(count()));`,
@@ -89,7 +90,8 @@ describe("a program's parts", () => {
   });
 });
 
-describe("where the program's folder cannot be written to", () => {
+// Windows has no user IDs.
+describe.skipIf(IS_WINDOWS)("where the program's folder cannot be written to", () => {
   const home = process.env["XDG_CACHE_HOME"];
   beforeEach(() => {
     process.env["XDG_CACHE_HOME"] = join(folder, "cache");

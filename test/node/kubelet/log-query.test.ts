@@ -1,3 +1,4 @@
+// Needs Unix: its journalctl is a shell script.
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

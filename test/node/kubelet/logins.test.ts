@@ -1,3 +1,4 @@
+// Needs Unix: its credential helpers are shell scripts.
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

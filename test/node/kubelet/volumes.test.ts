@@ -1,3 +1,4 @@
+// Needs Linux: it makes pipes and mounts.
 import { execFileSync } from "node:child_process";
 import {
   chmodSync,

@@ -10,6 +10,7 @@ import {
   type LevelBackend,
 } from "../../../src/store/backend/index.js";
 import { backendConformance, meta, scanned } from "../../conformance/backend.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 import { filled, place } from "./place.js";
 
 backendConformance("level", () => place());
@@ -22,7 +23,8 @@ backendConformance("memory with delays", async () => {
   return { open: async () => createMemoryBackend({ store, delay: (run) => setImmediate(run) }) };
 });
 
-describe("crashes of the level backend", () => {
+// Windows does not let anyone copy a database that is open.
+describe.skipIf(IS_WINDOWS)("crashes of the level backend", () => {
   test("a copy taken at any moment opens at a checkpoint, whole", async () => {
     const here = await place();
     const backend = await filled(here.open, 3);
@@ -168,7 +170,8 @@ describe("refusals of the level backend", () => {
   });
 });
 
-describe("the format that bars older releases", () => {
+// Windows does not let anyone copy a database that is open.
+describe.skipIf(IS_WINDOWS)("the format that bars older releases", () => {
   const barring = (at: number) => ({ ...meta(at), barsOlderReleases: true });
   const formatIn = (path: string): string | undefined => readFileSync(path, "latin1").split(" ")[1];
 

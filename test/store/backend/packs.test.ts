@@ -1,3 +1,4 @@
+// Needs Unix: it copies a database that is open.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

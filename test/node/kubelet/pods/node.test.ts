@@ -1,3 +1,4 @@
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
