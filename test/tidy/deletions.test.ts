@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { slashed } from "../kit/systems.js";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 /** The rooms that hold a member's files. */
@@ -9,7 +10,7 @@ const DELETES = /\bdisk\.remove\(|\bfile\.truncate\(|\b(?:rm|rmdir|unlink|trunca
 
 test("only the room disposal deletes a member's files", () => {
   const files = ROOMS.flatMap((room) =>
-    readdirSync(join(SRC, room), { recursive: true, encoding: "utf8" }).map((file) => join(room, file)),
+    readdirSync(join(SRC, room), { recursive: true, encoding: "utf8" }).map((file) => slashed(join(room, file))),
   );
   const deleting = files.filter((file) => file.endsWith(".ts") && DELETES.test(readFileSync(join(SRC, file), "utf8")));
   expect(deleting).toEqual([]);

@@ -1,11 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { slashed } from "../kit/systems.js";
 import { GROUPS } from "../rooms.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const below = (folder: string): string[] =>
-  readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`);
+  readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${slashed(name)}`);
 const DOCUMENTS = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md", ...below("docs"), ...below("src")].filter((name) =>
   name.endsWith(".md"),
 );
@@ -57,7 +58,7 @@ describe("documents", () => {
       [...withoutBlocks(textOf(document)).matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link = ""]) => {
         if (/^[a-z]+:/.test(link)) return [];
         const [path = "", anchor] = link.split("#");
-        const target = path === "" ? document : relative(ROOT, resolve(ROOT, dirname(document), path));
+        const target = path === "" ? document : slashed(relative(ROOT, resolve(ROOT, dirname(document), path)));
         const isFine = existsSync(join(ROOT, target)) && (anchor === undefined || anchorsIn(textOf(target)).includes(anchor));
         return isFine ? [] : [`${document}: ${link}`];
       }),

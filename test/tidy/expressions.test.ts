@@ -1,11 +1,13 @@
 // Text of clients is read by regular expressions on the thread that also serves everybody else. One that can read the same characters in two
 // ways takes time that grows with the square of a text's length, or doubles with each character, so none may get in.
+
 import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { type Node, parse } from "acorn";
 import { transform } from "esbuild";
 import { expect, test } from "vitest";
+import { slashed } from "../kit/systems.js";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 const BASELINE = join(import.meta.dirname, "expressions.json");
@@ -79,7 +81,9 @@ function checker(): (source: string) => Verdict["status"] {
 }
 
 test("no regular expression takes more than linear time", async () => {
-  const files = readdirSync(SRC, { recursive: true, encoding: "utf8" }).filter((f) => f.endsWith(".ts") && !f.includes("/gen/"));
+  const files = readdirSync(SRC, { recursive: true, encoding: "utf8" })
+    .map(slashed)
+    .filter((f) => f.endsWith(".ts") && !f.includes("/gen/"));
   const literal = (await Promise.all(files.map(expressionsIn))).flat();
   expect(literal.length, "they are found").toBeGreaterThan(400);
   const late = literal.filter((e) => e.source === "new RegExp" && !(e.file in BUILT_LATER));

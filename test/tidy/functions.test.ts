@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, relative, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { slashed } from "../kit/systems.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const BIOME = createRequire(import.meta.url).resolve("@biomejs/biome/bin/biome");
@@ -28,7 +29,7 @@ function tooLong(): Record<string, number[]> {
   expect(stdout, "the linter looked at tests' groups too, so it works").toContain(".test.ts");
   const found: Record<string, number[]> = {};
   for (const [, file, lines] of stdout.matchAll(FOUND)) {
-    const name = relative(ROOT, resolve(ROOT, file as string));
+    const name = slashed(relative(ROOT, resolve(ROOT, file as string)));
     if (!name.endsWith(".test.ts") && !name.startsWith("src/lib/wire/gen/")) found[name] = [...(found[name] ?? []), Number(lines)];
   }
   for (const list of Object.values(found)) list.sort((a, b) => b - a);

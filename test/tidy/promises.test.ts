@@ -15,6 +15,7 @@ import {
 } from "typescript/unstable/ast";
 import { API, type Checker, type Project, SignatureKind, type Type } from "typescript/unstable/sync";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { slashed } from "../kit/systems.js";
 
 /**
  * A function whose type is a promise has to reject. If it throws instead, `call().catch(...)` catches nothing: in the handler of an event that
@@ -65,7 +66,7 @@ function throwing(file: string): readonly string[] {
     const body = isFunction(node) ? (node as { readonly body?: Node }).body : undefined;
     if (body !== undefined && !isAsync(node) && !isCallback(node) && throws(body) && isPromised(project.checker, node)) {
       const line = source?.text.slice(0, node.getStart()).split("\n").length;
-      found.push(`${relative(ROOT, file)}:${line}`);
+      found.push(`${slashed(relative(ROOT, file))}:${line}`);
     }
     node.forEachChild(look);
   };

@@ -1,10 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { slashed } from "../kit/systems.js";
 import { GROUPS, ROOMS } from "../rooms.js";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 const FILES = readdirSync(SRC, { recursive: true, encoding: "utf8" })
+  .map(slashed)
   .filter((f) => /\.tsx?$/.test(f))
   .sort();
 const IMPORT = /^(?:import|export)\s(?:[^"';]*?\sfrom\s)?"([^"]+)"/gm;
@@ -24,7 +26,8 @@ function importsOf(file: string): string[] {
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, "").replace(/\/\/.*$/gm, "");
 }
-const target = (file: string, spec: string): string => relative(SRC, resolve(SRC, dirname(file), spec)).replace(/\.js(x?)$/, ".ts$1");
+const target = (file: string, spec: string): string =>
+  slashed(relative(SRC, resolve(SRC, dirname(file), spec))).replace(/\.js(x?)$/, ".ts$1");
 
 describe("rooms", () => {
   test("every file lives in a room", () => {

@@ -1,3 +1,4 @@
+// Needs Unix: it removes files that are open.
 import { spawnSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

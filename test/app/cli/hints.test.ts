@@ -4,11 +4,13 @@ import { describe, expect, test } from "vitest";
 import { ERRORS, fixText } from "../../../src/app/cli/errors.js";
 import { asTyped, inDirectory, quoted, typedDataDir } from "../../../src/app/cli/hints.js";
 import { clustersFolder } from "../../../src/app/cluster/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 /** Where `--name blue` leads. */
 const BLUE = join(clustersFolder(), "blue");
 
-describe("words for a shell", () => {
+// A real sh reads them.
+describe.skipIf(IS_WINDOWS)("words for a shell", () => {
   test.each(["plain/path-1.db", "my friend's data", "a;rm b", "$HOME", "`x`", "tab\there", "ü", "", "--x=*", 'a"b\\'])(
     "%j is one word",
     (word) => {
@@ -59,8 +61,8 @@ describe("commands in hints", () => {
     },
     { hint: "trimast kv get a --name green", says: "trimast kv get a --name green" },
     // Their --name is another.
-    { hint: "trimast image import a.tar", says: `trimast image import --data-dir ${BLUE} a.tar` },
-    { hint: "trimast master --name m1", says: `trimast master --data-dir ${BLUE} --name m1` },
+    { hint: "trimast image import a.tar", says: `trimast image import --data-dir ${quoted(BLUE)} a.tar` },
+    { hint: "trimast master --name m1", says: `trimast master --data-dir ${quoted(BLUE)} --name m1` },
   ])("$hint of a cluster with a name", ({ hint, says }) => {
     expect(inDirectory(hint, BLUE, {})).toBe(says);
     expect(inDirectory(hint, BLUE, { TRIMAST_NAME: "blue" })).toBe(hint);

@@ -30,6 +30,7 @@ import {
   withMaster,
 } from "../../../src/app/cluster/index.js";
 import type { TlsSide } from "../../../src/lib/host/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 const directories: string[] = [];
 function directory(): string {
@@ -73,7 +74,8 @@ describe("cluster.json", () => {
   });
 });
 
-describe("processes", () => {
+// These tests play other systems with Unix sockets.
+describe.skipIf(IS_WINDOWS)("processes", () => {
   const STARTED = { startedAt: "", socket: "" };
   const answering = async (socket: string, run: () => void): Promise<void> => {
     const server = await serveControl(socket, {});
@@ -158,7 +160,8 @@ describe("ports", () => {
   });
 });
 
-describe("control channel", () => {
+// These tests name Unix sockets.
+describe.skipIf(IS_WINDOWS)("control channel", () => {
   test("a path too long for a socket moves to the temporary directory, always the same one", () => {
     const long = join(tmpdir(), "x".repeat(120));
     expect(controlSocketPath("/a", "m1", "linux")).toBe("/a/m1/control.sock");

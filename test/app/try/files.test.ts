@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { otherInterpreterOf, parsePlanFile, parseSteps, titleOf } from "../../../src/app/try/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
-describe("steps", () => {
+// Steps are read by sh or bash.
+describe.skipIf(IS_WINDOWS)("steps", () => {
   test.each([
     ["are lines, without comments and blank ones", "#!/bin/sh\n\n# first\na\r\n  b\rc\n", ["a", "b", "c"]],
     ["go on behind a backslash, a pipe and &&", "a \\\n  b |\n  c &&\n  d\ne", ["a \\\n  b |\n  c &&\n  d", "e"]],

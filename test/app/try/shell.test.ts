@@ -1,3 +1,4 @@
+// Needs Unix: it runs sh and bash.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";

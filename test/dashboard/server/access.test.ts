@@ -42,10 +42,13 @@ test("pages of other origins and foreign names get nothing, not even with a sess
 });
 
 test("with a service account's token the page may do what the account may", async () => {
-  await api.kubectl("create", "serviceaccount", "reader");
-  await api.kubectl("create", "clusterrole", "masters-watcher", "--verb=get", "--non-resource-url=/trimast/quorum");
-  await api.kubectl("create", "clusterrolebinding", "masters-watcher", "--clusterrole=masters-watcher", "--serviceaccount=default:reader");
-  const token = (await api.kubectl("create", "token", "reader")).trim();
+  const [accounts, rbac] = ["/api/v1/namespaces/default/serviceaccounts", "/apis/rbac.authorization.k8s.io/v1"];
+  const metadata = { name: "masters-watcher" };
+  await api.request("POST", accounts, { metadata: { name: "reader" } });
+  await api.request("POST", `${rbac}/clusterroles`, { metadata, rules: [{ verbs: ["get"], nonResourceURLs: ["/trimast/quorum"] }] });
+  const subjects = [{ kind: "ServiceAccount", namespace: "default", name: "reader" }];
+  await api.request("POST", `${rbac}/clusterrolebindings`, { metadata, subjects, roleRef: { kind: "ClusterRole", ...metadata } });
+  const { token } = (await api.request("POST", `${accounts}/reader/token`, { spec: {} })).json()["status"] as { token: string };
   const page = await dashboard.signIn({ token });
   const answer = await dashboard.ask("/api/v1/namespaces/default/secrets", { headers: page });
   expect([answer.code, answer.json["message"]]).toEqual([

@@ -1,4 +1,5 @@
 // Trees of files as the kernel shows them: version 2 has not run on a machine of the tests yet.
+// Needs Linux: only Linux has cgroups.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";

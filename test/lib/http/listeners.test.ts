@@ -7,6 +7,7 @@ import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { listen } from "../../../src/lib/http/index.js";
 import { TestCa } from "../../kit/certificates.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 import { until } from "../../kit/until.js";
 import { HELLO } from "../wire/frames.js";
 import { ask, type Client, client, PROTOCOLS } from "./clients.js";
@@ -64,50 +65,54 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test("an inherited socket is served like its own; closing ends whatever runs on both, and leaves nothing that keeps the process", async () => {
-  const ca = new TestCa();
-  const { keyPem, certPem } = ca.issue("server");
-  const before = createServer();
-  await new Promise<void>((resolve) => before.listen(0, "127.0.0.1", resolve));
-  const child = started(before, [keyPem, certPem, ca.ca.certPem]);
-  const lines = linesOf(child);
-  await until("it listens", () => lines.length === 1);
-  const ports = JSON.parse(lines[0] as string) as readonly number[];
-  expect(ports[1]).toBe((before.address() as { readonly port: number }).port);
-  // From now on it is the other process alone that listens there.
-  await new Promise((resolve) => before.close(resolve));
+// A socket has no descriptor on Windows.
+test.skipIf(IS_WINDOWS)(
+  "an inherited socket is served like its own; closing ends whatever runs on both, and leaves nothing that keeps the process",
+  async () => {
+    const ca = new TestCa();
+    const { keyPem, certPem } = ca.issue("server");
+    const before = createServer();
+    await new Promise<void>((resolve) => before.listen(0, "127.0.0.1", resolve));
+    const child = started(before, [keyPem, certPem, ca.ca.certPem]);
+    const lines = linesOf(child);
+    await until("it listens", () => lines.length === 1);
+    const ports = JSON.parse(lines[0] as string) as readonly number[];
+    expect(ports[1]).toBe((before.address() as { readonly port: number }).port);
+    // From now on it is the other process alone that listens there.
+    await new Promise((resolve) => before.close(resolve));
 
-  const nodes: Client[] = [];
-  const ends: Promise<string>[] = [];
-  for (const port of ports)
-    for (const protocol of PROTOCOLS) {
-      const at = { host: "127.0.0.1", port, ca: ca.ca.certPem };
-      // An idle connection, one that waits for an answer, one that streams.
-      const [idle, waits, streams] = [0, 1, 2].map(() => client(protocol, at)) as [Client, Client, Client];
-      nodes.push(idle, waits, streams);
-      expect((await ask(idle, { path: "/" })).body.toString()).toBe("here");
-      ends.push(waits.begin({ path: "/never", body: "" }).end);
-      const stream = streams.begin({ path: "/stream", body: "" });
-      await new Promise((resolve) => void stream.down.then((r) => r.once("data", resolve)));
-      ends.push(stream.end);
-    }
-  // One that never says anything, and one that says what is no TLS.
-  const silent = connect(ports[0] as number, "127.0.0.1");
-  const plain = connect(ports[0] as number, "127.0.0.1");
-  for (const socket of [silent, plain]) socket.on("error", () => {});
-  plain.write(HELLO.subarray(0, 3));
-  await Promise.all([silent, plain].map((s) => new Promise((resolve) => s.once("connect", resolve))));
-  const gone = [silent, plain].map((s) => new Promise((resolve) => s.resume().once("close", resolve)));
+    const nodes: Client[] = [];
+    const ends: Promise<string>[] = [];
+    for (const port of ports)
+      for (const protocol of PROTOCOLS) {
+        const at = { host: "127.0.0.1", port, ca: ca.ca.certPem };
+        // An idle connection, one that waits for an answer, one that streams.
+        const [idle, waits, streams] = [0, 1, 2].map(() => client(protocol, at)) as [Client, Client, Client];
+        nodes.push(idle, waits, streams);
+        expect((await ask(idle, { path: "/" })).body.toString()).toBe("here");
+        ends.push(waits.begin({ path: "/never", body: "" }).end);
+        const stream = streams.begin({ path: "/stream", body: "" });
+        await new Promise((resolve) => void stream.down.then((r) => r.once("data", resolve)));
+        ends.push(stream.end);
+      }
+    // One that never says anything, and one that says what is no TLS.
+    const silent = connect(ports[0] as number, "127.0.0.1");
+    const plain = connect(ports[0] as number, "127.0.0.1");
+    for (const socket of [silent, plain]) socket.on("error", () => {});
+    plain.write(HELLO.subarray(0, 3));
+    await Promise.all([silent, plain].map((s) => new Promise((resolve) => s.once("connect", resolve))));
+    const gone = [silent, plain].map((s) => new Promise((resolve) => s.resume().once("close", resolve)));
 
-  child.stdin?.end();
-  await until("it has closed", () => lines.length === 2);
-  await until("it ends", () => child.exitCode !== null);
-  expect(child.exitCode, "nothing keeps it").toBe(0);
-  await Promise.all(gone);
-  expect((await Promise.all(ends)).filter((end) => end === "whole")).toEqual([]);
-  for (const node of nodes) node.close();
-  ca.remove();
-});
+    child.stdin?.end();
+    await until("it has closed", () => lines.length === 2);
+    await until("it ends", () => child.exitCode !== null);
+    expect(child.exitCode, "nothing keeps it").toBe(0);
+    await Promise.all(gone);
+    expect((await Promise.all(ends)).filter((end) => end === "whole")).toEqual([]);
+    for (const node of nodes) node.close();
+    ca.remove();
+  },
+);
 
 /** A child that gets a copy of the socket, as a parent that watches over several masters hands it on. */
 function started(listening: Server, pems: readonly string[]): ChildProcess {

@@ -1,3 +1,4 @@
+// Needs Linux: a runtime listens on a Unix socket.
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs Linux: local volumes belong to nodes that run containers.
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

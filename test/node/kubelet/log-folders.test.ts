@@ -1,3 +1,4 @@
+// Needs Unix: it runs a shell, and makes symbolic links.
 import { execFileSync } from "node:child_process";
 import {
   existsSync,

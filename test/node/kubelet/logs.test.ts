@@ -1,3 +1,4 @@
+// Needs Unix: it renames files that are open.
 import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs Unix: it measures the blocks of files.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Pod, RESOURCES } from "../../../../src/kube/api/index.js";
 import { MemoryCri } from "../../../kit/memory-cri.js";

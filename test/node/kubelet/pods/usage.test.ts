@@ -1,3 +1,4 @@
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { request } from "node:https";
 import { type AddressInfo, createServer } from "node:net";
 import { text } from "node:stream/consumers";
