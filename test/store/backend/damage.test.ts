@@ -1,3 +1,4 @@
+// Needs Unix: it changes modes, and damages files that are open.
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
