@@ -47,7 +47,9 @@ const STEPS: Readonly<Record<string, Step>> = {
     assert.ok(output.includes(JSON.stringify(ODD_ARGUMENTS)), output);
   },
   async try(project, { node }) {
-    const output = await project.trimast("try", "--only", "kill", "--no-controllers", "--nodes", "0", "--", node, CLIENT, "operator");
+    // Under Wine, Node.js aborts in a hidden console unless it has a title.
+    const program = [node, "--title=operator", CLIENT, "operator"];
+    const output = await project.trimast("try", "--only", "kill", "--no-controllers", "--nodes", "0", "--", ...program);
     assert.match(output, /\b([1-9]) of \1 plans? passed/);
   },
   "kube-apiserver": kubeApiserver,
