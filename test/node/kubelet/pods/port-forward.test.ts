@@ -1,3 +1,4 @@
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { SpdyConnection } from "../../../../src/lib/http/index.js";
 import { MemoryCri } from "../../../kit/memory-cri.js";
