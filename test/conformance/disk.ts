@@ -39,7 +39,7 @@ function fileSuite(open: () => Promise<Disk>): void {
     const disk = await open();
     expect(await codeOf(disk.open("missing", "read"))).toBe("ENOENT");
     expect(await codeOf(disk.open("missing", "write"))).toBe("ENOENT");
-    await expect(disk.open("no/such/place", "create")).rejects.toThrow(/ENOENT.*no\/such\/place/);
+    await expect(disk.open("no/such/place", "create")).rejects.toThrow(/ENOENT.*no[\\/]such[\\/]place/);
   });
 
   test("a read is shorter only at the end of the file", async () => {

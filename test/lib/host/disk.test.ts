@@ -9,6 +9,7 @@ import { createNodeDisk } from "../../../src/lib/host/node/index.js";
 import { lockDirectory } from "../../../src/lib/host/node/lock.js";
 import { SimDisk } from "../../../src/lib/host/sim/index.js";
 import { diskConformance } from "../../conformance/disk.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 const roots: string[] = [];
 function freshRoot(): string {
@@ -28,7 +29,8 @@ diskConformance("sim with delays", async () => {
 });
 
 describe("lock of the node disk", () => {
-  test("a killed process leaves no lock behind", async () => {
+  // The other process holds an abstract socket.
+  test.runIf(process.platform === "linux")("a killed process leaves no lock behind", async () => {
     const root = freshRoot();
     const child = fork(join(import.meta.dirname, "lock-holder.mjs"), [root], { execArgv: [] });
     await once(child, "message");
@@ -41,7 +43,8 @@ describe("lock of the node disk", () => {
     if (!("heldBy" in mine)) await mine.release();
   });
 
-  test("without abstract sockets: a dead pid, or a living one that began at another time, is healed", async () => {
+  // It plays macOS, with ps.
+  test.skipIf(IS_WINDOWS)("without abstract sockets: a dead pid, or a living one that began at another time, is healed", async () => {
     const root = freshRoot();
     mkdirSync(join(root, "m"));
     for (const stale of ["999999999 1", `${process.pid} 1`]) {

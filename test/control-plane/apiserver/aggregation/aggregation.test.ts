@@ -126,8 +126,8 @@ test("requests of a group go on to its server, with who asks, while it is availa
   answer.socket.write("hello");
   expect(String(await new Promise((resolve) => answer.socket.once("data", resolve)))).toBe("hello");
   answer.socket.destroy();
-  expect(server.seen.at(-1)).toMatchObject({
-    url: `${path}/red/echo`,
+  // The aggregator's own requests, such as those for OpenAPI, may come at any time.
+  expect(server.seen.findLast((request) => request.url === `${path}/red/echo`)).toMatchObject({
     headers: { "x-remote-user": "kubernetes-admin", "sec-websocket-protocol": "talk" },
   });
 

@@ -67,7 +67,7 @@ test("an aggregated server gets a certificate that it can tell from users', and 
   await until("requests go on", () => asker.json({ method: "GET", path }).then(() => true));
   expect(new Set(seen.map((s) => `${s.subject} by ${s.by}`))).toEqual(new Set(["CN=front-proxy-client by proxies"]));
   const groups = ["system:masters", "gärtner", "system:authenticated"].map((g) => Buffer.from(g).toString("latin1"));
-  expect(seen.at(-1)).toMatchObject({ user: "jörg 世", groups });
+  expect(seen).toContainEqual(expect.objectContaining({ user: "jörg 世", groups }));
   // A path that the authorizer and a server may read in two ways does not get there.
   const count = seen.length;
   for (const odd of ["/apis//tulips.dev/v1/tulips", "/apis/tulips.dev/v1//tulips", "/apis/tulips.dev/v1/a/../tulips"])
