@@ -13,7 +13,7 @@ test("only the browser's editor parses YAML without readYaml, and without pretty
   const files = readdirSync(SOURCE, { recursive: true, encoding: "utf8" })
     .map(slashed)
     .filter((file) => /\.tsx?$/.test(file));
-  const editor = join("dashboard", "ui", "explorer", "edit", "yaml.ts");
+  const editor = "dashboard/ui/explorer/edit/yaml.ts";
   expect(files.filter((file) => PARSES.test(readFileSync(join(SOURCE, file), "utf8")))).toEqual([editor]);
   expect(readFileSync(join(SOURCE, editor), "utf8")).toContain("prettyErrors: false");
 });

@@ -1,3 +1,4 @@
+// Needs Unix: it listens on a Unix socket.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { sparesAmong } from "../../../src/app/cluster/processes/supervisor.js";
 import { QUIET_MS, SPARE_MS_MAX, type SpareFacts, whenSpareIsDue } from "../../../src/app/master/api/spare.js";
 import { type Clock, descriptorOf } from "../../../src/lib/host/index.js";
+import { IS_WINDOWS } from "../../kit/systems.js";
 
 test.each([
   [1, []],
@@ -37,7 +38,8 @@ test.each<readonly [string, (nowMs: number) => SpareFacts | undefined, number]>(
   expect(nowMs).toBe(dueMs);
 });
 
-test("a spare notices a client at its socket, and leaves the connection to the API", async () => {
+// A socket cannot be inherited on Windows.
+test.skipIf(IS_WINDOWS)("a spare notices a client at its socket, and leaves the connection to the API", async () => {
   const bundle = execFileSync(process.execPath, ["scripts/run-ts.mjs", "test/app/master/spare-main.ts", "--print-bundle"], {
     encoding: "utf8",
   });

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { takeNodeFolder } from "../../../src/app/node-process/node-folder.js";
 import { FOLDER_MARK } from "../../../src/lib/host/folders/index.js";
+import { HAS_MODES } from "../../kit/systems.js";
 
 let root: string;
 beforeEach(() => {
@@ -47,7 +48,7 @@ describe("a node's folder", () => {
     for (const before of [undefined, 0o755]) {
       if (before !== undefined) chmodSync(folder, before);
       takeNodeFolder(folder);
-      expect(statSync(folder).mode & 0o777).toBe(0o700);
+      if (HAS_MODES) expect(statSync(folder).mode & 0o777).toBe(0o700);
     }
   });
 

@@ -1,4 +1,5 @@
 // A node of ours that starts for a cloud, and the manager of that cloud.
+// Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { SILENT } from "../../../src/app/master/memory/index.js";
 import { startCloudControllers } from "../../../src/control-plane/cloud/index.js";

@@ -1,3 +1,4 @@
+// Needs Linux: only Linux has cgroups.
 import { expect, test } from "vitest";
 import { type GroupLimits, Slices } from "../../../src/lib/host/cgroups/index.js";
 

@@ -1,3 +1,4 @@
+// Needs Unix: Windows has no number for EDQUOT.
 import { constants } from "node:os";
 import { expect, test } from "vitest";
 import { writeFailureOf } from "../../../src/lib/host/folders/index.js";

@@ -1,3 +1,4 @@
+// Needs Linux: it runs du as a node does.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { tmpdir } from "node:os";

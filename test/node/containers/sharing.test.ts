@@ -1,3 +1,4 @@
+// Needs Linux: it is about the propagation of mounts.
 import { expect, test } from "vitest";
 import { checkSharing, mountOf, refuseUnshared } from "../../../src/node/containers/sharing.js";
 
