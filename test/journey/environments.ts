@@ -108,7 +108,7 @@ async function workInCopy(original: Project): Promise<void> {
   expect(await copy.attempt("kv", "put", "grüße", "from the copy")).toMatchObject(refusal("no master runs in .trimast"));
   expect(await copy.attempt("kubectl", "delete", "deployment", "web")).toMatchObject(refusal("no master runs"));
   expect(await copy.attempt("kubeconfig", "--for", "ann", "--role", "view")).toMatchObject(refusal("no master runs"));
-  expect(await copy.attempt("token", "create", "--worker")).toMatchObject(refusal("no master runs"));
+  expect(await copy.attempt("token", "create", "--worker")).toMatchObject(refusal("is a copy of"));
   for (const verb of ["start", "restart", "rejoin"]) expect(await copy.attempt(verb, "m1")).toMatchObject(refusal("is a copy of"));
   expect((await copy.attempt("verify")).stdout).toContain("cluster.json is intact");
   expect(await copy.trimast("down")).toContain("nothing runs");

@@ -7,7 +7,8 @@ import { GROUPS } from "../rooms.js";
 const ROOT = resolve(import.meta.dirname, "../..");
 const below = (folder: string): string[] =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${slashed(name)}`);
-const DOCUMENTS = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md", ...below("docs"), ...below("src")].filter((name) =>
+const SOURCES = below("src");
+const DOCUMENTS = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md", ...below("docs"), ...SOURCES].filter((name) =>
   name.endsWith(".md"),
 );
 const textOf = (name: string): string => readFileSync(join(ROOT, name), "utf8");
@@ -41,7 +42,7 @@ function missingIn(document: string): readonly string[] {
   const folder = dirname(document);
   const names = [...withoutBlocks(textOf(document)).matchAll(/`([^`\s]+)`/g)].map(([, name = ""]) => name.replace(/:\d+$/, ""));
   // A page of docs may mean any room's file.
-  const around = folder.startsWith("src/") ? below(folder) : below("src");
+  const around = folder.startsWith("src/") ? below(folder) : SOURCES;
   const isThere = (name: string): boolean =>
     [folder, ".", ...BASES, "test", dirname(folder)].some((from) => existsSync(join(ROOT, from, name))) ||
     around.some((file) => file.endsWith(`/${name}`));

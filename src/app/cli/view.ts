@@ -46,7 +46,7 @@ export const copyError = (code: CliError["code"], what: string, original: string
     fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
   });
 
-/** A master that started in a copy would take the place of the original's master in the original's cluster. */
+/** A copy has the original's addresses and keys. Its requests would reach the original's cluster, and its masters would join it. */
 export function refuseBesideOriginal(dataDir: string): void {
   const file = readClusterFile(dataDir);
   if (file?.copiedFrom === undefined) return;

@@ -1,9 +1,9 @@
 import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
 import { placeOfUrl } from "../../../lib/base/index.js";
-import { apiAddress, type ClusterSpec } from "../../cluster/index.js";
+import { apiAddress, type ClusterSpec, kubeconfigPath } from "../../cluster/index.js";
 import type { MemberView } from "../../cluster/members/index.js";
 import { CliError, fixFor } from "../errors.js";
-import { clusterIn, observeEverywhere, runningKubeconfig } from "../view.js";
+import { clusterIn, observeEverywhere, refuseBesideOriginal } from "../view.js";
 
 /** A master that has joined is in no configuration, and has the port of the others. Undefined if the cluster serves no API. */
 export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
@@ -16,7 +16,8 @@ export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberVi
 export function readAdmin(dataDir: string): HttpsOptions {
   if (clusterIn(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
     throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
-  return readKubeconfig(runningKubeconfig(dataDir));
+  refuseBesideOriginal(dataDir);
+  return readKubeconfig(kubeconfigPath(dataDir));
 }
 
 /** The administrator's access through one of these masters that is ready: this machine's if it is. Default: any master. */

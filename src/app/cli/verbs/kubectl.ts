@@ -11,9 +11,14 @@ import { runningKubeconfig } from "../view.js";
 const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);
 
 function apiHostsOf(dataDir: string): readonly string[] {
-  const spec = readClusterFile(dataDir)?.spec;
-  const urls = spec?.masters.flatMap((master) => [apiAddress(spec, master), apiAddress({}, master)]) ?? [];
-  return urls.flatMap((url) => (url === undefined ? [] : [placeOfUrl(url).host]));
+  try {
+    const spec = readClusterFile(dataDir)?.spec;
+    const urls = spec?.masters.flatMap((master) => [apiAddress(spec, master), apiAddress({}, master)]) ?? [];
+    return urls.flatMap((url) => (url === undefined ? [] : [placeOfUrl(url).host]));
+  } catch {
+    // The commands that need no server also work with an unreadable cluster.json. The others have reported it by now.
+    return [];
+  }
 }
 
 /** The kubectl on the path with this cluster's kubeconfig; everything else goes through as it is. */
