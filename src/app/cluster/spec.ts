@@ -75,7 +75,7 @@ export interface MasterArguments {
   readonly dataDecides?: boolean;
   /** The cluster's own directory: certificates of the API are there. */
   readonly clusterDir?: string;
-  /** The absolute path of the cluster's directory. If cluster.json is lost, it tells a copy from its original. */
+  /** The absolute path of the cluster's directory. It is used to detect a copied directory when cluster.json is lost. */
   readonly startedIn?: string;
   /** The open front socket, inherited. */
   readonly frontFd?: number;

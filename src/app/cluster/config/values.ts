@@ -99,7 +99,7 @@ function pathOf(value: string, from: string): string | Refusal {
 }
 export const file = literal(single({ type: "string" }, pathOf));
 
-/** As `file`, or `off`, for which YAML's `false` stands too. */
+/** Accepts a path or `off`. YAML's `false` also means `off`. */
 export const folderOrOff = literal(
   single({ type: ["string", "boolean"] }, (value, from) => (value === "off" || value === "false" ? "off" : pathOf(value, from))),
 );

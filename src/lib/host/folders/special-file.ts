@@ -14,7 +14,7 @@ export function isSpecialFile(path: string): boolean {
     const stats = statSync(path);
     return !stats.isFile() && !stats.isDirectory();
   } catch {
-    // Whoever opens the path gets the error.
+    // The caller gets the same error when it opens the path.
     return false;
   }
 }
