@@ -143,6 +143,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "kube/api",
       "kube/client",
       "kube/meta",
+      "networking/proxy/rules",
       "networking/ingress/routes",
       "networking/ingress/front",
       "networking/ingress/gateway",

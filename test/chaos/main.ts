@@ -92,7 +92,7 @@ async function nodes(): Promise<void> {
 }
 async function traffic(): Promise<void> {
   const perSecond = Number(values.workers ?? 1_000);
-  const report = await runTrafficChaos({ ...common, faultsMin: 4, calmMs: 1_500, perSecond });
+  const report = await runTrafficChaos({ ...common, calmMs: 1_500, perSecond });
   process.stdout.write(`${trafficReportText(report)}\n`);
   process.exitCode = isGoodTraffic(report) ? 0 : 1;
 }

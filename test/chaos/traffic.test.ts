@@ -7,12 +7,13 @@ import { isGoodTraffic, runTrafficChaos, trafficReportText } from "./traffic/run
 const missing = missingForNodeCluster();
 
 test.skipIf(lacks(missing)).each(seedsOf("traffic"))(
-  "seed %i: clients of a service notice neither new pods nor the death of the node's process and of masters",
+  "seed %i: no request fails while pods leave their Service, and while the node's process and masters are killed",
   async (seed) => {
-    const report = await runTrafficChaos({ seed, durationMs: 0, faultsMin: 4, calmMs: 600, perSecond: 50, progress: () => {} });
+    const report = await runTrafficChaos({ seed, durationMs: 0, calmMs: 600, perSecond: 50, progress: () => {} });
     console.log(trafficReportText(report));
     expect(isGoodTraffic(report), trafficReportText(report)).toBe(true);
     expect(report.answered).toBeGreaterThan(100);
+    expect(report.posted).toBeGreaterThan(100);
   },
   600_000,
 );

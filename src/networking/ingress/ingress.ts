@@ -1,9 +1,8 @@
 import type { Socket } from "node:net";
 import { type Ingress, type Node, RESOURCES, type Service } from "../../kube/api/index.js";
-import type { InformerFactory, RestClient } from "../../kube/client/index.js";
+import type { RestClient } from "../../kube/client/index.js";
 import { addonFacts, isOwnIngress, isSwitchedOff, type PortReport } from "../../kube/meta/index.js";
-import type { Random } from "../../lib/base/index.js";
-import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
+import { DelayedTask, type Log } from "../../lib/host/index.js";
 import { type Listener, listenOnMachine, type NodeNetwork } from "../network/index.js";
 import { balancerAt } from "./balanced-ports.js";
 import { Certificates } from "./certificates.js";
@@ -14,14 +13,11 @@ import { GatewayApi } from "./gateway-api.js";
 import { NamedSecrets } from "./named-secrets.js";
 import { PORTS, Reports, type Served } from "./reports.js";
 import { decide, type Port, type PortSource, portsOf, secretFor, sourceOf } from "./routes/index.js";
-import { Services } from "./services.js";
+import { Services, type ServicesOptions } from "./services.js";
 
-export interface IngressOptions {
+export interface IngressOptions extends ServicesOptions {
   readonly client: RestClient;
-  readonly clock: Clock;
-  readonly random: Random;
   readonly log: Log;
-  readonly informers: InformerFactory;
   readonly network: NodeNetwork;
   readonly nodeName: string;
   /** The machine's address. */
@@ -73,7 +69,7 @@ export class IngressController {
     const failed = (error: Error): void => log.warn("cannot apply Ingress rules", { why: error.message });
     this.#task = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: () => this.#apply().finally(this.#applied) });
     const changed = (): void => this.#task.after(GATHER_MS);
-    this.#services = new Services(informers);
+    this.#services = new Services(options);
     this.#certificates = new Certificates(informers, changed, options.readsSecrets ? undefined : new NamedSecrets(options, changed));
     this.#gateways = new GatewayApi({ ...options, changed });
     this.#reports = new Reports({ ...options, certificates: this.#certificates, gateways: this.#gateways });
@@ -97,6 +93,7 @@ export class IngressController {
       informers.of<Ingress>(RESOURCES.ingresses).addHandlers({ add: changed, update: changed, delete: changed }),
       // Routes of Gateways say in their status whether their services are there.
       informers.of<Service>(RESOURCES.services).addHandlers({ add: ofGateways, update: ofGateways, delete: ofGateways }),
+      this.#services.onEndpointsLeft((addresses) => this.#open?.front.retire(addresses)),
     );
     if (readsGateways) this.#gateways.start();
   }
@@ -226,9 +223,9 @@ export class IngressController {
     if (decision.kind === "unknown") return { kind: "refuse", status: NOT_FOUND, text: "no Ingress or HTTPRoute has this host and path\n" };
     if (decision.kind === "broken") return { kind: "refuse", status: BROKEN, text: "the route of this path has no backend\n" };
     const { backend, mirrors, ...rest } = decision;
-    const found = this.#services.find(backend, request, chance());
+    const found = this.#services.find(backend, request);
     if (found.kind === "place") {
-      const others = mirrors.map((one) => this.#services.find(one, request, chance()));
+      const others = mirrors.map((one) => this.#services.find(one, request));
       return { ...rest, to: found.backend, mirrors: others.flatMap((one) => (one.kind === "place" ? [one.backend] : [])) };
     }
     const name = `${backend.namespace}/${backend.service}`;

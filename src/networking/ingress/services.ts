@@ -1,66 +1,109 @@
-import type { Endpoint, EndpointSlice, Service, ServicePort } from "../../kube/api/index.js";
-import { RESOURCES } from "../../kube/api/index.js";
+import { type EndpointSlice, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.js";
 import type { InformerFactory, Lister } from "../../kube/client/index.js";
+import type { Random } from "../../lib/base/index.js";
+import type { Clock } from "../../lib/host/index.js";
 import type { Place } from "../network/index.js";
+import { type NodePlace, type OwnServices, ruleFor, type ServiceRule } from "../proxy/rules/index.js";
+import { SessionAffinity } from "./affinity.js";
 import { type Backend, protocolOf, type Received } from "./front/index.js";
 import type { RouteBackend } from "./routes/index.js";
 
+export interface ServicesOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly informers: InformerFactory;
+  /** The Services that this node answers itself. */
+  readonly ownServices: OwnServices;
+  /** Returns the same object until something in it changes. */
+  nodePlace(): NodePlace;
+}
 export type FoundBackend = { readonly kind: "place"; readonly backend: Backend } | { readonly kind: "missing" | "empty" };
+type Request = Pick<Received, "method" | "headers" | "address">;
+
+interface CachedRule {
+  readonly service: Service;
+  readonly slices: readonly EndpointSlice[];
+  readonly here: NodePlace;
+  readonly rule: ServiceRule;
+}
 const BY_SERVICE = "ingress/service";
 const SERVICE_LABEL = "kubernetes.io/service-name";
 
-/** Finds the place of a service's port. */
+/**
+ * Chooses an endpoint for each request, by the rules of the Service proxy. A pooled connection to the Service's cluster IP would stay with its pod
+ * after that pod has left the Service.
+ */
 export class Services {
   readonly services: Lister<Service>;
+  readonly #options: ServicesOptions;
   readonly #slices: Lister<EndpointSlice>;
-  constructor(informers: InformerFactory) {
+  readonly #affinity: SessionAffinity;
+  /** A Service may have thousands of endpoints, which are too many to go through for each request. */
+  readonly #rules = new WeakMap<ServicePort, CachedRule>();
+
+  constructor(options: ServicesOptions) {
+    this.#options = options;
+    const { informers, clock } = options;
     this.services = informers.of<Service>(RESOURCES.services).lister;
     const slices = informers.of<EndpointSlice>(RESOURCES.endpointSlices);
     slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_LABEL]}`]);
     this.#slices = slices.lister;
+    this.#affinity = new SessionAffinity(clock);
   }
 
-  find(
-    { namespace, service: name, port: wanted }: RouteBackend,
-    request: Pick<Received, "method" | "headers">,
-    chance: number,
-  ): FoundBackend {
-    const service = this.services.named(namespace, name);
-    const port = service?.spec.ports?.find((one) => one.port === wanted || one.name === wanted);
+  /** Calls `left` with the addresses that stop being ready in an EndpointSlice. Returns a function that ends the subscription. */
+  onEndpointsLeft(left: (addresses: ReadonlySet<string>) => void): () => void {
+    const compare = (old: EndpointSlice, now?: EndpointSlice): void => {
+      const addresses = readyAddresses(old);
+      for (const address of readyAddresses(now)) addresses.delete(address);
+      if (addresses.size > 0) left(addresses);
+    };
+    return this.#options.informers
+      .of<EndpointSlice>(RESOURCES.endpointSlices)
+      .addHandlers({ update: compare, delete: (slice) => compare(slice) });
+  }
+
+  /** Avoids the endpoints in `failed`, unless there are no others. */
+  find(route: RouteBackend, request: Request, failed: readonly Place[] = []): FoundBackend {
+    const service = this.services.named(route.namespace, route.service);
+    const port = service?.spec.ports?.find((one) => (one.port === route.port || one.name === route.port) && one.protocol === "TCP");
     if (service === undefined || port === undefined) return { kind: "missing" };
-    const place = this.#placeOf(service, port, chance);
-    if (place === undefined) return { kind: "empty" };
+    const endpoint = this.#choose(this.#ruleFor(service, port), request.address, failed);
+    if (endpoint === undefined) return { kind: "empty" };
     const { isSecure, isHttp2 } = protocolOf(port.appProtocol, request);
-    return { kind: "place", backend: { address: place.address, port: place.port, isSecure, isHttp2 } };
+    const reselect = (avoided: readonly Place[]): Backend | undefined => {
+      const next = this.find(route, request, avoided);
+      return next.kind === "place" ? next.backend : undefined;
+    };
+    return { kind: "place", backend: { address: endpoint.address, port: endpoint.port, isSecure, isHttp2, reselect } };
   }
-  /** Services without an address have their pods'. */
-  #placeOf(service: Service, port: ServicePort, chance: number): Place | undefined {
-    const { clusterIP = "" } = service.spec;
-    // A service may have thousands of endpoints, and this is done for each request.
-    if (clusterIP !== "" && clusterIP !== "None")
-      return this.#isServed(service, port) ? { address: clusterIP, port: port.port } : undefined;
-    const endpoints = this.#endpoints(service, port);
-    return endpoints[Math.floor(chance * endpoints.length)];
+
+  #choose(rule: ServiceRule, client: string, failed: readonly Place[]): Place | undefined {
+    if (rule.inside.kind !== "to") return undefined;
+    const candidates = withoutFailed(rule.inside.backends, failed);
+    const any = candidates[this.#options.random.below(candidates.length)];
+    return any === undefined || rule.affinitySeconds === 0 ? any : this.#affinity.choose(rule, client, candidates, any);
   }
-  #isServed(service: Service, port: ServicePort): boolean {
-    const answers = ({ conditions }: Endpoint): boolean => conditions?.ready !== false || conditions.serving === true;
-    return this.#slicesOf(service, port).some(({ endpoints }) => endpoints?.some(answers) === true);
-  }
-  #slicesOf({ metadata, spec }: Service, { name = "" }: ServicePort): readonly EndpointSlice[] {
-    const family = spec.ipFamilies?.[0] ?? "IPv4";
+  #ruleFor(service: Service, port: ServicePort): ServiceRule {
+    const { metadata, spec } = service;
     const slices = this.#slices.by(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);
-    return slices.filter(({ addressType, ports }) => addressType === family && ports?.some((one) => (one.name ?? "") === name) === true);
+    const here = this.#options.nodePlace();
+    const cached = this.#rules.get(port);
+    if (cached?.service === service && cached.here === here && areSame(cached.slices, slices)) return cached.rule;
+    const family = spec.ipFamilies?.[0] === "IPv6" ? "IPv6" : "IPv4";
+    const rule = ruleFor(service, port, { slices, here, own: this.#options.ownServices, family });
+    this.#rules.set(port, { service, slices, here, rule });
+    return rule;
   }
-  /** Those that are ready; else those that end, but still answer. */
-  #endpoints(service: Service, servicePort: ServicePort): readonly Place[] {
-    const all = this.#slicesOf(service, servicePort).flatMap((slice) => {
-      const port = slice.ports?.find((one) => (one.name ?? "") === (servicePort.name ?? ""))?.port;
-      if (port === undefined) return [];
-      return (slice.endpoints ?? []).flatMap(({ addresses: [address], conditions }) =>
-        address === undefined ? [] : [{ place: { address, port }, conditions }],
-      );
-    });
-    const ready = all.filter(({ conditions }) => conditions?.ready !== false);
-    return (ready.length > 0 ? ready : all.filter(({ conditions }) => conditions?.serving === true)).map(({ place }) => place);
-  }
+}
+
+const areSame = <T>(a: readonly T[], b: readonly T[]): boolean => a.length === b.length && a.every((one, i) => one === b[i]);
+
+function withoutFailed(endpoints: readonly Place[], failed: readonly Place[]): readonly Place[] {
+  if (failed.length === 0) return endpoints;
+  const others = endpoints.filter(({ address, port }) => !failed.some((one) => one.address === address && one.port === port));
+  return others.length > 0 ? others : endpoints;
+}
+function readyAddresses(slice: EndpointSlice | undefined): Set<string> {
+  return new Set((slice?.endpoints ?? []).flatMap(({ addresses, conditions }) => (conditions?.ready === false ? [] : addresses)));
 }

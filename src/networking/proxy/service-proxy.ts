@@ -149,6 +149,10 @@ export class ServiceProxy {
   openPorts(): void {
     this.#opensPorts = true;
   }
+  /** The node as the current rules see it. It is the same object until something in it changes. */
+  place(): NodePlace {
+    return this.#here ?? this.#place();
+  }
   /** What is carried out stays so. */
   stop(): void {
     for (const stop of this.#stopListening) stop();

@@ -1,10 +1,10 @@
 import { NodeBalancers } from "../../../control-plane/cloud/local/index.js";
 import { CoreEventRecorder, type RestClient } from "../../../kube/client/index.js";
-import { IngressController } from "../../../networking/ingress/index.js";
+import { IngressController, type IngressOptions } from "../../../networking/ingress/index.js";
 import { untilReachable } from "../api-wait.js";
 import type { TrafficOptions } from "./options.js";
 
-export interface EntrancePlace {
+export interface EntrancePlace extends Pick<IngressOptions, "ownServices" | "nodePlace"> {
   /** The machine's address as pods can answer it. */
   readonly address: string;
   /** The machine's IPv6 address; undefined: it has none, or the packet filter does not handle packets to it. */
@@ -36,7 +36,7 @@ export async function openEntrances(options: TrafficOptions, place: EntrancePlac
   addons.complete();
 }
 
-async function openIngress(options: TrafficOptions, { gateway, serve }: EntrancePlace): Promise<void> {
+async function openIngress(options: TrafficOptions, { gateway, serve, ownServices, nodePlace }: EntrancePlace): Promise<void> {
   const { client, log, addons, runtime } = options;
   const wait = { clock: options.clock, server: options.servers.current, msMax: RIGHTS_MS_MAX };
   const [readsIngresses, readsSecrets, readsGateways] = await untilReachable(wait, () =>
@@ -55,6 +55,8 @@ async function openIngress(options: TrafficOptions, { gateway, serve }: Entrance
     new IngressController({
       ...options,
       ...rights,
+      ownServices,
+      nodePlace,
       network: runtime.network,
       ownAddress: gateway,
       report: (ports) => addons.report(ports),

@@ -150,7 +150,7 @@ export class Traffic {
     if (network.isMachine) await this.#addRoutes(own);
     // Without a packet filter of the machine's own, balancers have listeners, and those are of IPv4.
     const secondAddress = (): string | undefined => (secondPlane !== undefined && network.isMachine ? secondMachineAddress() : undefined);
-    const openPorts = (): Promise<void> => this.#openPorts(proxy, own, { address, secondAddress, hasFilter });
+    const openPorts = (): Promise<void> => this.#openPorts(proxy, own, { address, secondAddress, hasFilter, ownServices: places });
     const { cloud } = this.#options;
     const turn = cloud && (await takeTurn(cloud.key));
     if (turn !== undefined) this.#serve({ close: () => turn.end() });
@@ -167,14 +167,19 @@ export class Traffic {
   }
 
   /** What only one of this machine's nodes can do. */
-  async #openPorts(proxy: ServiceProxy, own: NodeRange, place: Omit<EntrancePlace, "gateway" | "serve">): Promise<void> {
+  async #openPorts(proxy: ServiceProxy, own: NodeRange, place: Omit<EntrancePlace, "gateway" | "serve" | "nodePlace">): Promise<void> {
     const { door, cloud } = this.#options;
     const { network } = this.#options.runtime;
     if (network.isMachine) await this.#routeServices(own);
     if (door !== undefined) this.#serve(await openDoor(door, network, (ip) => this.#isPodHere(ip) || this.#isService(ip)));
     proxy.openPorts();
     await proxy.ready();
-    await openEntrances(this.#options, { ...place, gateway: own.gateway, serve: (server) => this.#serve(server) });
+    await openEntrances(this.#options, {
+      ...place,
+      nodePlace: () => proxy.place(),
+      gateway: own.gateway,
+      serve: (server) => this.#serve(server),
+    });
     if (cloud !== undefined && !this.#isClosed) await this.#runCloud(cloud);
   }
   /** Of any node of this machine: their pods are in one network. */

@@ -11,8 +11,8 @@ export interface ConnectionEvents {
 /** A connection over HTTP/1.1: one request at a time. */
 export class BackendConnection {
   readonly socket: Socket;
-  /** It takes no request after this: a service spreads connections, and pods that came later get their share. */
-  readonly endMs: number;
+  /** It takes no request after this time. */
+  endMs: number;
   idleUntilMs: number;
   readonly #events: ConnectionEvents;
   #request: BackendRequest | undefined;

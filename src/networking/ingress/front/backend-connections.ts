@@ -5,6 +5,7 @@ import { BACKEND_CONNECTION_MS, BACKEND_IDLE_SOCKETS_MAX, BACKEND_SOCKETS_MAX } 
 
 export interface ConnectionsOptions {
   readonly clock: Clock;
+  readonly address: string;
   connect(): Promise<Socket>;
 }
 interface Waiting {
@@ -23,12 +24,20 @@ export class BackendConnections {
   constructor(options: ConnectionsOptions) {
     this.#options = options;
   }
+  get address(): string {
+    return this.#options.address;
+  }
   get isEmpty(): boolean {
     return this.#all.size + this.#opening === 0;
   }
   close(): void {
     this.#isClosed = true;
     for (const { socket } of this.#all) socket.destroy();
+  }
+  /** Closes the idle connections now, and the others after their current requests. */
+  retire(): void {
+    for (const connection of this.#all) connection.endMs = Number.NEGATIVE_INFINITY;
+    for (const { socket } of this.#idle.splice(0)) socket.destroy();
   }
 
   takeIdle(): BackendConnection | undefined {

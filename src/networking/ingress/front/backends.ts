@@ -33,15 +33,27 @@ export class Backends {
     this.#sessions.close();
   }
 
+  /** Closes the connections to these addresses as soon as their requests have ended. Another pod may get such an address next. */
+  retire(addresses: ReadonlySet<string>): void {
+    for (const connections of this.#connections.values()) if (addresses.has(connections.address)) connections.retire();
+    this.#sessions.retire(addresses);
+  }
+
   /** Rejects if no connection can be made; throws if the backend's protocol cannot say this. */
   send(to: Backend, outgoing: Outgoing, handlers: SentHandlers): Sent | Promise<Sent> {
-    if (to.isHttp2) return this.#sessions.use(to, (session) => sendOver2(session, to, outgoing, handlers));
-    return sendOver1(this.#connectionsTo(to), outgoing, handlers);
+    if (to.isHttp2) return tryEndpoints(to, (one) => this.#sessions.use(one, (session) => sendOver2(session, one, outgoing, handlers)));
+    const take = (first: Backend) => tryEndpoints(first, (one) => this.#connectionsTo(one).take());
+    const source = {
+      takeIdle: () => this.#connectionsTo(to).takeIdle(),
+      take: () => take(to),
+      takeAgain: async () => take(reselect(to, [])),
+    };
+    return sendOver1(source, outgoing, handlers);
   }
   /** A request to change the protocol: its connection is its own. Throws as `send` does. */
   upgrade(to: Backend, { method, authority, path, headers }: Outgoing): ClientRequest {
     const createConnection: http.ClientRequestArgs["createConnection"] = (_options, done) => {
-      this.#connect(to).then(
+      tryEndpoints(to, (one) => this.#connect(one)).then(
         (socket) => done(null, socket),
         (error: Error) => done(error, undefined as never),
       );
@@ -57,28 +69,41 @@ export class Backends {
     const key = `${to.isSecure ? "s" : ""}${to.address} ${to.port}`;
     const existing = this.#connections.get(key);
     if (existing !== undefined) return existing;
-    // Those of services that are gone.
+    // Endpoints come and go, so their empty pools must not pile up.
     for (const [old, connections] of this.#connections) if (connections.isEmpty) this.#connections.delete(old);
-    const connections = new BackendConnections({ clock: this.#clock, connect: () => this.#connect(to) });
+    // The pool outlives this request, so it must not keep `reselect`, which refers to the request.
+    const { address, port, isSecure } = to;
+    const endpoint = { address, port, isSecure, isHttp2: false };
+    const connections = new BackendConnections({ clock: this.#clock, address, connect: () => this.#connect(endpoint) });
     this.#connections.set(key, connections);
     return connections;
   }
   async #connect(to: Backend): Promise<Socket> {
-    const socket = await this.#reach(to);
+    const socket = await this.#network.connect(to);
     socket.allowHalfOpen = false;
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.setNoDelay(true);
     return to.isSecure ? secured(socket, to.isHttp2 ? "h2" : "http/1.1") : socket;
   }
-  async #reach(place: Place): Promise<Socket> {
-    for (let left = CONNECT_TIMES - 1; ; left--) {
-      try {
-        return await this.#network.connect(place);
-      } catch (error) {
-        if (left === 0) throw error;
-      }
+}
+
+/** Tries other endpoints of the Service if `connect` fails. That is safe for every request, since nothing has been sent yet. */
+async function tryEndpoints<T>(first: Backend, connect: (to: Backend) => Promise<T>): Promise<T> {
+  const failed: Place[] = [];
+  for (let to = first; ; to = reselect(to, failed)) {
+    try {
+      return await connect(to);
+    } catch (error) {
+      if (failed.push(to) === CONNECT_TIMES) throw error;
     }
   }
+}
+/** The protocol stays, because the request has already been prepared for it. */
+function reselect(to: Backend, failed: readonly Place[]): Backend {
+  if (to.reselect === undefined) return to;
+  const next = to.reselect(failed);
+  if (next === undefined) throw new Error("it has no ready endpoint left");
+  return { ...to, address: next.address, port: next.port };
 }
 
 /** Certificates of pods name no authority that is known here: what they are good for is encryption. */

@@ -69,6 +69,10 @@ export class HttpFront {
     this.#sockets.close();
     this.#backends.close();
   }
+  /** Closes the connections to backends at these addresses, after their running requests. */
+  retire(addresses: ReadonlySet<string>): void {
+    this.#backends.retire(addresses);
+  }
 
   /** Serves what `listen` accepts. Closing the listener ends no connection. */
   async open(entrance: Entrance, listen: (accept: Accept) => Promise<Listener>): Promise<Listener> {

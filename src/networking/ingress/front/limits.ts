@@ -26,13 +26,13 @@ export const REQUEST_MS_MAX = 0;
 /** HTTP/1.1 connections to one backend. */
 export const BACKEND_SOCKETS_MAX = 1_024;
 export const BACKEND_IDLE_SOCKETS_MAX = 256;
-/** After this a connection over HTTP/1.1 gets no further requests: a service spreads connections, and pods that came later get their share. */
+/** After this, a connection over HTTP/1.1 gets no further requests. An endpoint may be a load balancer, which only spreads new connections. */
 export const BACKEND_CONNECTION_MS = 60_000;
 /** Parts of a body up to this size are copied, so that they travel with what stands before them. */
 export const JOINED_BYTES_MAX = 64 * 1024;
-/** HTTP/2 connections to one backend. Another one is opened while all have streams, so that a service can spread them over its pods. */
+/** HTTP/2 connections to one backend. Another one is opened while all have streams, because a backend limits the streams of each. */
 export const BACKEND_SESSIONS_MAX = 16;
-/** After this a connection gets no further streams: pods that came later get their share. */
+/** After this, an HTTP/2 connection gets no further streams, for the same reason as over HTTP/1.1. */
 export const BACKEND_SESSION_MS = 60_000;
-/** A service chooses another endpoint each time. Nothing was sent yet, so every request may try again. */
+/** Attempts to connect for one request, each to another endpoint if the Service has enough of them. */
 export const CONNECT_TIMES = 3;

@@ -12,6 +12,8 @@ export type Headers = Readonly<IncomingHttpHeaders>;
 export interface Backend extends Place {
   readonly isSecure: boolean;
   readonly isHttp2: boolean;
+  /** Chooses among the Service's current endpoints again, avoiding those in `failed`. Returns undefined if none is left. */
+  reselect?(failed: readonly Place[]): Backend | undefined;
 }
 /** A request as it came, over either protocol. */
 export interface Received {

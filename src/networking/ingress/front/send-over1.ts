@@ -1,15 +1,22 @@
 import type { BackendConnection } from "./backend-connection.js";
-import type { BackendConnections } from "./backend-connections.js";
 import { type BackendRequest, type Message, messageOf } from "./backend-request.js";
 import type { Sink } from "./flow.js";
 import { CONNECT_TIMES } from "./limits.js";
 import type { Headers, Outgoing, Sent, SentHandlers } from "./messages.js";
 
+/** The connections that one request may use. */
+export interface ConnectionSource {
+  takeIdle(): BackendConnection | undefined;
+  take(): Promise<BackendConnection>;
+  /** Chooses the endpoint again for a repeated request, because the first one may have left its Service. */
+  takeAgain(): Promise<BackendConnection>;
+}
+
 /** They change nothing, so they may be sent twice. */
 const SAFE: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 
 /** At once if a connection is free: most are, and a promise would cost more than the rest of this. */
-export function sendOver1(connections: BackendConnections, outgoing: Outgoing, handlers: SentHandlers): Sent | Promise<Sent> {
+export function sendOver1(connections: ConnectionSource, outgoing: Outgoing, handlers: SentHandlers): Sent | Promise<Sent> {
   const message = messageOf(outgoing);
   const connection = connections.takeIdle();
   if (connection !== undefined) return new SentOver1(connections, message, handlers, connection);
@@ -17,13 +24,13 @@ export function sendOver1(connections: BackendConnections, outgoing: Outgoing, h
 }
 
 class SentOver1 implements Sent {
-  readonly #connections: BackendConnections;
+  readonly #connections: ConnectionSource;
   readonly #message: Message;
   readonly #handlers: SentHandlers;
   #request: BackendRequest;
   #isAborted = false;
   #timesLeft = CONNECT_TIMES - 1;
-  constructor(connections: BackendConnections, message: Message, handlers: SentHandlers, connection: BackendConnection) {
+  constructor(connections: ConnectionSource, message: Message, handlers: SentHandlers, connection: BackendConnection) {
     this.#connections = connections;
     this.#message = message;
     this.#handlers = handlers;
@@ -47,7 +54,7 @@ class SentOver1 implements Sent {
   #repeat(error: Error): void {
     const { method, hasBody } = this.#message;
     if (!SAFE.has(method) || hasBody || this.#timesLeft-- === 0) return this.#handlers.failed(error);
-    this.#connections.take().then((connection) => {
+    this.#connections.takeAgain().then((connection) => {
       this.#request = this.#sendOn(connection);
       if (this.#isAborted) this.#request.abort();
     }, this.#handlers.failed);

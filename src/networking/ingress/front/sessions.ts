@@ -6,9 +6,14 @@ import type { Backend, Sent } from "./messages.js";
 import type { SentStream } from "./send-over2.js";
 
 interface Session {
+  readonly address: string;
   readonly opening: Promise<ClientHttp2Session>;
   /** Also those that wait until it is open. */
   streams: number;
+  /** It takes no further streams, and is closed after its last one. */
+  isRetired: boolean;
+  /** Takes it out of the sessions that new streams may use. */
+  forget(): void;
 }
 
 /** HTTP/2 connections by backend. */
@@ -26,6 +31,9 @@ export class Sessions {
     this.#isClosed = true;
     for (const session of this.#all) session.destroy();
   }
+  retire(addresses: ReadonlySet<string>): void {
+    for (const sessions of this.#open.values()) for (const session of sessions) if (addresses.has(session.address)) retire(session);
+  }
 
   /** Opens a stream on the connection with the fewest. Rejects if there is none, and none can be made. */
   async use(to: Backend, open: (session: ClientHttp2Session) => SentStream): Promise<Sent> {
@@ -33,10 +41,10 @@ export class Sessions {
     session.streams++;
     try {
       const { stream, sent } = open(await session.opening);
-      stream.once("close", () => session.streams--);
+      stream.once("close", () => release(session));
       return sent;
     } catch (error) {
-      session.streams--;
+      release(session);
       throw error;
     }
   }
@@ -48,37 +56,49 @@ export class Sessions {
     const [least] = [...sessions].sort((a, b) => a.streams - b.streams);
     if (least !== undefined && (least.streams === 0 || sessions.size >= BACKEND_SESSIONS_MAX)) return least;
     const session: Session = {
-      streams: 0,
-      opening: this.#connect(to).then((socket) => this.#start(socket, forget)),
+      ...{ address: to.address, streams: 0, isRetired: false },
+      opening: this.#connect(to).then((socket) => this.#start(socket, session)),
+      forget: () => {
+        sessions.delete(session);
+        if (sessions.size === 0 && this.#open.get(key) === sessions) this.#open.delete(key);
+      },
     };
-    const forget = (): void => {
-      sessions.delete(session);
-      if (sessions.size === 0 && this.#open.get(key) === sessions) this.#open.delete(key);
-    };
-    session.opening.catch(forget);
+    session.opening.catch(session.forget);
     sessions.add(session);
     return session;
   }
-  /** `retired`: it takes no further streams. */
-  #start(socket: Socket, retired: () => void): ClientHttp2Session {
+  #start(socket: Socket, session: Session): ClientHttp2Session {
     const settings = { enablePush: false, initialWindowSize: WINDOW_BYTES, maxHeaderListSize: HEADER_BYTES_MAX };
-    const session = http2.connect("http://backend", { createConnection: () => socket, settings });
-    const retire = (): void => {
-      retired();
-      // The streams that it has go on.
-      session.close();
-    };
-    const timer = this.#clock.after(BACKEND_SESSION_MS, retire);
-    this.#all.add(session);
+    const connection = http2.connect("http://backend", { createConnection: () => socket, settings });
+    const timer = this.#clock.after(BACKEND_SESSION_MS, () => retire(session));
+    this.#all.add(connection);
     // Each stream reports its own error.
-    session.on("error", () => {});
-    session.on("goaway", retire);
-    session.on("close", () => {
+    connection.on("error", () => {});
+    connection.on("goaway", () => retire(session));
+    connection.on("close", () => {
       timer.cancel();
-      retired();
-      this.#all.delete(session);
+      session.forget();
+      this.#all.delete(connection);
     });
-    if (this.#isClosed) session.destroy();
-    return session;
+    if (this.#isClosed) connection.destroy();
+    return connection;
   }
+}
+
+function retire(session: Session): void {
+  session.isRetired = true;
+  session.forget();
+  closeIfDrained(session);
+}
+function release(session: Session): void {
+  session.streams--;
+  closeIfDrained(session);
+}
+/** An earlier GOAWAY could overtake the headers of a stream that was just opened, and the backend would refuse that stream. */
+function closeIfDrained({ isRetired, streams, opening }: Session): void {
+  if (!isRetired || streams > 0) return;
+  opening.then(
+    (connection) => connection.close(),
+    () => {},
+  );
 }

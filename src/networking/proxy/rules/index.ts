@@ -1,5 +1,5 @@
 export { healthOf, type ServiceHealth } from "./health.js";
-export { keyOf, RuleBook, type RulesInput, rulesFor, withExpected } from "./rules.js";
+export { keyOf, RuleBook, type RulesInput, ruleFor, rulesFor, withExpected } from "./rules.js";
 export { type SparedPorts, withoutSpared } from "./spared.js";
 export {
   type Backend,

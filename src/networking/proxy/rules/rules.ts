@@ -97,7 +97,8 @@ interface Surroundings extends Required<Pick<RulesInput, "here" | "own" | "famil
   /** The service's endpoint slices. */
   readonly slices: readonly EndpointSlice[];
 }
-function ruleFor(service: Service, port: ServicePort, { slices, here, own, family }: Surroundings): ServiceRule {
+/** The rule for one port of a Service. */
+export function ruleFor(service: Service, port: ServicePort, { slices, here, own, family }: Surroundings): ServiceRule {
   const { spec, status } = service;
   const protocol = port.protocol.toLowerCase() as Protocol;
   const endpoints = endpointsOf(port, slices, here, family);

@@ -1,0 +1,29 @@
+import type { Clock } from "../../lib/host/index.js";
+import type { Place } from "../network/index.js";
+import type { ServiceRule } from "../proxy/rules/index.js";
+
+/** Clients that are remembered, for all Services together. Above this, the one that has been silent longest is forgotten. */
+const CLIENTS_MAX = 65_535;
+
+/** Keeps each client with one endpoint of a Service that has `sessionAffinity: ClientIP`. */
+export class SessionAffinity {
+  readonly #clock: Clock;
+  /** The least recently used entry comes first. */
+  readonly #clients = new Map<string, { readonly endpoint: Place; readonly usedMs: number }>();
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the client's last endpoint if it is still a candidate, and otherwise `fallback`. */
+  choose(rule: Pick<ServiceRule, "name" | "affinitySeconds">, client: string, candidates: readonly Place[], fallback: Place): Place {
+    const key = `${rule.name} ${client}`;
+    const nowMs = this.#clock.monotonicMs();
+    const existing = this.#clients.get(key);
+    const last = existing !== undefined && nowMs - existing.usedMs < rule.affinitySeconds * 1_000 ? existing.endpoint : undefined;
+    const endpoint = candidates.find(({ address, port }) => address === last?.address && port === last.port) ?? fallback;
+    this.#clients.delete(key);
+    this.#clients.set(key, { endpoint, usedMs: nowMs });
+    if (this.#clients.size > CLIENTS_MAX) this.#clients.delete(this.#clients.keys().next().value ?? "");
+    return endpoint;
+  }
+}
