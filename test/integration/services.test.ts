@@ -4,6 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Node, RESOURCES } from "../../src/kube/api/index.js";
+import { GATEWAY_GROUP, GATEWAYS, httpGateway, httpRoute, installGatewayApi } from "../kit/gateway-api.js";
 import { lacks } from "../kit/needs.js";
 import {
   IDLE,
@@ -32,7 +33,6 @@ const USERS = [
 ];
 const get = (url: string): string => `wget -qO- http://${url}`;
 const { endpointSlices, ingresses, networkPolicies, nodes: NODES, pods, services } = RESOURCES;
-const GATEWAYS = "/apis/gateway.networking.k8s.io/v1";
 
 describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
   if (lacks(skip)) return test.skip("needs what this machine lacks: the run ends with the reason");
@@ -114,48 +114,29 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     expect(await fetched).toBe("web\n");
   });
 
-  test("carries out Gateways once their definitions are there", async () => {
-    const group = "gateway.networking.k8s.io";
-    const definition = (kind: string, plural: string, scope = "Namespaced") => {
-      const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-      const versions = [{ name: "v1", served: true, storage: true, schema, subresources: { status: {} } }];
-      const metadata = { name: `${plural}.${group}`, annotations: { "api-approved.kubernetes.io": "unapproved, for a test" } };
-      return {
-        ...{ apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata },
-        spec: { group, scope, versions, names: { kind, plural } },
-      };
-    };
-    await cluster.api.apply(
-      definition("HTTPRoute", "httproutes"),
-      definition("GatewayClass", "gatewayclasses", "Cluster"),
-      definition("Gateway", "gateways"),
-      definition("ReferenceGrant", "referencegrants"),
-    );
-    await until("the class is there", () => cluster.api.text(`${GATEWAYS}/gatewayclasses/trimast`));
-    const object = (kind: string, name: string, spec: object) => ({ apiVersion: `${group}/v1`, kind, metadata: { name }, spec });
-    const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
-    const backendRefs = [{ name: "web", port: 80 }];
-    await cluster.api.apply(
-      object("Gateway", "first", { gatewayClassName: "trimast", listeners }),
-      object("Gateway", "second", { gatewayClassName: "trimast", listeners }),
-      object("HTTPRoute", "web", { parentRefs: [{ name: "first" }, { name: "second" }], rules: [{ backendRefs }] }),
-    );
+  test("carries out Gateways once their definitions are there, and exposes none by itself", async () => {
+    await installGatewayApi(cluster);
+    const exposure = (value: string) => ({ "trimast.dev/exposure": value });
+    await cluster.api.apply(httpGateway("a-private", 80, exposure("internal")), httpGateway("first", 80), httpGateway("second", 80));
+    await cluster.api.apply(httpRoute("web", "a-private", "first", "second"));
     const address = async (name: string): Promise<string> =>
       JSON.parse(await cluster.api.text(`${GATEWAYS}/namespaces/default/gateways/${name}`)).status?.addresses?.[0]?.value ?? "";
-    await until("both have an address", async () => (await address("first")) !== "" && (await address("second")) !== "");
+    // Pods use the listener's port, also on a rootless node.
+    for (const name of ["a-private", "first", "second"])
+      await until(`pods reach ${name}`, async () => (await cluster.inPod("client", get(await address(name)))) === "web\n");
     expect(await address("first")).toBe(NODE);
     const url = user === 0 ? `http://${NODE}` : `http://${NODE}:8080`;
-    expect(await cluster.on("world", "busybox", "wget", "-qO-", url)).toBe("web\n");
-    // The port is taken at the machine.
-    const second = await address("second");
-    await until("pods reach the other one", async () => (await cluster.inPod("client", get(second))) === "web\n");
+    const fromOutside = (): Promise<string> => cluster.on("world", "sh", "-c", `busybox wget -qO- ${url} 2>&1 || true`);
+    expect(await fromOutside()).toBe("web\n");
+
     await cluster.kubectl("delete", "gateway", "first");
-    await until("the machine's address is free for it", async () => (await address("second")) === NODE);
-    await cluster.kubectl("delete", "crd", `httproutes.${group}`, `gateways.${group}`);
+    await until("the others stay private", async () => (await fromOutside()).includes("404"));
+    expect(await cluster.inPod("client", get(await address("second")))).toBe("web\n");
+    await cluster.api.apply(httpGateway("second", 80, exposure("machine")));
+    await until("a declaration moves it out", async () => (await address("second")) === NODE && (await fromOutside()) === "web\n");
+    await cluster.kubectl("delete", "crd", `httproutes.${GATEWAY_GROUP}`, `gateways.${GATEWAY_GROUP}`);
     // The Ingress has the port.
-    await until("nothing is left of them", async () =>
-      (await cluster.on("world", "sh", "-c", `busybox wget -qO- ${url} 2>&1 || true`)).includes("404"),
-    );
+    await until("nothing is left of them", async () => (await fromOutside()).includes("404"));
   });
 
   test("carries services and ports of the machine, from everywhere", async () => {

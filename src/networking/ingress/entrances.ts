@@ -32,6 +32,8 @@ export class Entrances {
   }
   close(): void {
     this.#isClosed = true;
+    // Connections that are kept alive outlive their listener, and must lose their routes too.
+    this.#ports = new Map();
     for (const { listener } of this.#listeners.values()) listener.close();
   }
 

@@ -8,9 +8,10 @@ import { balancerAt } from "./balanced-ports.js";
 import { Certificates } from "./certificates.js";
 import { Entrances, type OpenPorts } from "./entrances.js";
 import { type Directions, HttpFront, type Received, type ServerCertificate } from "./front/index.js";
-import { type GatewayPlan, type PlannedGateway, placeGateways, planGateways } from "./gateway/index.js";
+import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways } from "./gateway/index.js";
 import { GatewayApi } from "./gateway-api.js";
 import { NamedSecrets } from "./named-secrets.js";
+import { OwnAddresses } from "./own-addresses.js";
 import { PORTS, Reports, type Served } from "./reports.js";
 import { decide, type Port, type PortSource, portsOf, secretFor, sourceOf } from "./routes/index.js";
 import { Services, type ServicesOptions } from "./services.js";
@@ -54,6 +55,7 @@ export class IngressController {
   readonly #services: Services;
   readonly #certificates: Certificates;
   readonly #gateways: GatewayApi;
+  readonly #ownAddresses: OwnAddresses;
   readonly #reports: Reports;
   readonly #reporting: DelayedTask;
   #served: Served | undefined;
@@ -72,7 +74,13 @@ export class IngressController {
     this.#services = new Services(options);
     this.#certificates = new Certificates(informers, changed, options.readsSecrets ? undefined : new NamedSecrets(options, changed));
     this.#gateways = new GatewayApi({ ...options, changed });
-    this.#reports = new Reports({ ...options, certificates: this.#certificates, gateways: this.#gateways });
+    this.#ownAddresses = new OwnAddresses({ ...options, address: options.ownAddress });
+    this.#reports = new Reports({
+      ...options,
+      certificates: this.#certificates,
+      gateways: this.#gateways,
+      ownAddresses: this.#ownAddresses,
+    });
     const untold = (error: Error): void => log.warn("cannot update the status of Gateways", { why: error.message });
     this.#reporting = new DelayedTask({ clock, failed: untold, againMs: AGAIN_MS, run: () => this.#report() });
   }
@@ -130,7 +138,7 @@ export class IngressController {
     // Secrets are read only where something needs them.
     await this.#certificates.follow(ofIngresses.flatMap(({ source }) => source.certificates.map(([, secret]) => secret)));
     if (this.#isClosed) return true;
-    const { atMachine, alone } = placeGateways(gateways, ofIngresses);
+    const { atMachine, alone } = placeGateways(gateways, ofIngresses, (gateway) => this.#hasClusterIp(gateway));
     const ports = portsOf([...ofIngresses, ...atMachine.flatMap(({ sources }) => sources)]);
     if (ports.size === 0 && alone.length === 0) this.#closeFront();
     else this.#open ??= this.#openFront();
@@ -156,7 +164,11 @@ export class IngressController {
       certificateProblem: (secret) => this.#certificates.problem(secret),
     });
   }
-  /** Those whose ports others have at the machine's address. */
+  /** A Gateway is served internally for a moment before its Service exists. */
+  #hasClusterIp(gateway: Gateway): boolean {
+    return this.#open?.own.has(gateway.metadata.uid) === true || this.#ownAddresses.has(gateway);
+  }
+  /** Serves the Gateways that do not listen on the machine. */
   async #serveAlone(alone: readonly PlannedGateway[]): Promise<Served["alone"]> {
     if (this.#open === undefined) return [];
     const { front, own } = this.#open;
@@ -190,10 +202,20 @@ export class IngressController {
     return { front, machine, own: new Map() };
   }
   async #listenOnMachine(port: number, accept: (socket: Socket) => void): Promise<Listener> {
-    const { network, address, ownAddress } = this.#options;
+    const { network, address, ownAddress, log } = this.#options;
     const owner = balancerAt(this.#services.services.list(), port, [address, ownAddress]);
     if (owner !== undefined) throw new Error(`the service ${owner} of the type LoadBalancer has it`);
-    return listenOnMachine(network, { address: "0.0.0.0", port }, accept);
+    const outer = await listenOnMachine(network, { address: "0.0.0.0", port }, accept);
+    if (outer.port === port || network.isMachine) return outer;
+    // The pods' network has the machine's address too, and no privileged ports. Pods can therefore use the port that a status implies.
+    const inner = await network.listen({ address, port }, accept).catch(({ message }: Error) => {
+      log.warn("pods cannot reach Ingresses and Gateways at their own port", { port, use: outer.port, why: message });
+    });
+    const close = (): void => {
+      outer.close();
+      inner?.close();
+    };
+    return { port: outer.port, close };
   }
   #ownEntrances(front: HttpFront): Entrances {
     const { network, ownAddress: address } = this.#options;

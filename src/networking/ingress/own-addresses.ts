@@ -13,7 +13,7 @@ export interface OwnAddressesOptions {
 const MANAGER = "trimast-gateway";
 const nameOf = ({ metadata }: Gateway): string => `gateway-${metadata.uid}`;
 
-/** Addresses in the cluster, by services without a selector, for Gateways that cannot have the machine's. They go with their Gateways. */
+/** Addresses in the cluster, by services without a selector, for Gateways that do not listen on the machine. They go with their Gateways. */
 export class OwnAddresses {
   readonly #options: OwnAddressesOptions;
   /** What was written, by the name of the service. */
@@ -54,6 +54,9 @@ export class OwnAddresses {
     await this.#client<EndpointSlice>(RESOURCES.endpointSlices, namespace).patch(name, "apply", slice, options);
     this.#written.set(name, { ports: text, address: service.spec.clusterIP });
     return service.spec.clusterIP;
+  }
+  has(gateway: Gateway): boolean {
+    return this.#service(gateway) !== undefined;
   }
   /** For a Gateway that has the machine's address. */
   async remove(gateway: Gateway): Promise<void> {

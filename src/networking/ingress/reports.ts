@@ -5,7 +5,7 @@ import type { Certificates } from "./certificates.js";
 import type { OpenPorts } from "./entrances.js";
 import type { PlannedGateway, PlannedRoute } from "./gateway/index.js";
 import type { GatewayApi } from "./gateway-api.js";
-import { OwnAddresses } from "./own-addresses.js";
+import type { OwnAddresses } from "./own-addresses.js";
 import { type Problem, Problems } from "./problems.js";
 import { sourceOf } from "./routes/index.js";
 
@@ -14,7 +14,7 @@ export interface ReportsOptions extends InformerFactoryOptions {
   readonly nodeName: string;
   /** The machine's address. */
   readonly address: string;
-  readonly ownAddress: string;
+  readonly ownAddresses: OwnAddresses;
   readonly certificates: Certificates;
   readonly gateways: GatewayApi;
 }
@@ -35,12 +35,10 @@ const AT_ONCE = 8;
 export class Reports {
   readonly #options: ReportsOptions;
   readonly #problems: Problems;
-  readonly #ownAddresses: OwnAddresses;
   #isClosed = false;
   constructor(options: ReportsOptions) {
     this.#options = options;
     this.#problems = new Problems(new CoreEventRecorder({ ...options, component: "trimast-ingress" }));
-    this.#ownAddresses = new OwnAddresses({ ...options, address: options.ownAddress });
   }
 
   /** Writes nothing more than what is on its way. */
@@ -49,7 +47,7 @@ export class Reports {
   }
 
   async write({ ingresses, machine, atMachine, alone, routes }: Served): Promise<void> {
-    const { gateways, address, nodeName } = this.#options;
+    const { gateways, address, nodeName, ownAddresses } = this.#options;
     this.#problems.tell(ingresses.map((ingress) => [ingress, this.#problemsOf(ingress, machine)]));
     if (gateways.objects() === undefined) return;
     // One node writes for all: several would overwrite each other's status without end.
@@ -57,14 +55,14 @@ export class Reports {
     if ((nodes[0]?.name ?? nodeName) !== nodeName) return;
     await gateways.reportClasses();
     await this.#each(atMachine, async (planned) => {
-      await this.#ownAddresses.remove(planned.gateway);
+      await ownAddresses.remove(planned.gateway);
       const needed = planned.sources.map(({ port }) => port).filter((port) => machine.open.has(port));
       const others = nodes.filter(({ ports }) => needed.every((port) => ports.includes(port))).map((node) => node.address);
-      await gateways.reportGateway(planned, { address, others, problems: machine.problems });
+      await gateways.reportGateway(planned, { address, others, isInternal: false, machinePorts: machine.open, problems: machine.problems });
     });
     await this.#each(alone, async ([planned, { open, problems }]) => {
-      const own = await this.#ownAddresses.ensure(planned.gateway, open);
-      await gateways.reportGateway(planned, { address: own, problems });
+      const own = await ownAddresses.ensure(planned.gateway, open);
+      await gateways.reportGateway(planned, { address: own, isInternal: true, problems });
     });
     await this.#each(routes, (planned) => gateways.reportRoute(planned));
   }

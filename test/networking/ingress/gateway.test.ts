@@ -43,7 +43,7 @@ function plan(objects: {
   } as unknown as GatewayObjects);
 }
 type Plan = ReturnType<typeof plan>;
-const PLACE = { address: "192.0.2.1", problems: new Map() };
+const PLACE = { address: "192.0.2.1", isInternal: false, problems: new Map() };
 type Told = readonly { readonly type: string; readonly status: string; readonly reason: string }[] | undefined;
 const reasons = (conditions: Told): Record<string, string> =>
   Object.fromEntries((conditions ?? []).map(({ type, status, reason }) => [type, `${status} ${reason}`]));
@@ -221,7 +221,11 @@ describe("a Gateway", () => {
   test("says which of its listeners cannot be served", () => {
     const of = plan({ gateways: [gateway("g", [HTTP, { name: "t", port: 1, protocol: "TCP" }, { ...HTTP, name: "twin" }])] });
     const { gateway: conditions, listeners } = statusOf(of);
-    expect(conditions).toEqual({ Accepted: "False ListenersNotValid", Programmed: "False Invalid" });
+    expect(conditions).toEqual({
+      Accepted: "False ListenersNotValid",
+      Programmed: "False Invalid",
+      "trimast.dev/Internal": "False OnMachine",
+    });
     expect(listeners.map((one) => one["Accepted"])).toEqual([
       "False HostnameConflict",
       "False UnsupportedProtocol",
@@ -243,11 +247,60 @@ describe("a Gateway", () => {
     const { gateways } = plan({
       gateways: [gateway("1"), gateway("2"), gateway("3", [hosted("a")]), gateway("4", [hosted("a")]), gateway("5", [secure])],
     });
-    const { atMachine, alone } = placeGateways(gateways, []);
+    const { atMachine, alone } = placeGateways(gateways, [], () => false);
     const names = (all: typeof gateways): readonly string[] => all.map((one) => one.gateway.metadata.name);
     expect([names(atMachine), names(alone)]).toEqual([
       ["1", "3"],
       ["2", "4", "5"],
     ]);
+  });
+});
+
+describe("the exposure of a Gateway", () => {
+  const INTERNAL = "trimast.dev/Internal";
+  const exposed = (name: string, value: string | undefined, status?: object) => {
+    const one = gateway(name);
+    const metadata = { ...one.metadata, creationTimestamp: NOW, annotations: { "trimast.dev/exposure": value } };
+    return { ...one, metadata, status };
+  };
+  /** Places the Gateways, and returns the status of the last one. */
+  function place(gateways: readonly object[], hasClusterIp = false) {
+    const planned = plan({ gateways }).gateways;
+    const last = planned.at(-1) as (typeof planned)[number];
+    const { alone } = placeGateways(planned, [], (one) => hasClusterIp && one === last.gateway);
+    return gatewayStatus(last, { ...PLACE, isInternal: alone.includes(last) }, NOW);
+  }
+  const wasInternal = place([exposed("g", "internal")]);
+
+  test.each([
+    [undefined, "is new", "False OnMachine"],
+    [undefined, "finds its port taken", "True Kept"],
+    [undefined, "was reported as internal", "True Kept"],
+    [undefined, "has a cluster IP from an earlier release", "True Kept"],
+    ["internal", "is new", "True Declared"],
+    ["machine", "is new", "False OnMachine"],
+    ["machine", "finds its port taken", "True PortTaken"],
+    ["machine", "was reported as internal", "False OnMachine"],
+    ["machine", "has a cluster IP from an earlier release", "False OnMachine"],
+    ["Internal", "is new", "True InvalidAnnotation"],
+    ["", "is new", "True InvalidAnnotation"],
+  ])("with the annotation %j that %s is: %s", (value, situation, expected) => {
+    const older = situation === "finds its port taken" ? [exposed("a", undefined)] : [];
+    const own = exposed("g", value, situation === "was reported as internal" ? wasInternal : undefined);
+    const conditions = reasons(place([...older, own], situation.startsWith("has a cluster IP"))?.conditions);
+    expect(conditions[INTERNAL]).toBe(expected);
+    expect(conditions["Accepted"]).toBe(expected.endsWith("InvalidAnnotation") ? "False InvalidParameters" : "True Accepted");
+  });
+  test("leaves the machine's port to a younger Gateway if it is internal", () => {
+    expect(reasons(place([exposed("a", "internal"), exposed("g", undefined)])?.conditions)[INTERNAL]).toBe("False OnMachine");
+  });
+  test("names the machine's port if that is not the listener's", () => {
+    const messages = (open: number) => {
+      const [planned] = plan({}).gateways;
+      const status = gatewayStatus(planned as NonNullable<typeof planned>, { ...PLACE, machinePorts: new Map([[80, open]]) }, NOW);
+      return [status?.conditions, status?.listeners?.[0]?.conditions].map((all) => all?.find(({ type }) => type === "Programmed")?.message);
+    };
+    expect(messages(80)).toEqual(["", ""]);
+    expect(messages(8080)).toEqual(Array(2).fill("port 80 needs root, so clients outside the cluster use port 8080"));
   });
 });

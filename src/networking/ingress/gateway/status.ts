@@ -1,4 +1,5 @@
 import { conditionsAfter, no, type Said, yes } from "./conditions.js";
+import { exposureOf, INVALID_EXPOSURE, internalCondition } from "./exposure.js";
 import { ROUTE_KIND } from "./listeners.js";
 import type { PlannedGateway, PlannedRoute } from "./plan.js";
 import type { Gateway, GatewayClass, HttpRoute } from "./types.js";
@@ -16,13 +17,17 @@ export interface GatewayPlace {
   readonly address: string | undefined;
   /** Addresses of other machines that serve it. */
   readonly others?: readonly string[];
+  /** The address is a cluster IP, and nothing listens on the machine. */
+  readonly isInternal: boolean;
+  /** The machine's ports by those that listeners ask for. They differ on a rootless node. */
+  readonly machinePorts?: ReadonlyMap<number, number>;
   /** Why a port could not be opened, by port. */
   readonly problems: ReadonlyMap<number, string>;
 }
 export function gatewayStatus({ gateway, listeners }: PlannedGateway, place: GatewayPlace, now: string): Gateway["status"] {
   const { metadata, status } = gateway;
   const at = { generation: metadata.generation, now };
-  const { address, others = [], problems } = place;
+  const { address, others = [], problems, isInternal } = place;
   const addresses = address === undefined ? [] : [...new Set([address, ...others])];
   const told = listeners.map(({ listener, takesRoutes, isUsable, attachedRoutes, said }) => {
     const problem = problems.get(listener.port);
@@ -30,7 +35,7 @@ export function gatewayStatus({ gateway, listeners }: PlannedGateway, place: Gat
       ? no("Programmed", "Invalid", "see the other conditions")
       : problem !== undefined
         ? no("Programmed", "Pending", problem)
-        : yes("Programmed");
+        : yes("Programmed", "Programmed", describeShiftedPorts([listener.port], place));
     const before = status?.listeners?.find(({ name }) => name === listener.name)?.conditions;
     return {
       isProgrammed: programmed.status === "True",
@@ -44,20 +49,28 @@ export function gatewayStatus({ gateway, listeners }: PlannedGateway, place: Gat
     };
   });
   const isProgrammed = address !== undefined && told.some((one) => one.isProgrammed);
+  const ports = listeners.filter(({ isUsable }) => isUsable).map(({ listener }) => listener.port);
   const accepted = acceptedOf(gateway, told.filter(({ isAccepted }) => isAccepted).length, addresses);
   const programmed =
     accepted.status === "True" && isProgrammed
-      ? yes("Programmed")
+      ? yes("Programmed", "Programmed", describeShiftedPorts(ports, place))
       : address === undefined
         ? no("Programmed", "AddressNotAssigned", "there is no address yet")
         : no("Programmed", "Invalid", "no listener can be served");
   return {
     addresses: addresses.slice(0, ADDRESSES_MAX).map((value) => ({ type: "IPAddress", value })),
-    conditions: conditionsAfter(status?.conditions, [accepted, programmed], at),
+    conditions: conditionsAfter(status?.conditions, [accepted, programmed, internalCondition(gateway, isInternal)], at),
     listeners: told.map((one) => one.status),
   };
 }
-function acceptedOf({ spec }: Gateway, accepted: number, addresses: readonly string[]): Said {
+/** The API has no field for the port that is really open, so the condition's message names it. */
+function describeShiftedPorts(ports: readonly number[], { machinePorts }: GatewayPlace): string {
+  const shifted = [...new Set(ports)].filter((port) => (machinePorts?.get(port) ?? port) !== port);
+  return shifted.map((port) => `port ${port} needs root, so clients outside the cluster use port ${machinePorts?.get(port)}`).join("; ");
+}
+function acceptedOf(gateway: Gateway, accepted: number, addresses: readonly string[]): Said {
+  const { spec } = gateway;
+  if (exposureOf(gateway) === "invalid") return no("Accepted", "InvalidParameters", INVALID_EXPOSURE);
   if (spec.infrastructure?.parametersRef !== undefined)
     return no("Accepted", "InvalidParameters", "infrastructure.parametersRef: this class has no parameters");
   const other = (spec.addresses ?? []).find(({ value }) => value !== undefined && value !== "" && !addresses.includes(value));

@@ -1,0 +1,38 @@
+import { no, type Said, yes } from "./conditions.js";
+import type { Gateway } from "./types.js";
+
+const ANNOTATION = "trimast.dev/exposure";
+const CONDITION = "trimast.dev/Internal";
+
+/** Where a Gateway's annotation asks it to listen. */
+export type Exposure = "internal" | "machine" | "undeclared" | "invalid";
+
+export function exposureOf({ metadata }: Gateway): Exposure {
+  const value = metadata.annotations?.[ANNOTATION];
+  if (value === undefined) return "undeclared";
+  return value === "internal" || value === "machine" ? value : "invalid";
+}
+export const INVALID_EXPOSURE = `the annotation ${ANNOTATION} must be "internal" or "machine"`;
+
+/** The status keeps this fact when the object is replaced, and when the Service of its address is deleted. */
+export const isReportedInternal = ({ status }: Gateway): boolean =>
+  status?.conditions?.some(({ type, status: value }) => type === CONDITION && value === "True") === true;
+
+/** The condition that says whether a Gateway has only a cluster IP, and why. */
+export function internalCondition(gateway: Gateway, isInternal: boolean): Said {
+  if (!isInternal) return no(CONDITION, "OnMachine", "it listens on all addresses of the machine");
+  switch (exposureOf(gateway)) {
+    case "internal":
+      return yes(CONDITION, "Declared", `it has only a cluster IP, as the annotation ${ANNOTATION} asks`);
+    case "invalid":
+      return yes(CONDITION, "InvalidAnnotation", INVALID_EXPOSURE);
+    case "machine":
+      return yes(CONDITION, "PortTaken", "it has a cluster IP while an Ingress or an older Gateway has its port and host on the machine");
+    case "undeclared":
+      return yes(
+        CONDITION,
+        "Kept",
+        `it keeps the cluster IP that it got: to move it to the machine, annotate it with ${ANNOTATION}=machine`,
+      );
+  }
+}
