@@ -669,8 +669,14 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   "node/kubelet/allocation": { may: ["kube/api", "kube/meta", "node/kubelet/config", "control-plane/scheduler/cycle"], pure: true },
   // What a pod's containers see: variables, names, limits, files.
   "node/kubelet/config": { may: ["lib/base", "kube/api", "kube/meta", "node/cri/api"], pure: true },
+  // node: Docker's configuration, and the programs that supply logins.
+  "node/kubelet/logins": {
+    may: ["lib/base", "lib/host", "lib/host/programs", "kube/meta", "kube/schema", "node/cri/api", "node/kubelet/config"],
+    node: true,
+  },
   "node/kubelet": {
     may: [
+      "node/kubelet/logins",
       "lib/host/folders",
       "lib/pki",
       "lib/base/yaml",
@@ -1074,6 +1080,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/host/programs",
       "node/images",
       "node/images/service",
+      "node/kubelet/logins",
       "app/master",
       "app/cluster",
       "app/master/loops",

@@ -21,8 +21,9 @@ import {
 import { importArchive } from "./import-archive.js";
 import { type LayerId, LayerStore, type RootUsers } from "./layer-store.js";
 import { machinePlatform, resolveManifest } from "./platform-manifest.js";
-import { type PullOptions, pullImage } from "./registry/pull.js";
+import { pullImage } from "./registry/pull.js";
 import { pushImage } from "./registry/push.js";
+import type { PullOptions } from "./registry/repository.js";
 
 export interface StoredImage {
   /** Digest of its configuration. */

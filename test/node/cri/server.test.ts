@@ -83,7 +83,8 @@ describe("a runtime behind the socket of CRI", () => {
     const auth = Buffer.from("me:a:b\0").toString("base64");
     expect(credentialsOf({ ...none, auth })).toEqual({ username: "me", password: "a:b", token: "" });
     expect(credentialsOf({ ...none, auth, username: "you", password: "c" })).toEqual({ username: "you", password: "c", token: "" });
-    expect(credentialsOf({ ...none, registryToken: "t" })).toEqual({ username: "", password: "", token: "t" });
+    expect(credentialsOf({ ...none, registryToken: "t" })).toEqual({ username: "", password: "", token: "", registryToken: "t" });
+    expect(credentialsOf({ ...none, identityToken: "i" })).toEqual({ username: "", password: "", token: "i" });
     expect(() => credentialsOf({ ...none, auth: "bWU=" })).toThrow("NAME:PASSWORD");
   });
 

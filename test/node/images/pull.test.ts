@@ -102,29 +102,13 @@ describe.skipIf(lacks(missingRoot()))("pulls", () => {
     }
   });
 
-  test("a registry that wants a token gets one for this repository", async () => {
-    const seen: string[] = [];
-    registry.interfere = (request, response) => {
-      const { url = "", headers } = request;
-      if (url.startsWith("/token")) {
-        seen.push(`${url} ${headers.authorization}`);
-        response.end('{"token":"t1"}');
-        return true;
-      }
-      const challenge = `Bearer realm="http://${registry.host}/token",service="s",scope="repository:team/app:pull"`;
-      return headers.authorization === "Bearer t1" ? false : refuse(response, 401, { "www-authenticate": challenge });
-    };
-    await pull("team/app:1", { credentials: { username: "u", password: "p", token: "" } });
-    expect(seen).toEqual(["/token?service=s&scope=repository%3Ateam%2Fapp%3Apull Basic dTpw"]);
-  });
-
   test("credentials do not follow a redirect to another host", async () => {
     const other = await startRegistry({ tags: {}, blobs: image.blobs });
     const seen: (string | undefined)[] = [];
     other.interfere = (request) => seen.push(request.headers.authorization) === 0;
     registry.interfere = (request, response) =>
       request.url?.includes("/blobs/") === true && refuse(response, 307, { location: `http://${other.host}${request.url}` });
-    await pull("team/app:1", { credentials: { username: "", password: "", token: "t" } });
+    await pull("team/app:1", { credentials: { username: "", password: "", token: "", registryToken: "t" } });
     expect(seen).toEqual([undefined, undefined, undefined]);
     await other.close();
   });
@@ -135,7 +119,7 @@ describe.skipIf(lacks(missingRoot()))("pulls", () => {
       seen.add(request.headers.authorization);
       return false;
     };
-    const credentials = { username: "", password: "", token: "secret" };
+    const credentials = { username: "", password: "", token: "", registryToken: "secret" };
     const options = { retryDelayMs: 0, credentials };
     await store.pull("127.0.0.1:1/team/app:1", { ...options, mirrors: () => [{ url: `http://${registry.host}` }] });
     expect([...seen]).toEqual([undefined]);

@@ -43,6 +43,17 @@ describe("the machine's own logins", () => {
     expect(await namesFor(await open(), "quay.example/x:1")).toEqual(["node:4"]);
   });
 
+  test("are read again after five minutes, also while pulls keep coming", async () => {
+    put("root/config.json", { auths: { "quay.example": auth("old:1") } });
+    const logins = await open();
+    await logins.for("quay.example/x");
+    put("root/config.json", { auths: { "quay.example": auth("new:2") } });
+    clock.advance(3 * 60_000);
+    expect(await namesFor(logins, "quay.example/x")).toEqual(["old:1"]);
+    clock.advance(3 * 60_000);
+    expect(await namesFor(logins, "quay.example/x")).toEqual(["new:2"]);
+  });
+
   test("are asked of helpers, once in five minutes", async () => {
     program("docker-credential-all", `printf . >>${base}/calls; echo "{\\"Username\\":\\"$(cat)\\",\\"Secret\\":\\"s\\"}"`);
     program("docker-credential-one", `echo '{"Username":"<token>","Secret":"t"}'`);

@@ -1,25 +1,20 @@
 import { createReadStream, createWriteStream, existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { startProgram } from "../../../lib/host/programs/index.js";
-import { readText } from "../../../lib/host/text/index.js";
-import type { ByteSource, RegistryCredentials } from "../../../node/images/index.js";
-import { referenceHost } from "../../../node/images/index.js";
+import type { ByteSource } from "../../../node/images/index.js";
 import type { NodeImage, NodeImages } from "../../../node/images/service/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { secretOf } from "../secrets.js";
 import { ok, table } from "../style.js";
+import { findLogins, type LoginFlags, tryLogins } from "./image-logins.js";
 import { type NodeImagesFlags, withEveryNode, withNodeImages } from "./node-images.js";
 
 export interface ImageFlags extends NodeImagesFlags {
   readonly output?: "text" | "json";
 }
-export interface RegistryFlags extends ImageFlags {
-  readonly creds?: string;
-  readonly credsFile?: string;
-}
+export type RegistryFlags = ImageFlags & LoginFlags;
 
 export function imageList(flags: ImageFlags, out: Out): Promise<ExitCode> {
   return withNodeImages(flags, async (images) => {
@@ -85,8 +80,12 @@ export function imageRemove(names: readonly string[], flags: ImageFlags, out: Ou
 
 export function imagePull(name: string, flags: RegistryFlags, out: Out): Promise<ExitCode> {
   return withEveryNode(flags, async (nodes) => {
+    const logins = await findLogins("pull", name, flags, out);
     let image: NodeImage | undefined;
-    for (const node of nodes) image = await failing(node.pull(name, credentialsFor(name, flags)), name, REGISTRY_FIX);
+    for (const node of nodes) {
+      const pulling = tryLogins(logins, (credentials) => node.pull(name, credentials));
+      image = await failing(pulling, name, REGISTRY_FIX);
+    }
     if (flags.output === "json") return printJson(out, image);
     out.print(ok(out.style, `${name} pulled   ${sizeText(image?.sizeBytes ?? 0)}`));
     return EXIT.done;
@@ -96,7 +95,9 @@ export function imagePull(name: string, flags: RegistryFlags, out: Out): Promise
 export function imagePush(name: string, to: string | undefined, flags: RegistryFlags, out: Out): Promise<ExitCode> {
   const target = to ?? name;
   return withNodeImages(flags, async (images) => {
-    const image = await failing(images.push(name, { to: target, credentials: credentialsFor(target, flags) }), target, REGISTRY_FIX);
+    const logins = await findLogins("push", target, flags, out);
+    const pushing = tryLogins(logins, (credentials) => images.push(name, { to: target, credentials }));
+    const image = await failing(pushing, target, REGISTRY_FIX);
     if (flags.output === "json") return printJson(out, image);
     out.print(ok(out.style, `${target} pushed   ${sizeText(image.sizeBytes)}`));
     return EXIT.done;
@@ -136,22 +137,3 @@ async function failing<T>(work: Promise<T>, what: string, fix: string): Promise<
   }
 }
 const REGISTRY_FIX = "compare the name with the registry's; --creds USER:PASSWORD if it needs a login";
-
-/** `--creds user:password`, or what `docker login` left. */
-function credentialsFor(name: string, flags: RegistryFlags): RegistryCredentials | undefined {
-  const creds = secretOf("--creds", flags.creds, flags.credsFile);
-  if (creds !== undefined) return basic(creds);
-  const file = join(process.env["DOCKER_CONFIG"] ?? join(homedir(), ".docker"), "config.json");
-  if (!existsSync(file)) return undefined;
-  const { auths = {} } = JSON.parse(readText(file)) as {
-    readonly auths?: Readonly<Record<string, { readonly auth?: string }>>;
-  };
-  const host = referenceHost(name);
-  const { auth } = auths[host] ?? auths[host === "docker.io" ? "https://index.docker.io/v1/" : `https://${host}`] ?? {};
-  return auth === undefined ? undefined : basic(Buffer.from(auth, "base64").toString("utf8"));
-}
-function basic(text: string): RegistryCredentials {
-  const colon = text.indexOf(":");
-  if (colon < 1) throw new CliError("TE0002", "--creds is USER:PASSWORD", { fix: "trimast image pull --creds USER:PASSWORD NAME" });
-  return { username: text.slice(0, colon), password: text.slice(colon + 1), token: "" };
-}

@@ -254,7 +254,10 @@ export interface Image {
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
+  /** An identity token, which the runtime exchanges for access tokens. */
   readonly token: string;
+  /** An access token, which the runtime sends to the registry as it is. */
+  readonly registryToken?: string;
 }
 export interface FilesystemUsage {
   readonly path: string;

@@ -163,6 +163,7 @@ export class RemoteCri implements CriApi {
       username: credentials.username,
       password: credentials.password,
       identityToken: credentials.token,
+      registryToken: credentials.registryToken,
     };
     return (await this.#calls.unary(IMAGES.pullImage, { image: { image }, auth }, PULL_MS_MAX)).imageRef;
   }

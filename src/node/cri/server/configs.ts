@@ -140,10 +140,10 @@ function profileNamed(text: string): SecurityProfile {
 
 /** `auth` has a name and a password in one, as the files of `docker login` do. */
 export function credentialsOf({ username, password, auth, registryToken, identityToken }: AuthConfig): RegistryCredentials {
-  const token = registryToken || identityToken;
-  if (username !== "" || auth === "") return { username, password, token };
+  const tokens = { token: identityToken, ...(registryToken === "" ? {} : { registryToken }) };
+  if (username !== "" || auth === "") return { username, password, ...tokens };
   const text = Buffer.from(auth, "base64").toString("utf8").replaceAll("\0", "");
   const end = text.indexOf(":");
   if (end < 0) throw new CriError("invalid", "auth is no base64 of NAME:PASSWORD");
-  return { username: text.slice(0, end), password: text.slice(end + 1), token };
+  return { username: text.slice(0, end), password: text.slice(end + 1), ...tokens };
 }

@@ -28,7 +28,6 @@ export {
   isTag,
   parseReference,
   type Reference,
-  referenceHost,
   repositoryName,
   taggedName,
 } from "./reference.js";

@@ -40,7 +40,6 @@ export function parseReference(text: string): Reference {
 
 /** `registry/repository`, as digests and tags of an image begin. */
 export const repositoryName = ({ registry, repository }: Reference): string => `${registry}/${repository}`;
-export const referenceHost = (text: string): string => parseReference(text).registry;
 /** `shop` is `docker.io/library/shop:latest`. */
 export const fullName = (text: string): string => {
   const reference = parseReference(text);

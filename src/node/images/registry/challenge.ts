@@ -1,48 +1,43 @@
-/** What a registry wants to see: a `WWW-Authenticate` header. */
-export type Challenge =
-  | { readonly kind: "basic" }
-  | { readonly kind: "bearer"; readonly realm: string; readonly service: string; readonly scope: string }
-  | undefined;
+import { CHALLENGE_CHARS_MAX } from "./limits.js";
 
-const HEADER_CHARS_MAX = 8192;
-
-interface Beginning {
-  readonly scheme: string;
-  /** Of its parameters. */
-  readonly at: number;
+export interface BearerChallenge {
+  readonly kind: "bearer";
+  /** The URL of the token service. */
+  readonly realm: string;
+  readonly service: string;
+  /** Scopes, separated by spaces. */
+  readonly scope: string;
+  /** Why the request's token was rejected, such as `insufficient_scope`. */
+  readonly error: string | undefined;
 }
-/** A challenge begins with a word; parameters, with which it shares the commas, have an equals sign after theirs. */
-function beginningsIn(text: string): readonly Beginning[] {
-  const found: Beginning[] = [];
-  let [isQuoted, at] = [false, 0];
-  for (let i = 0; i <= text.length; i++) {
-    if (text[i] === '"') isQuoted = !isQuoted;
-    if (isQuoted || (i < text.length && text[i] !== ",")) continue;
-    const part = text.slice(at, i).trimStart();
-    const end = part.search(/[\s="]/);
-    const word = end === -1 ? part : part.slice(0, end);
-    if (word !== "" && part[end] !== "=") found.push({ scheme: word.toLowerCase(), at: i - part.length + word.length });
-    at = i + 1;
-  }
-  return found;
-}
+/** The authentication that a `WWW-Authenticate` header demands. */
+export type Challenge = { readonly kind: "basic" } | BearerChallenge;
 
-/** Of several challenges, which Node joins with commas, a bearer's counts: a token may be had without a login. As containerd. */
-export function parseChallenge(header: string | undefined): Challenge {
-  const text = (header ?? "").slice(0, HEADER_CHARS_MAX);
-  const begins = beginningsIn(text);
-  const bearer = begins.findIndex(({ scheme }) => scheme === "bearer");
-  if (bearer === -1) return begins.some(({ scheme }) => scheme === "basic") ? { kind: "basic" } : undefined;
-  const next = begins[bearer + 1];
-  const parameters = parametersOf(text.slice(begins[bearer]?.at, next && next.at - next.scheme.length));
-  const realm = parameters.get("realm");
+/** Matches a scheme, or a parameter with its quoted or plain value. Commas separate both, so only the equals sign tells them apart. */
+const ITEM = /[\s,]*([^\s,="]+)(?:=(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?/gy;
+
+/** Node.js joins several headers with commas. As in containerd, Bearer is preferred: a token may be available without a login. */
+export function parseChallenge(header: string | undefined): Challenge | undefined {
+  const schemes = parseSchemes((header ?? "").slice(0, CHALLENGE_CHARS_MAX));
+  const bearer = schemes.get("bearer");
+  if (bearer === undefined) return schemes.has("basic") ? { kind: "basic" } : undefined;
+  const realm = bearer.get("realm");
   if (realm === undefined) return undefined;
-  return { kind: "bearer", realm, service: parameters.get("service") ?? "", scope: parameters.get("scope") ?? "" };
+  return { kind: "bearer", realm, service: bearer.get("service") ?? "", scope: bearer.get("scope") ?? "", error: bearer.get("error") };
 }
 
-/** `name="value"`, with commas between them. */
-function parametersOf(text: string): ReadonlyMap<string, string> {
-  const pieces = text.split('"');
-  const names = pieces.filter((_, i) => i % 2 === 0).map((piece) => piece.replace(/[\s,=]/g, "").toLowerCase());
-  return new Map(names.map((name, i) => [name, pieces[2 * i + 1] ?? ""]));
+/** Returns the parameters of the first challenge of each scheme. */
+function parseSchemes(header: string): ReadonlyMap<string, ReadonlyMap<string, string>> {
+  const schemes = new Map<string, Map<string, string>>();
+  let parameters = new Map<string, string>();
+  for (const [, word = "", quoted, plain] of header.matchAll(ITEM)) {
+    const name = word.toLowerCase();
+    const value = quoted?.replace(/\\(.)/g, "$1") ?? plain;
+    if (value !== undefined) parameters.set(name, value);
+    else {
+      parameters = new Map();
+      if (!schemes.has(name)) schemes.set(name, parameters);
+    }
+  }
+  return schemes;
 }

@@ -1,5 +1,5 @@
+import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
-import { type ClientTls, dialByVariables, machineTrust } from "../../../lib/http/index.js";
 import type { BlobStore, ByteSource } from "../blob-store.js";
 import { NoRoomError } from "../disk-room.js";
 import {
@@ -17,22 +17,9 @@ import {
 } from "../format/index.js";
 import type { NamedManifest } from "../image-store.js";
 import { resolveManifest } from "../platform-manifest.js";
-import { RegistryClient, type RegistryClientOptions, type RegistryCredentials, RegistryError, readBody } from "./registry-client.js";
-import { registryUrl } from "./registry-url.js";
+import { RegistryError } from "./errors.js";
+import { credentialsOf, type Mirror, openRepository, type PullOptions, type Repository, registryItself } from "./repository.js";
 
-export interface PullOptions extends RegistryClientOptions {
-  /** Mirrors, which are tried before the registry itself. */
-  readonly mirrors?: (registry: string) => readonly Mirror[];
-}
-export interface Mirror {
-  /** Without a path. */
-  readonly url: string;
-  readonly tls?: ClientTls;
-  /** A token that it takes. Asked before every pull, so that a rotated one is used. */
-  readonly token?: () => string | undefined;
-  /** It is the registry itself, under another address or with its own certificate: no other is asked. */
-  readonly isRegistry?: boolean;
-}
 type PullContext = PullOptions & { readonly platform: Platform };
 
 /** Downloads of one image at a time. */
@@ -44,9 +31,8 @@ const STUCK_MAX = 2;
 /** Brings the blobs of an image that are missing. */
 export async function pullImage(blobs: BlobStore, reference: Reference, context: PullContext): Promise<NamedManifest> {
   const mirrors = context.mirrors?.(reference.registry) ?? [];
-  const itself: Mirror = { url: registryUrl(reference.registry), isRegistry: true };
   let failure: unknown;
-  for (const place of mirrors.some(({ isRegistry }) => isRegistry) ? mirrors : [...mirrors, itself]) {
+  for (const place of mirrors.some(({ isRegistry }) => isRegistry) ? mirrors : [...mirrors, registryItself(reference)]) {
     try {
       return await pullFrom(place, { blobs, reference, context });
     } catch (error) {
@@ -58,15 +44,11 @@ export async function pullImage(blobs: BlobStore, reference: Reference, context:
 
 async function pullFrom(place: Mirror, from: { blobs: BlobStore; reference: Reference; context: PullContext }): Promise<NamedManifest> {
   const { blobs, reference, context } = from;
-  const { url, tls = context.tls ?? { secureContext: machineTrust() }, isRegistry = false } = place;
-  // Mirrors are the cluster's own, which no proxy leads to.
-  const dial = context.dial ?? (isRegistry ? dialByVariables() : undefined);
-  // A mirror is asked at most twice, and never gets the credentials of the registry, whose name it is told as containerd does.
+  const { isRegistry = false } = place;
+  // A mirror never gets the credentials of the registry, whose name it is told as containerd does.
   const credentials = credentialsOf(place) ?? (isRegistry ? context.credentials : undefined);
-  const options = { ...context, ...(dial && { dial }), tls, credentials, ...(isRegistry ? {} : { attemptsMax: MIRROR_ATTEMPTS_MAX }) };
-  const repository: Repository = {
-    client: new RegistryClient(options),
-    url: new URL(`/v2/${reference.repository}/`, url),
+  const repository: PullSource = {
+    ...openRepository(place, { name: reference.repository, action: "pull", credentials }, context),
     query: isRegistry ? "" : `?ns=${encodeURIComponent(reference.registry)}`,
     blobs,
   };
@@ -81,22 +63,14 @@ async function pullFrom(place: Mirror, from: { blobs: BlobStore; reference: Refe
   return { manifest: digest, tags: tag === undefined ? [] : [tag], digests: [`${repositoryName(reference)}@${digest}`] };
 }
 
-const MIRROR_ATTEMPTS_MAX = 2;
-export function credentialsOf({ token }: Mirror): RegistryCredentials | undefined {
-  const value = token?.();
-  return value === undefined ? undefined : { username: "", password: "", token: value };
-}
-
 const ACCEPT = MANIFEST_TYPES.flatMap((type) => ["accept", type]);
-interface Repository {
-  readonly client: RegistryClient;
-  readonly url: URL;
+interface PullSource extends Repository {
   readonly query: string;
   readonly blobs: BlobStore;
 }
 
 /** Registries with limits count each manifest that is fetched, and not a question for its digest. */
-async function findTagged(repository: Repository, tag: string): Promise<Digest> {
+async function findTagged(repository: PullSource, tag: string): Promise<Digest> {
   const { client, url, query, blobs } = repository;
   const asked = await client
     .send({ method: "HEAD", url: new URL(`manifests/${tag}${query}`, url), headers: ACCEPT })
@@ -111,18 +85,14 @@ async function findTagged(repository: Repository, tag: string): Promise<Digest> 
   return (await blobs.sizeOf(digest)) === undefined ? fetchManifest(repository, digest) : digest;
 }
 
-async function fetchManifest({ client, url, query, blobs }: Repository, name: string): Promise<Digest> {
-  const response = await client.send({
-    url: new URL(`manifests/${name}${query}`, url),
-    headers: ACCEPT,
-  });
-  const bytes = await readBody(response, MANIFEST_BYTES_MAX);
+async function fetchManifest({ client, url, query, blobs }: PullSource, name: string): Promise<Digest> {
+  const bytes = await client.read({ url: new URL(`manifests/${name}${query}`, url), headers: ACCEPT }, MANIFEST_BYTES_MAX);
   const { digest } = await blobs.addBytes(bytes);
   if (name.startsWith("sha256:") && digest !== name) throw new ImageFormatError(`a manifest's digest is ${digest}, and not ${name}`);
   return digest;
 }
 
-async function fetchBlobs(repository: Repository, descriptors: readonly Descriptor[]): Promise<void> {
+async function fetchBlobs(repository: PullSource, descriptors: readonly Descriptor[]): Promise<void> {
   // An image may name a layer twice.
   const left = [...new Map(descriptors.map((one) => [one.digest, one])).values()];
   const work = async (): Promise<void> => {
@@ -134,7 +104,7 @@ async function fetchBlobs(repository: Repository, descriptors: readonly Descript
   if (failed !== undefined) throw failed.reason;
 }
 
-async function fetchBlob({ client, url, query, blobs }: Repository, blob: Descriptor): Promise<void> {
+async function fetchBlob({ client, url, query, blobs }: PullSource, blob: Descriptor): Promise<void> {
   if ((await blobs.sizeOf(blob.digest)) === blob.sizeBytes) return;
   if (blob.data !== undefined) {
     await blobs.add(Readable.from([Buffer.from(blob.data, "base64")]), blob);
@@ -146,7 +116,10 @@ async function fetchBlob({ client, url, query, blobs }: Repository, blob: Descri
     reached = offset;
     const headers = offset === 0 ? [] : ["range", `bytes=${offset}-`];
     const response = await client.send({ url: new URL(`blobs/${blob.digest}${query}`, url), headers });
-    return { offset: response.statusCode === 206 ? offset : 0, source: response };
+    const start = firstByteOf(response, offset);
+    if (start <= offset) return { offset: start, source: response };
+    response.destroy();
+    throw new RegistryError("unavailable", `${url.host} sent another range of ${blob.digest} than was requested`);
   };
   for (let attempt = 0; ; attempt++) {
     try {
@@ -161,6 +134,12 @@ async function fetchBlob({ client, url, query, blobs }: Repository, blob: Descri
       throw new RegistryError("unavailable", `${url.host}: the download of ${blob.digest} cannot be completed: ${why}`, { cause: error });
     }
   }
+}
+/** Some registries ignore `Range`, and some honour it but respond with 200. Returns NaN for an invalid `Content-Range`. */
+function firstByteOf({ statusCode, headers }: IncomingMessage, requested: number): number {
+  const range = headers["content-range"];
+  if (range !== undefined && requested > 0) return Number(/^bytes (\d+)-/.exec(range)?.[1]);
+  return statusCode === 206 ? requested : 0;
 }
 /** A manifest could make all nodes ask any address of their network. */
 const foreignLayer = ({ host }: URL, { digest, urls = [] }: Descriptor): RegistryError =>

@@ -1,198 +1,80 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Bytes, concatBytes, placeOfUrl, utf8Text } from "../../../lib/base/index.js";
-import { type ClientTls, type Dial, HttpClient } from "../../../lib/http/index.js";
-import { parseChallenge } from "./challenge.js";
+import type { Bytes } from "../../../lib/base/index.js";
+import { Authorizer, type RepositoryAccess } from "./authorizer.js";
+import { RegistryError, toNetworkError } from "./errors.js";
+import { ATTEMPTS_MAX, RETRY_DELAY_MS, RETRY_DELAY_MS_MAX } from "./limits.js";
+import { type ConnectionOptions, createExchange, followRedirects, type RegistryRequest } from "./requests.js";
+import { isSuccess, type Reply, readBody, readRegistryError } from "./responses.js";
 
-export interface RegistryCredentials {
-  readonly username: string;
-  readonly password: string;
-  /** A token that the registry takes as it is; "" for none. */
-  readonly token: string;
-}
-export interface RegistryClientOptions {
-  readonly credentials?: RegistryCredentials | undefined;
-  /** Opens connections, perhaps from another network namespace. Default: TCP, directly. */
-  readonly dial?: Dial;
-  readonly tls?: ClientTls;
-  readonly signal?: AbortSignal;
-  /** Default: SILENCE_MS. */
-  readonly silenceMs?: number;
+export interface RegistryClientOptions extends ConnectionOptions {
   /** Default: ATTEMPTS_MAX. */
   readonly attemptsMax?: number;
-  /** Before the first repetition; doubles with each. */
+  /** Default: RETRY_DELAY_MS. */
   readonly retryDelayMs?: number;
 }
-export interface RegistryRequest {
-  /** Default: GET. */
-  readonly method?: "GET" | "HEAD" | "POST" | "PUT";
-  readonly url: URL;
-  readonly headers: readonly string[];
-  /** Called for each attempt. */
-  readonly body?: () => NodeJS.ReadableStream | Bytes;
-}
 
-export type RegistryCode = "notFound" | "unauthorized" | "unavailable";
-/** A registry refused, or could not be reached. */
-export class RegistryError extends Error {
-  override readonly name = "RegistryError";
-  readonly code: RegistryCode;
-  constructor(code: RegistryCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
-}
+/** With these statuses users need the registry's explanation, such as a blocked address or a used-up quota. */
+const EXPLAINED_STATUSES: ReadonlySet<number | undefined> = new Set([403, 429]);
 
-const CONNECT_MS = 30_000;
-/** A connection on which nothing moves for so long is given up. */
-const SILENCE_MS = 60_000;
-/** The same after an upload, whose digest a registry computes before it answers. */
-const UPLOAD_SILENCE_MS = 10 * 60_000;
-const ATTEMPTS_MAX = 5;
-const RETRY_DELAY_MS = 500;
-const RETRY_DELAY_MS_MAX = 30_000;
-const REDIRECTS_MAX = 5;
-const TOKEN_BYTES_MAX = 1024 * 1024;
-
-/** Requests to one registry: authenticates as it asks, follows redirects, repeats what may succeed later. */
+/** Sends requests to a registry: it answers challenges, follows redirects and retries. All methods reject with RegistryError. */
 export class RegistryClient {
-  readonly #http: HttpClient;
   readonly #options: RegistryClientOptions;
-  /** The value of `Authorization` that the registry accepted last. */
-  #authorization: string | undefined;
+  readonly #authorizer: Authorizer;
+  readonly #action: RepositoryAccess["action"];
 
-  constructor(options: RegistryClientOptions) {
+  /** Without `access` the client is anonymous, and requests only the scopes that challenges name. */
+  constructor(options: RegistryClientOptions, access?: RepositoryAccess) {
     this.#options = options;
-    this.#http = new HttpClient(options.dial === undefined ? {} : { dial: options.dial });
-    const token = options.credentials?.token ?? "";
-    if (token !== "") this.#authorization = `Bearer ${token}`;
+    this.#authorizer = new Authorizer(createExchange(options), access);
+    this.#action = access?.action ?? "pull";
   }
 
-  /** Resolves with a response of code 2xx; rejects with RegistryError. */
+  /** Resolves with a response of status 2xx, and the URL that it came from. */
+  async request(request: RegistryRequest): Promise<Reply> {
+    try {
+      return await this.#retry(request.url, () => this.#attempt(request));
+    } catch (error) {
+      throw request.method === "HEAD" && error instanceof RegistryError ? await this.#explain(request, error) : error;
+    }
+  }
   async send(request: RegistryRequest): Promise<IncomingMessage> {
-    const { attemptsMax = ATTEMPTS_MAX, retryDelayMs = RETRY_DELAY_MS } = this.#options;
-    let waitMs = retryDelayMs;
+    return (await this.request(request)).response;
+  }
+  /** Returns a small body whole. The request is also retried if the connection breaks within the body. */
+  read(request: RegistryRequest, bytesMax: number): Promise<Bytes> {
+    return this.#retry(request.url, async () => readBody((await this.#attempt(request)).response, bytesMax));
+  }
+
+  async #attempt(request: RegistryRequest): Promise<Reply> {
+    const reply = await followRedirects(request, (hop) => this.#authorizer.send(hop));
+    if (!isSuccess(reply)) throw await readRegistryError(reply, this.#action);
+    return reply;
+  }
+
+  async #retry<T>(url: URL, work: () => Promise<T>): Promise<T> {
+    const { attemptsMax = ATTEMPTS_MAX, retryDelayMs = RETRY_DELAY_MS, signal } = this.#options;
     for (let attempt = 1; ; attempt++) {
-      const outcome = await this.#authenticated(request).catch((error: unknown) => toUnavailable(request.url, error));
-      // Where nothing listens, a moment changes nothing: kubelets ask again later.
-      const isFinal =
-        !(outcome instanceof RegistryError) || outcome.code !== "unavailable" || attempt === attemptsMax || isRefused(outcome.cause);
-      if (outcome instanceof RegistryError) {
-        if (isFinal) throw outcome;
-      } else if (!isBusy(outcome)) return accept(request.url, outcome);
-      else {
-        outcome.destroy();
-        if (attempt === attemptsMax) throw new RegistryError("unavailable", `${request.url.host} answers with code ${outcome.statusCode}`);
-        waitMs = Math.max(waitMs, 1000 * (Number(outcome.headers["retry-after"]) || 0));
+      try {
+        return await work();
+      } catch (cause) {
+        const error = toNetworkError(url, cause);
+        const { retryAfterMs } = error;
+        if (retryAfterMs === undefined || retryAfterMs > RETRY_DELAY_MS_MAX || attempt >= attemptsMax) throw error;
+        const backoffMs = Math.min(retryDelayMs * 2 ** (attempt - 1), RETRY_DELAY_MS_MAX);
+        await delay(Math.max(backoffMs, retryAfterMs), undefined, { signal });
       }
-      await delay(Math.min(waitMs, RETRY_DELAY_MS_MAX), undefined, { signal: this.#options.signal });
-      waitMs *= 2;
     }
   }
 
-  async #authenticated(request: RegistryRequest): Promise<IncomingMessage> {
-    const response = await this.#follow(request, this.#authorization);
-    if (response.statusCode !== 401) return response;
-    response.destroy();
-    this.#authorization = await this.#authorize(request.url, response.headers["www-authenticate"]);
-    return this.#follow(request, this.#authorization);
-  }
-
-  async #authorize(url: URL, header: string | undefined): Promise<string> {
-    const challenge = parseChallenge(header);
-    const { username = "", password = "" } = this.#options.credentials ?? {};
-    const basic = username === "" ? undefined : `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
-    if (challenge?.kind === "bearer") return `Bearer ${await this.#requestToken(url, challenge, basic)}`;
-    if (challenge === undefined || basic === undefined) throw new RegistryError("unauthorized", `${url.host} requires authorization`);
-    return basic;
-  }
-  async #requestToken(registry: URL, from: { realm: string; service: string; scope: string }, basic: string | undefined): Promise<string> {
-    if (!URL.canParse(from.realm)) throw new RegistryError("unauthorized", `${registry.host} names an invalid address for tokens`);
-    const url = new URL(from.realm);
-    if (registry.protocol === "https:" && url.protocol !== "https:") {
-      throw new RegistryError("unauthorized", `${registry.host} asks to send credentials without encryption`);
+  /** A response to HEAD has no body. The error of one GET replaces it, if that fails with the same status. */
+  async #explain(request: RegistryRequest, error: RegistryError): Promise<RegistryError> {
+    if (!EXPLAINED_STATUSES.has(error.status)) return error;
+    try {
+      (await this.#attempt({ ...request, method: "GET" })).response.destroy();
+      return error;
+    } catch (explained) {
+      return explained instanceof RegistryError && explained.status === error.status ? explained : error;
     }
-    if (from.service !== "") url.searchParams.set("service", from.service);
-    if (from.scope !== "") url.searchParams.set("scope", from.scope);
-    const response = await this.#follow({ url, headers: [] }, basic);
-    const text = utf8Text(await readBody(response, TOKEN_BYTES_MAX));
-    if (response.statusCode !== 200) throw new RegistryError("unauthorized", `${url.host} refuses a token: code ${response.statusCode}`);
-    const answer = parseJson(text);
-    const token = answer["token"] ?? answer["access_token"];
-    if (typeof token !== "string") throw new RegistryError("unauthorized", `${url.host} sent no token`);
-    return token;
-  }
-
-  async #follow(request: RegistryRequest, authorization: string | undefined): Promise<IncomingMessage> {
-    const { url, headers } = request;
-    let at = url;
-    for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-      // Credentials are for the host that they were made for.
-      const own = authorization === undefined || at.host !== url.host ? [] : ["authorization", authorization];
-      const response = await this.#exchange({ ...request, url: at, headers: [...headers, ...own] });
-      const { location } = response.headers;
-      if (location === undefined || Math.floor((response.statusCode ?? 0) / 100) !== 3) return response;
-      response.destroy();
-      const target = URL.canParse(location, at.href) ? new URL(location, at) : undefined;
-      const isSafe = target !== undefined && (target.protocol === "https:" || target.protocol === at.protocol);
-      if (!isSafe) throw new RegistryError("notFound", `${at.host} redirects to an address that is not accepted`);
-      at = target;
-    }
-    throw new RegistryError("notFound", `${url.host} redirects more than ${REDIRECTS_MAX} times`);
-  }
-
-  async #exchange({ method = "GET", url, headers, body }: RegistryRequest): Promise<IncomingMessage> {
-    const { tls = {}, signal, silenceMs = body === undefined ? SILENCE_MS : UPLOAD_SILENCE_MS } = this.#options;
-    const isSecure = url.protocol === "https:";
-    const answered = await this.#http.send({
-      target: { ...placeOfUrl(url), ...(isSecure ? { tls } : {}) },
-      method,
-      path: `${url.pathname}${url.search}`,
-      headers: ["host", url.host, "user-agent", "trimast", ...headers],
-      body: body?.(),
-      signal,
-      connectMs: CONNECT_MS,
-      silenceMs,
-    });
-    return answered.response;
-  }
-}
-
-export async function readBody(response: IncomingMessage, bytesMax: number): Promise<Bytes> {
-  const parts: Bytes[] = [];
-  let size = 0;
-  for await (const part of response as AsyncIterable<Bytes>) {
-    size += part.length;
-    if (size > bytesMax) throw new RegistryError("notFound", `a registry's answer is larger than ${bytesMax} bytes`);
-    parts.push(part);
-  }
-  return concatBytes(parts);
-}
-
-const isBusy = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode === 429 || statusCode >= 500;
-
-function accept(url: URL, response: IncomingMessage): IncomingMessage {
-  const code = response.statusCode ?? 0;
-  if (code >= 200 && code < 300) return response;
-  response.destroy();
-  if (code === 401 || code === 403) {
-    throw new RegistryError("unauthorized", "pull access denied, repository does not exist or may require authorization");
-  }
-  throw new RegistryError("notFound", code === 404 ? "not found" : `${url.host} answers with code ${code}`);
-}
-
-const isRefused = (error: unknown): boolean => error instanceof Error && "code" in error && error.code === "ECONNREFUSED";
-function toUnavailable(url: URL, error: unknown): RegistryError {
-  if (error instanceof RegistryError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  return new RegistryError("unavailable", `${url.host}: ${message}`, { cause: error });
-}
-
-function parseJson(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? { ...value } : {};
-  } catch {
-    return {};
   }
 }

@@ -2,9 +2,9 @@ import { type IncomingMessage, request } from "node:http";
 import { pipeline, Readable } from "node:stream";
 import { utf8Text } from "../../../lib/base/index.js";
 import { shortSocketPath } from "../../../lib/http/index.js";
-import { readBody } from "../index.js";
+import { RegistryError, readBody } from "../index.js";
 import type { NodeImage, NodeImages } from "./operations.js";
-import { type ImageRequest, ImageServiceError, NAME_HEADER, type Verb } from "./protocol.js";
+import { type ImageFailure, type ImageRequest, ImageServiceError, NAME_HEADER, type Verb } from "./protocol.js";
 
 /** A list of ten thousand images. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
@@ -38,7 +38,8 @@ async function exchange<T>(socketPath: string, { verb, headers, body }: Call): P
     });
     const answer: unknown = JSON.parse(utf8Text(await readBody(response, ANSWER_BYTES_MAX)));
     if (response.statusCode === 200) return answer as T;
-    throw new ImageServiceError((answer as { readonly message: string }).message);
+    const { message, registryCode } = answer as ImageFailure;
+    throw registryCode === undefined ? new ImageServiceError(message) : new RegistryError(registryCode, message);
   } finally {
     // The node may answer before it has all of an archive.
     outgoing.destroy();

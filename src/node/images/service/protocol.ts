@@ -1,10 +1,16 @@
-import type { RegistryCredentials } from "../index.js";
+import type { RegistryCode, RegistryCredentials } from "../index.js";
 
 /** The body of a request, except for an import, whose body is the archive. */
 export interface ImageRequest {
   readonly name?: string | undefined;
   readonly to?: string | undefined;
   readonly credentials?: RegistryCredentials | undefined;
+}
+/** The body of a response with an error. */
+export interface ImageFailure {
+  readonly message: string;
+  /** Present if a registry caused the error, so that a command can try another login. Nodes before 0.6.0 do not send it. */
+  readonly registryCode?: RegistryCode | undefined;
 }
 export const VERBS = ["list", "import", "remove", "pull", "push"] as const;
 export type Verb = (typeof VERBS)[number];

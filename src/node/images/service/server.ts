@@ -3,9 +3,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { connect } from "node:net";
 import { utf8Text } from "../../../lib/base/index.js";
 import { shortSocketPath } from "../../../lib/http/index.js";
-import { readBody } from "../index.js";
+import { RegistryError, readBody } from "../index.js";
 import type { NodeImages } from "./operations.js";
-import { type ImageRequest, ImageServiceError, NAME_HEADER, VERBS, type Verb } from "./protocol.js";
+import { type ImageFailure, type ImageRequest, ImageServiceError, NAME_HEADER, VERBS, type Verb } from "./protocol.js";
 
 const CONNECTIONS_MAX = 32;
 const REQUEST_BYTES_MAX = 64 * 1024;
@@ -86,7 +86,8 @@ async function answer(images: NodeImages, request: IncomingMessage, response: Se
     const result = await run(verb, images, request);
     response.end(JSON.stringify(result));
   } catch (error) {
-    response.writeHead(500).end(JSON.stringify({ message: (error as Error).message }));
+    const registryCode = error instanceof RegistryError ? error.code : undefined;
+    response.writeHead(500).end(JSON.stringify({ message: (error as Error).message, registryCode } satisfies ImageFailure));
     // The client stops sending an archive when it reads this; until then a full connection would hold the answer back.
     request.resume();
   }

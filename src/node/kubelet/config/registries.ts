@@ -21,7 +21,8 @@ interface Place {
 /** The part of an image's name that names its registry, and what follows. */
 function placeOf(image: string): Place {
   const [first = "", ...rest] = image.split("/");
-  const isHost = rest.length > 0 && (first.includes(".") || first.includes(":") || first === "localhost");
+  // Runtimes take a first part with a capital letter for a host too, which must not get the login of Docker Hub.
+  const isHost = rest.length > 0 && (/[.:A-Z]/.test(first) || first === "localhost");
   const host = isHost ? first : DOCKER_HUB;
   return { host: HUB_NAMES.has(host) ? DOCKER_HUB : host, path: `/${isHost ? rest.join("/") : image}` };
 }
@@ -39,8 +40,9 @@ function covers(address: Place, image: Place): boolean {
   return isHost && image.path.startsWith(address.path);
 }
 function hostParts({ host }: Place): { readonly names: readonly string[]; readonly port: string } {
-  const [name = "", port = ""] = host.split(":");
-  return { names: name.split("."), port };
+  // The colons within the brackets of an IPv6 address do not begin a port.
+  const colon = host.indexOf(":", host.indexOf("]") + 1);
+  return colon < 0 ? { names: host.split("."), port: "" } : { names: host.slice(0, colon).split("."), port: host.slice(colon + 1) };
 }
 function fits(pattern: string, text: string): boolean {
   const [first = "", ...others] = pattern.split("*");
@@ -94,12 +96,16 @@ export function loginsFor<Source extends { readonly data: Data }>(
     .sort((a, b) => b.at.path.length - a.at.path.length)
     .map(({ login, source }) => ({ credentials: credentialsOf(login), source }));
 }
-function credentialsOf(login: Login): RegistryCredentials {
-  const [name = "", ...rest] = Buffer.from(login.auth ?? "", "base64")
-    .toString("utf8")
-    .split(":");
-  return { username: login.username ?? name, password: login.password ?? rest.join(":"), token: login.identitytoken ?? "" };
+/** As in a kubelet, `auth` takes precedence over `username` and `password`. */
+function credentialsOf(login: Login | null): RegistryCredentials {
+  const auth = stringOf(login?.auth);
+  const [name = "", ...rest] = Buffer.from(auth, "base64").toString("utf8").split(":");
+  const [username, password] = auth === "" ? [stringOf(login?.username), stringOf(login?.password)] : [name, rest.join(":")];
+  const token = stringOf(login?.identitytoken);
+  // `docker login` stores a name beside an identity token, but containerd ignores the token if it gets a name.
+  return { username: token !== "" && password === "" ? "" : username, password, token };
 }
+const stringOf = (value: unknown): string => (typeof value === "string" ? value : "");
 
 function loginsOf(secret: Data): readonly (readonly [string, Login])[] {
   const bytes = secret.get(".dockerconfigjson") ?? secret.get(".dockercfg");

@@ -1,6 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { isRecord, textOf } from "../../../lib/base/index.js";
 import type { Clock, Log } from "../../../lib/host/index.js";
+import { ProgramError } from "../../../lib/host/programs/index.js";
 import type { RegistryCredentials } from "../../cri/api/index.js";
 import { type Login, loginsIn, registryOf } from "../config/index.js";
 import { FILE_MS } from "./limits.js";
@@ -9,24 +11,28 @@ import { askProgram } from "./program.js";
 
 export interface DockerLoginsOptions {
   readonly clock: Clock;
-  readonly log: Log;
-  /** The node's folder: its files go before those of the machine. */
-  readonly root: string;
-  /** Of the user that the node runs as. */
-  readonly home: string;
+  readonly log: Pick<Log, "warn">;
+  /** The first of these folders that has a readable `config.json` is used. */
+  readonly folders: readonly string[];
+  /** If there is none, these folders are searched for the older `.dockercfg`. */
+  readonly legacyFolders: readonly string[];
 }
 /** What `docker login` writes. */
 interface DockerFile {
-  readonly auths?: Readonly<Record<string, Login>>;
+  readonly auths?: Readonly<Record<string, Login>> | null;
   /** Names of programs that keep logins, by registry; and one for all others. */
-  readonly credHelpers?: Readonly<Record<string, string>>;
-  readonly credsStore?: string;
+  readonly credHelpers?: Readonly<Record<string, string>> | null;
+  readonly credsStore?: string | null;
 }
 /** Where its helpers keep the login of Docker Hub. */
 const HUB_SERVER = "https://index.docker.io/v1/";
 const TOKEN_USER = "<token>";
+/** A helper prints this, and fails, if it works but has no login for the registry. */
+const NO_LOGIN = "credentials not found in native keychain";
 
-/** The machine's own logins, as `docker login` left them. */
+export const isUsable = ({ username, password, token }: RegistryCredentials): boolean => username !== "" || password !== "" || token !== "";
+
+/** The logins that `docker login` left, for a node and for the commands that pull and push. */
 export class DockerLogins {
   readonly #o: DockerLoginsOptions;
   readonly #file: Memory<DockerFile>;
@@ -37,15 +43,19 @@ export class DockerLogins {
     this.#kept = new Memory(options.clock);
   }
 
+  /** Returns the logins in the order in which they are tried. A file or helper that fails is logged and has none. */
   async for(image: string): Promise<readonly RegistryCredentials[]> {
-    const file = this.#file.get("") ?? (await readDockerFile(this.#o));
-    this.#file.set("", file, FILE_MS);
-    return [...loginsIn(image, file.auths ?? {}), ...(await this.#keptFor(registryOf(image), file))];
+    let file = this.#file.get("");
+    if (file === undefined) {
+      file = await this.#readFirstFile();
+      this.#file.set("", file, FILE_MS);
+    }
+    return [...loginsIn(image, file.auths ?? {}), ...(await this.#keptFor(registryOf(image), file))].filter(isUsable);
   }
-  async #keptFor(registry: string, { credHelpers = {}, credsStore }: DockerFile): Promise<readonly RegistryCredentials[]> {
-    const own = Object.entries(credHelpers).find(([address]) => registryOf(`${address.replace(/^https?:\/\//, "")}/x`) === registry);
-    const helper = own?.[1] ?? credsStore;
-    if (helper === undefined || !/^[\w.-]+$/.test(helper)) return [];
+  async #keptFor(registry: string, { credHelpers, credsStore }: DockerFile): Promise<readonly RegistryCredentials[]> {
+    const own = Object.entries(credHelpers ?? {}).find(([address]) => registryOf(`${address.replace(/^https?:\/\//, "")}/x`) === registry);
+    const helper = own?.[1] ?? credsStore ?? "";
+    if (!/^[\w.-]+$/.test(helper)) return [];
     const known = this.#kept.get(registry);
     if (known !== undefined) return known;
     const found = await this.#askHelper(`docker-credential-${helper}`, registry === "docker.io" ? HUB_SERVER : registry);
@@ -63,30 +73,34 @@ export class DockerLogins {
         Username === TOKEN_USER ? { username: "", password: "", token: Secret } : { username: Username, password: Secret, token: "" },
       ];
     } catch (error) {
-      // Most registries have no login. The answer itself may hold a password: it is not logged.
-      log.debug("no login for a registry", { registry: server, why: error instanceof SyntaxError ? "no JSON" : (error as Error).message });
+      const hasNoLogin = error instanceof ProgramError && error.result?.stdout.includes(NO_LOGIN);
+      if (!hasNoLogin) log.warn(`cannot get the login for ${server} from ${program}`, { why: reasonOf(error) });
       return [];
+    }
+  }
+
+  async #readFirstFile(): Promise<DockerFile> {
+    for (const folder of this.#o.folders) {
+      const file = await this.#readJson<DockerFile>(join(folder, "config.json"));
+      if (file !== undefined) return file;
+    }
+    for (const folder of this.#o.legacyFolders) {
+      const auths = await this.#readJson<NonNullable<DockerFile["auths"]>>(join(folder, ".dockercfg"));
+      if (auths !== undefined) return { auths };
+    }
+    return {};
+  }
+  async #readJson<T>(path: string): Promise<T | undefined> {
+    try {
+      const value: unknown = JSON.parse(textOf(await readFile(path)));
+      return isRecord(value) ? (value as T) : undefined;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT")
+        this.#o.log.warn(`cannot read the logins in ${path}`, { why: reasonOf(error) });
+      return undefined;
     }
   }
 }
 
-/** The first that can be read, the newer form before the older one. Source: the kubelet, without its working directory. */
-async function readDockerFile({ root, home }: DockerLoginsOptions): Promise<DockerFile> {
-  for (const folder of [root, join(home, ".docker"), "/.docker"]) {
-    const file = await readJson<DockerFile>(join(folder, "config.json"));
-    if (file !== undefined) return file;
-  }
-  for (const folder of [root, home, "/"]) {
-    const auths = await readJson<NonNullable<DockerFile["auths"]>>(join(folder, ".dockercfg"));
-    if (auths !== undefined) return { auths };
-  }
-  return {};
-}
-async function readJson<T>(path: string): Promise<T | undefined> {
-  try {
-    const value: unknown = JSON.parse(await readFile(path, "utf8"));
-    return typeof value === "object" && value !== null ? (value as T) : undefined;
-  } catch {
-    return undefined;
-  }
-}
+/** The message of a SyntaxError quotes the input, which may hold a password. */
+const reasonOf = (error: unknown): string => (error instanceof SyntaxError ? "invalid JSON" : (error as Error).message);

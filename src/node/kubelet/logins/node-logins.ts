@@ -1,9 +1,17 @@
+import { join } from "node:path";
+import type { Clock, Log } from "../../../lib/host/index.js";
 import type { RegistryCredentials } from "../../cri/api/index.js";
-import { DockerLogins, type DockerLoginsOptions } from "./docker-file.js";
+import { DockerLogins, isUsable } from "./docker-file.js";
 import { LoginProvider } from "./provider.js";
 import { type ProviderPlaces, readProviders } from "./provider-config.js";
 
-export interface NodeLoginsOptions extends DockerLoginsOptions {
+export interface NodeLoginsOptions {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** The node's folder: its files go before those of the machine. */
+  readonly root: string;
+  /** The home of the user that the node runs as. */
+  readonly home: string;
   readonly providers: ProviderPlaces | undefined;
 }
 
@@ -13,7 +21,10 @@ export class NodeLogins {
   readonly #sources: readonly Pick<LoginProvider, "for">[];
   private constructor(options: NodeLoginsOptions, providers: readonly LoginProvider[]) {
     this.#options = options;
-    this.#sources = [new DockerLogins(options), ...providers];
+    const { clock, log, root, home } = options;
+    // A kubelet searches the same folders, and also its working directory.
+    const places = { folders: [root, join(home, ".docker"), "/.docker"], legacyFolders: [root, home, "/"] };
+    this.#sources = [new DockerLogins({ clock, log, ...places }), ...providers];
   }
   /** Rejects if the providers cannot be used as they are configured. */
   static async open(options: NodeLoginsOptions): Promise<NodeLogins> {
@@ -31,6 +42,6 @@ export class NodeLogins {
       return [];
     };
     const found = await Promise.all(this.#sources.map((source) => source.for(image).catch(failed)));
-    return found.flat().filter(({ username, password, token }) => username !== "" || password !== "" || token !== "");
+    return found.flat().filter(isUsable);
   }
 }

@@ -12,6 +12,7 @@ const secret = secretWith({
   "https://other.example/v2/one/image": { username: "one", password: "o" },
   "*.wild.example": { username: "wild", password: "w" },
   "app*x.parts.example": { username: "parts", password: "p" },
+  "[fd00::1]:5000": { username: "six", password: "6" },
 });
 const second = secretWith({ "registry.example:5000": { username: "second", password: "s" } });
 
@@ -30,10 +31,25 @@ describe("the logins for an image", () => {
     { image: "app-1x.parts.example/x", is: ["parts"] },
     { image: "appx.parts.example/x", is: ["parts"] },
     { image: "ap.parts.example/x", is: [] },
+    { image: "[fd00::1]:5000/x", is: ["six"] },
+    { image: "[fd00::2]:5000/x", is: [] },
+    { image: "[fd00::1]:6000/x", is: [] },
+    { image: "Host/x", is: [] },
   ];
   for (const { image, is } of cases)
     test(`${image}: ${is.join(", then ") || "none"}`, () =>
       expect(loginsFor(image, [secret, second]).map(({ credentials }) => credentials.username)).toEqual(is));
+
+  const auth = (text: string): string => Buffer.from(text).toString("base64");
+  test.each([
+    { login: { auth: auth("0000:"), identitytoken: "i" }, is: ["", "", "i"] },
+    { login: { auth: auth("ann:a:b"), identitytoken: "i" }, is: ["ann", "a:b", "i"] },
+    { login: { auth: auth("ann:new"), username: "", password: "old" }, is: ["ann", "new", ""] },
+    { login: { auth: 1, username: "ann", password: null }, is: ["ann", "", ""] },
+    { login: null, is: ["", "", ""] },
+  ])("the entry $login is the name, password and identity token $is", ({ login, is: [username, password, token] }) => {
+    expect(loginsFor("a.example/x", [secretWith({ "a.example": login })])[0]?.credentials).toEqual({ username, password, token });
+  });
 
   test("a secret that is no JSON has none", () => {
     expect(loginsFor("busybox", [{ data: new Map([[".dockerconfigjson", utf8("{")]]) }])).toEqual([]);

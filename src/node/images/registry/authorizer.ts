@@ -1,0 +1,122 @@
+import { type BearerChallenge, parseChallenge } from "./challenge.js";
+import { RegistryError } from "./errors.js";
+import { type Exchange, isDowngrade, parseHttpUrl, type RegistryRequest, sharesCredentials } from "./requests.js";
+import type { Reply } from "./responses.js";
+import { basicAuthorization, fetchToken, type Login, type Token, type TokenRequest } from "./tokens.js";
+
+/** Fields that do not apply are "". */
+export interface RegistryCredentials {
+  readonly username: string;
+  readonly password: string;
+  /** An identity token, which OAuth calls a refresh token. Only a token service gets it, in exchange for access tokens. */
+  readonly token: string;
+  /** An access token, which is sent to the registry as it is. */
+  readonly registryToken?: string;
+}
+/** The repository that a client works on. */
+export interface RepositoryAccess {
+  /** The credentials belong to the host of this URL. */
+  readonly url: URL;
+  readonly name: string;
+  readonly action: "pull" | "push";
+  readonly credentials: RegistryCredentials | undefined;
+}
+
+/** How requests to one host are authorized, after its challenge. */
+type Session = { readonly kind: "basic"; readonly authorization: string } | BearerSession;
+interface BearerSession {
+  readonly kind: "bearer";
+  readonly request: TokenRequest;
+  token?: Token | undefined;
+  /** Parallel downloads wait for the same request to the token service. */
+  pending?: Promise<Token> | undefined;
+}
+
+/** Answers the challenges of each host separately. Only the repository's own host, and the token service that it names, get the login. */
+export class Authorizer {
+  readonly #exchange: Exchange;
+  readonly #access: RepositoryAccess | undefined;
+  readonly #sessions = new Map<string, Session>();
+
+  constructor(exchange: Exchange, access: RepositoryAccess | undefined) {
+    this.#exchange = exchange;
+    this.#access = access;
+  }
+
+  /** Sends a request, and once more if the response is a challenge that can be answered. It does not follow redirects. */
+  async send(request: RegistryRequest): Promise<Reply> {
+    const authorization = await this.#authorize(request.url);
+    const reply = await this.#exchange(request, authorization);
+    if (reply.status !== 401 || !this.#acceptChallenge(reply, authorization)) return reply;
+    reply.response.destroy();
+    return this.#exchange(request, await this.#authorize(request.url));
+  }
+
+  async #authorize(url: URL): Promise<string | undefined> {
+    const session = this.#sessions.get(url.origin);
+    if (session === undefined) {
+      const { registryToken = "" } = this.#credentialsFor(url) ?? {};
+      return registryToken === "" ? undefined : `Bearer ${registryToken}`;
+    }
+    if (session.kind === "basic") return session.authorization;
+    if (session.token !== undefined && performance.now() < session.token.expiresMs) return session.token.authorization;
+    session.pending ??= this.#renew(session);
+    return (await session.pending).authorization;
+  }
+  async #renew(session: BearerSession): Promise<Token> {
+    try {
+      session.token = await fetchToken(this.#exchange, session.request);
+      return session.token;
+    } finally {
+      session.pending = undefined;
+    }
+  }
+
+  /** Returns false if there is nothing better to send than the `rejected` authorization. */
+  #acceptChallenge(reply: Reply, rejected: string | undefined): boolean {
+    const { url, response } = reply;
+    const challenge = parseChallenge(response.headers["www-authenticate"]);
+    if (challenge === undefined) return false;
+    if (challenge.kind === "basic") {
+      const login = loginOf(this.#credentialsFor(url));
+      if (login.kind !== "password") return false;
+      const authorization = basicAuthorization(login.username, login.password);
+      this.#sessions.set(url.origin, { kind: "basic", authorization });
+      return authorization !== rejected;
+    }
+    const request = this.#tokenRequest(reply, challenge);
+    const existing = this.#sessions.get(url.origin);
+    if (existing?.kind !== "bearer" || keyOf(existing.request) !== keyOf(request))
+      this.#sessions.set(url.origin, { kind: "bearer", request });
+    // A parallel request may have replaced the rejected token already.
+    else if (existing.token?.authorization === rejected) existing.token = undefined;
+    return true;
+  }
+
+  #tokenRequest({ url, response }: Reply, challenge: BearerChallenge): TokenRequest {
+    const realm = parseHttpUrl(challenge.realm);
+    if (realm === undefined || isDowngrade(url, realm)) {
+      response.destroy();
+      const problem = realm === undefined ? "names an invalid address for tokens" : "asks to send credentials without encryption";
+      throw new RegistryError("unauthorized", `${url.host} ${problem}`);
+    }
+    // A challenge may name no scope, or only that of the current request.
+    const scopes = new Set([...challenge.scope.split(" "), this.#access === undefined ? "" : scopeOf(this.#access)]);
+    scopes.delete("");
+    return { realm, service: challenge.service, scopes: [...scopes].sort(), login: loginOf(this.#credentialsFor(url)) };
+  }
+
+  #credentialsFor(url: URL): RegistryCredentials | undefined {
+    return this.#access !== undefined && sharesCredentials(this.#access.url, url) ? this.#access.credentials : undefined;
+  }
+}
+
+const scopeOf = ({ name, action }: RepositoryAccess): string => `repository:${name}:${action === "push" ? "pull,push" : "pull"}`;
+const keyOf = ({ realm, service, scopes }: TokenRequest): string => JSON.stringify([realm.href, service, scopes]);
+
+/** `docker login` stores a user name without a password beside an identity token, so a name alone does not take precedence. */
+function loginOf(credentials: RegistryCredentials | undefined): Login {
+  const { username = "", password = "", token = "" } = credentials ?? {};
+  if (username !== "" && (password !== "" || token === "")) return { kind: "password", username, password };
+  return token === "" ? { kind: "anonymous" } : { kind: "identityToken", token };
+}

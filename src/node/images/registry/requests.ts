@@ -1,0 +1,90 @@
+import { Readable } from "node:stream";
+import { type Bytes, placeOfUrl } from "../../../lib/base/index.js";
+import { type ClientTls, type Dial, HttpClient } from "../../../lib/http/index.js";
+import { RegistryError, toNetworkError } from "./errors.js";
+import { CONNECT_MS, REDIRECTS_MAX, SILENCE_MS, UPLOAD_SILENCE_MS } from "./limits.js";
+import type { Reply } from "./responses.js";
+
+export interface ConnectionOptions {
+  /** Opens connections, perhaps from another network namespace. Default: TCP, directly. */
+  readonly dial?: Dial;
+  readonly tls?: ClientTls;
+  readonly signal?: AbortSignal;
+  /** Default: SILENCE_MS, and UPLOAD_SILENCE_MS for a PUT. */
+  readonly silenceMs?: number;
+}
+export interface RegistryRequest {
+  /** Default: GET. */
+  readonly method?: "GET" | "HEAD" | "POST" | "PUT";
+  readonly url: URL;
+  readonly headers: readonly string[];
+  /** Called for each attempt. */
+  readonly body?: () => Readable | Bytes;
+}
+/** Sends one request, without following redirects. Rejects with RegistryError if there is no response. */
+export type Exchange = (request: RegistryRequest, authorization?: string) => Promise<Reply>;
+
+export function createExchange({ dial, tls = {}, signal, silenceMs }: ConnectionOptions): Exchange {
+  const http = new HttpClient(dial === undefined ? {} : { dial });
+  return async ({ method = "GET", url, headers, body }, authorization) => {
+    const content = body?.();
+    // An upload that is refused halfway would otherwise keep its file open.
+    const closeContent = (): void => void (content instanceof Readable && content.destroy());
+    const credentials = authorization === undefined ? [] : ["authorization", authorization];
+    try {
+      const { response } = await http.send({
+        target: { ...placeOfUrl(url), ...(url.protocol === "https:" ? { tls } : {}) },
+        method,
+        path: `${url.pathname}${url.search}`,
+        headers: ["host", url.host, "user-agent", "trimast", ...headers, ...credentials],
+        body: content,
+        signal,
+        connectMs: CONNECT_MS,
+        silenceMs: silenceMs ?? (method === "PUT" ? UPLOAD_SILENCE_MS : SILENCE_MS),
+      });
+      response.once("close", closeContent);
+      return { url, status: response.statusCode ?? 0, response };
+    } catch (error) {
+      closeContent();
+      throw toNetworkError(url, error);
+    }
+  };
+}
+
+const REDIRECT_STATUSES: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+
+/**
+ * Calls `send` for the request and for each redirect, so that it can choose the credentials for each host.
+ * A redirect to a URL that `mayFollow` rejects is returned as the response.
+ */
+export async function followRedirects(
+  request: RegistryRequest,
+  send: (hop: RegistryRequest) => Promise<Reply>,
+  mayFollow: (target: URL) => boolean = () => true,
+): Promise<Reply> {
+  let hop = request;
+  for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+    const reply = await send(hop);
+    if (!REDIRECT_STATUSES.has(reply.status)) return reply;
+    const url = locationOf(reply);
+    if (url === undefined || !mayFollow(url)) return reply;
+    reply.response.destroy();
+    if (isDowngrade(hop.url, url)) throw new RegistryError("notFound", `${hop.url.host} redirects from HTTPS to HTTP`);
+    // After 303 the upload has been processed, and only its result is fetched.
+    const isProcessed = reply.status === 303 && (hop.method === "POST" || hop.method === "PUT");
+    hop = isProcessed ? { url, headers: [] } : { ...hop, url };
+  }
+  throw new RegistryError("notFound", `${request.url.host} redirects more than ${REDIRECTS_MAX} times`);
+}
+
+export const locationOf = ({ url, response }: Reply): URL | undefined => parseHttpUrl(response.headers.location ?? "", url);
+
+/** Returns undefined unless the text is a URL of HTTP or HTTPS. */
+export function parseHttpUrl(text: string, base?: URL): URL | undefined {
+  const url = text !== "" && URL.canParse(text, base?.href) ? new URL(text, base) : undefined;
+  return url?.protocol === "http:" || url?.protocol === "https:" ? url : undefined;
+}
+
+export const isDowngrade = (from: URL, to: URL): boolean => from.protocol === "https:" && to.protocol !== "https:";
+/** Whether credentials for `owner` may be sent to `url`: it has the same host and port, and is not less secure. */
+export const sharesCredentials = (owner: URL, url: URL): boolean => owner.host === url.host && !isDowngrade(owner, url);

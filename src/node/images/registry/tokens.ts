@@ -1,0 +1,75 @@
+import { utf8 } from "../../../lib/base/index.js";
+import { RegistryError } from "./errors.js";
+import { TOKEN_BYTES_MAX } from "./limits.js";
+import { type Exchange, followRedirects, type RegistryRequest, sharesCredentials } from "./requests.js";
+import { isSuccess, parseFields, type Reply, readBody, readTokenError } from "./responses.js";
+
+/** What a token service accepts as proof. */
+export type Login =
+  | { readonly kind: "anonymous" }
+  | { readonly kind: "password"; readonly username: string; readonly password: string }
+  | { readonly kind: "identityToken"; readonly token: string };
+export interface TokenRequest {
+  readonly realm: URL;
+  readonly service: string;
+  readonly scopes: readonly string[];
+  readonly login: Login;
+}
+export interface Token {
+  /** The value for the header `Authorization`. */
+  readonly authorization: string;
+  /** On the clock of `performance.now()`. */
+  readonly expiresMs: number;
+}
+
+export const basicAuthorization = (username: string, password: string): string =>
+  `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
+
+/** As containerd does, this presents a login in OAuth's POST first, and in a GET if the service does not support that. */
+export async function fetchToken(exchange: Exchange, request: TokenRequest): Promise<Token> {
+  const { login } = request;
+  const startMs = performance.now();
+  if (login.kind === "anonymous") return readToken(await getToken(exchange, request, undefined), startMs);
+  const [username, secret] = login.kind === "password" ? [login.username, login.password] : ["", login.token];
+  if (secret !== "") {
+    const reply = await postToken(exchange, request, grantOf(login));
+    if (!lacksOAuth(reply, login)) return readToken(reply, startMs);
+    reply.response.destroy();
+  }
+  return readToken(await getToken(exchange, request, basicAuthorization(username, secret)), startMs);
+}
+
+const grantOf = (login: Exclude<Login, { kind: "anonymous" }>): Readonly<Record<string, string>> =>
+  login.kind === "password"
+    ? { grant_type: "password", username: login.username, password: login.password }
+    : { grant_type: "refresh_token", refresh_token: login.token };
+
+/** Services without OAuth reject the POST in different ways (source: containerd). A redirect that was not followed counts too. */
+const lacksOAuth = ({ status }: Reply, login: Login): boolean =>
+  (status >= 300 && status < 400) || [400, 401, 404].includes(status) || (status === 405 && login.kind === "password");
+
+function postToken(exchange: Exchange, { realm, service, scopes }: TokenRequest, grant: Readonly<Record<string, string>>): Promise<Reply> {
+  const scope = scopes.length === 0 ? {} : { scope: scopes.join(" ") };
+  const form = utf8(new URLSearchParams({ ...grant, client_id: "trimast", service, ...scope }).toString());
+  const headers = ["content-type", "application/x-www-form-urlencoded; charset=utf-8", "content-length", `${form.length}`];
+  const request: RegistryRequest = { method: "POST", url: realm, headers, body: () => form };
+  // The form holds the secret, so it must not follow a redirect to another host.
+  return followRedirects(request, exchange, (target) => sharesCredentials(realm, target));
+}
+
+function getToken(exchange: Exchange, { realm, service, scopes }: TokenRequest, authorization: string | undefined): Promise<Reply> {
+  const url = new URL(realm);
+  if (service !== "") url.searchParams.append("service", service);
+  for (const scope of scopes) url.searchParams.append("scope", scope);
+  return followRedirects({ url, headers: [] }, (hop) => exchange(hop, sharesCredentials(realm, hop.url) ? authorization : undefined));
+}
+
+async function readToken(reply: Reply, startMs: number): Promise<Token> {
+  if (!isSuccess(reply)) throw await readTokenError(reply);
+  const { access_token, token, expires_in } = parseFields(await readBody(reply.response, TOKEN_BYTES_MAX));
+  const value = access_token || token;
+  if (typeof value !== "string" || value === "") throw new RegistryError("unauthorized", `${reply.url.host} sent no token`);
+  // A token without a lifetime is used until the registry rejects it.
+  const lifetimeMs = typeof expires_in === "number" && expires_in > 0 ? expires_in * 1000 : Number.POSITIVE_INFINITY;
+  return { authorization: `Bearer ${value}`, expiresMs: startMs + lifetimeMs };
+}
