@@ -120,7 +120,8 @@ describe.skipIf(lacks(missingRoot()))("archives of images", () => {
     ["a text", Buffer.from("no archive".repeat(100)), "tar: "],
     ["another archive", tar([{ path: "x" }]), "neither an OCI image layout"],
     ["a blob with another name", tar([{ path: `blobs/sha256/${"0".repeat(64)}`, text: "x" }]), "digest is"],
-    ["half of an archive", ociArchive(image, "app:1").subarray(0, 1000), "ends in the middle"],
+    ["half of an archive", ociArchive(image, "app:1").subarray(0, 520), "ends in the middle"],
+    ["half of an archive that ends in padding", ociArchive(image, "app:1").subarray(0, 1000), "neither an OCI image layout"],
     ["half of a compressed one", gzipSync(ociArchive(image, "app:1")).subarray(0, 300), "gzip: "],
   ])("%s is refused", async (_, bytes, message) => {
     await expect(store.importFile(file(bytes))).rejects.toThrow(message);

@@ -27,8 +27,7 @@ describe("an archive cannot choose the work for each of its entries", () => {
         tar([
           { path: "g", type: "g", text: record("path", "all") },
           { path: "a" },
-          { path: "x", type: "x", text: record("path", "b") },
-          { path: "x", type: "x", text: record("mtime", "5") },
+          { path: "x", type: "x", text: record("path", "b") + record("mtime", "5") },
           { path: "long" },
           { path: "c" },
         ]),

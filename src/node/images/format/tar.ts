@@ -57,6 +57,8 @@ export class TarReader {
   #rest: Bytes = NO_BYTES;
   /** Extended records of the next entry. The work for an entry depends on its own records, not on those of the archive. */
   readonly #next: Extended = new Map();
+  /** GNU's long name and link of the next entry. As in Go's reader, they take precedence over the records. */
+  readonly #longNames: Extended = new Map();
   #attributes = new Map<string, Bytes>();
   #nextBytes = 0;
 
@@ -86,9 +88,10 @@ export class TarReader {
     return events;
   }
 
-  /** To be called at the end of the input: throws if an entry is incomplete. */
+  /** To be called at the end of the input: throws if an entry is incomplete. As in Go's reader, the last padding may be missing. */
   finish(): void {
-    const isBetween = this.#state.kind === "over" || (this.#state.kind === "header" && this.#rest.length === 0);
+    const { kind } = this.#state;
+    const isBetween = kind === "over" || kind === "padding" || (kind === "header" && this.#rest.length === 0);
     if (!isBetween) throw new ImageFormatError("tar: the archive ends in the middle of an entry");
   }
 
@@ -115,6 +118,8 @@ export class TarReader {
       return;
     }
     const attributes = this.#attributes.size === 0 ? NO_ATTRIBUTES : this.#attributes;
+    for (const [key, name] of this.#longNames) if (name !== "") this.#next.set(key, name);
+    this.#longNames.clear();
     const stored = toHeader(block, type, this.#next);
     const sparse = stored.kind === "file" ? SparseFile.from(this.#next) : undefined;
     const own = sparse && { path: sparse.name || stored.path, sizeBytes: sparse.sizeBytes };
@@ -130,8 +135,12 @@ export class TarReader {
   #readExtended(type: string, bytes: Bytes): void {
     // Records for all entries are ignored, as containerd does: tools write comments there.
     if (type === "g") return;
-    if (type === "x") readPaxRecords(bytes, this.#next, this.#attributes);
-    else this.#next.set(type === "L" ? "path" : "linkpath", textUntilNul(bytes));
+    if (type === "x") {
+      // As in Go's reader, only the last of several extended headers applies.
+      this.#next.clear();
+      this.#attributes.clear();
+      readPaxRecords(bytes, this.#next, this.#attributes);
+    } else this.#longNames.set(type === "L" ? "path" : "linkpath", textUntilNul(bytes));
   }
 }
 
@@ -158,10 +167,15 @@ function toHeader(block: Bytes, type: string, extended: Extended): Omit<TarHeade
 
 function ustarPath(block: Bytes): string {
   const name = textUntilNul(block.subarray(0, 100));
-  // GNU's older format has times where POSIX has the prefix.
-  const isPosix = latin1(block.subarray(257, 263)) === "ustar\0";
-  const prefix = isPosix ? textUntilNul(block.subarray(345, 500)) : "";
+  const magic = latin1(block.subarray(257, 263));
+  // GNU's format has two times where POSIX has the prefix, but Go before 1.8 wrote a prefix there too.
+  const hasPrefix = magic === "ustar\0" || (magic === "ustar " && !(isTime(block, 345) && isTime(block, 357)));
+  const prefix = hasPrefix ? textUntilNul(block.subarray(345, 500)) : "";
   return prefix === "" ? name : `${prefix}/${name}`;
+}
+function isTime(block: Bytes, offset: number): boolean {
+  const first = block[offset] ?? 0;
+  return first === 0 || first >= 0x80 || /^[0-7\0 ]*$/.test(latin1(block.subarray(offset, offset + 12)));
 }
 
 /** Octal digits, or with the first bit set a number in base 256. Negative ones (times before 1970) become 0. */
@@ -216,9 +230,14 @@ function textUntilNul(bytes: Bytes): string {
   return nameText(end < 0 ? bytes : bytes.subarray(0, end));
 }
 
-/** The sum of all bytes, with blanks in place of the sum itself. */
+/** The sum of all bytes, with blanks in place of the sum itself. Some old programs add them as signed bytes, which Go accepts too. */
 function checkSum(block: Bytes): void {
-  let sum = 8 * 0x20;
-  for (let i = 0; i < block.length; i++) if (i < 148 || i >= 156) sum += block[i] ?? 0;
-  if (numberOf(block, 148, 8) !== sum) throw new ImageFormatError("tar: invalid checksum of a header");
+  let [sum, highBytes] = [8 * 0x20, 0];
+  for (let i = 0; i < block.length; i++) {
+    const byte = i < 148 || i >= 156 ? (block[i] ?? 0) : 0;
+    sum += byte;
+    highBytes += byte >> 7;
+  }
+  const stored = numberOf(block, 148, 8);
+  if (stored !== sum && stored !== sum - 256 * highBytes) throw new ImageFormatError("tar: invalid checksum of a header");
 }

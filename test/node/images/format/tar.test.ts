@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { layerEntryOf, TarReader } from "../../../../src/node/images/format/index.js";
 import { property } from "../../../kit/property.js";
-import { type Entry, tar } from "../tar.js";
+import { type Entry, record, tar } from "../tar.js";
 
 interface ReadEntry {
   readonly path: string;
@@ -48,6 +48,31 @@ describe("tar", () => {
     damaged[0] = 0x62;
     expect(() => read(damaged)).toThrow("invalid checksum");
     expect(() => read(archive.subarray(0, 514))).toThrow("ends in the middle");
+  });
+
+  test("as in Go, an archive may end anywhere in the padding after its last file, but not in data or a header", () => {
+    const archive = tar([{ path: "a", text: "text" }, { path: "b" }]);
+    for (const length of [516, 517, 1023, 1024]) expect(read(archive.subarray(0, length))).toEqual([{ path: "a", link: "", text: "text" }]);
+    for (const length of [512, 515, 1025]) expect(() => read(archive.subarray(0, length))).toThrow("ends in the middle");
+  });
+
+  /** An archive of one file, whose header has other bytes at some offsets. */
+  function patched(path: string, changes: Readonly<Record<number, string>>, Bytes: typeof Uint8Array | typeof Int8Array = Uint8Array) {
+    const archive = tar([{ path }]);
+    for (const [offset, text] of Object.entries({ ...changes, 148: " ".repeat(8) })) archive.write(text, Number(offset));
+    const sum = [...Bytes.from(archive.subarray(0, 512))].reduce((a, b) => a + b);
+    archive.write(`${sum.toString(8).padStart(6, "0")}\0`, 148);
+    return archive;
+  }
+  const pax = (key: string, value: string): Entry => ({ path: "pax", type: "x", text: record(key, value) });
+  test.each([
+    ["a checksum of signed bytes", patched("é", {}, Int8Array), "é"],
+    ["a prefix in a GNU header", patched("a", { 257: "ustar  \0", 345: "usr/lib" }), "usr/lib/a"],
+    ["times in a GNU header", patched("a", { 257: "ustar  \0", 345: "14524770400\x0014524770400\0" }), "a"],
+    ["two extended headers", tar([pax("path", "first"), pax("uid", "1"), { path: "own" }]), "own"],
+    ["a long name before an extended header", tar([{ path: "l", type: "L", text: "long" }, pax("path", "pax"), { path: "own" }]), "long"],
+  ])("%s: the path is the one that Go reads", (_, archive, path) => {
+    expect(read(archive).map((one) => one.path)).toEqual([path]);
   });
 
   test("GNU's long names and links", () => {
