@@ -1,6 +1,6 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile } from "node:fs/promises";
-import { basename, join, posix } from "node:path";
+import { basename, join, posix, relative } from "node:path";
 import { cgroups } from "../../lib/host/cgroups/index.js";
 import { type ContainerConfig, CriError, type Mount } from "../cri/api/index.js";
 import { findInRoot, type ImageStore, makeInRoot, type RootUsers, type StoredImage } from "../images/index.js";
@@ -24,6 +24,8 @@ export interface NewContainer {
 }
 
 const USER_FILE_BYTES_MAX = 1024 * 1024;
+/** The runtime program mounts the kernel's file systems here first. They hide a volume's source in the root, and a volume would hide them. */
+const KERNEL_DIRECTORIES: ReadonlySet<string> = new Set(["dev", "proc", "sys"]);
 
 /** The files of containers: their roots and what is mounted into them. */
 export class ContainerFiles {
@@ -64,7 +66,7 @@ export class ContainerFiles {
         ...(uts === undefined ? {} : { uts }),
         ...(pid === undefined ? {} : { pid: `/proc/${pid}/ns/pid` }),
       },
-      podMounts: [...declaredVolumes(root, { directory, config, image, pod, targetPid }, users), ...podMounts],
+      podMounts: [...declaredVolumes(root, { directory, config, image, pod, targetPid }, users, podMounts), ...podMounts],
       ...(users === undefined ? {} : { users }),
       cgroupPath: this.#surroundings.hasCgroups ? cgroupPathOf(pod, id) : undefined,
       seesOwnCgroupAlone: cgroups.isVersion2 && !security.privileged,
@@ -158,13 +160,19 @@ function declaredVolumes(
   root: string,
   { directory, config, image }: NewContainer,
   users: OciUsers | undefined,
+  podMounts: ContainerParts["podMounts"],
 ): ContainerParts["podMounts"] {
   const { readOnlyRoot, privileged } = config.security;
   const isOutside = privileged && users === undefined;
   const owner = users === undefined ? 0 : rootIdOf(users);
-  const paths = image.config.volumes.map((path) => posix.resolve("/", path)).filter((path) => path !== "/");
+  // As in containerd, another mount at the same path replaces the volume. It may be a file, which cannot be mounted on a directory.
+  const mounted = [...podMounts.map(({ path }) => path), ...config.mounts.map(({ containerPath }) => posix.resolve("/", containerPath))];
+  const paths = image.config.volumes.map((path) => posix.resolve("/", path)).filter((path) => !mounted.includes(path));
   return paths.flatMap((path, i) => {
     const inRoot = makeInRoot(root, path, owner);
+    // The resolved path decides, since images have links such as /run/shm to /dev/shm.
+    const [topDirectory = ""] = relative(root, inRoot).split("/");
+    if (topDirectory === "" || KERNEL_DIRECTORIES.has(topDirectory)) return [];
     if (isOutside) return [{ path, source: emptyLike(inRoot, join(directory, "declared", `${i}`)) }];
     return readOnlyRoot ? [{ path, source: inRoot }] : [];
   });

@@ -1,8 +1,11 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Namespaces, SecurityContext } from "../../../src/node/cri/api/index.js";
+import type { ContainerConfig, Namespaces, SecurityContext } from "../../../src/node/cri/api/index.js";
 import { lacks } from "../../kit/needs.js";
 import { until } from "../../kit/until.js";
-import { missingForContainers, TestMachine } from "./machine.js";
+import { ociArchive } from "../images/image.js";
+import { busyboxImage, missingForContainers, TestMachine } from "./machine.js";
 import { CONTAINER, POD } from "./samples.js";
 
 const missing = missingForContainers();
@@ -19,12 +22,17 @@ describe.skipIf(lacks(missing))("volumes that an image declares", () => {
   });
   afterAll(() => machine.stop());
 
-  async function exitCode(script: string, namespaces: Namespaces, runAs: Partial<SecurityContext>): Promise<number> {
+  async function exitCode(
+    script: string,
+    namespaces: Namespaces,
+    runAs: Partial<SecurityContext>,
+    more: Partial<ContainerConfig> = {},
+  ): Promise<number> {
     const config = { ...POD, namespaces };
     const pod = await machine.runtime.runPodSandbox(config, "");
     const security = { ...CONTAINER.security, readOnlyRoot: true, ...runAs };
     const command = ["sh", "-c", script];
-    const id = await machine.runtime.createContainer(pod, { ...CONTAINER, namespaces, command, security }, config);
+    const id = await machine.runtime.createContainer(pod, { ...CONTAINER, namespaces, command, security, ...more }, config);
     await machine.runtime.startContainer(id);
     await until("the container ends", async () => (await machine.runtime.containerStatus(id)).state === "exited");
     const { exitCode: code } = await machine.runtime.containerStatus(id);
@@ -38,6 +46,26 @@ describe.skipIf(lacks(missing))("volumes that an image declares", () => {
     ).toBe(0);
     // They keep the owners and modes that they have in the image.
     expect(await exitCode("cd /tmp && touch mine && ! touch /var/lib/store/mine", namespaces, { runAsUser: 101 })).toBe(0);
+  });
+
+  async function imageWith(name: string, volumes: string[]): Promise<ContainerConfig["image"]> {
+    const entries = [{ path: "run/shm", type: "2", link: "/dev/shm" }];
+    await machine.importImage(ociArchive(busyboxImage({ volumes, entries }), name));
+    return { requested: name, ref: name };
+  }
+
+  test.each([false, true])("leave the kernel's file systems in place, privileged: %s", async (privileged) => {
+    const image = await imageWith("kernel:1", ["/dev/shm", "/run/shm", "/dev", "/dev/snd", "/proc/more", "/sys/fs/cgroup", "/data"]);
+    const script = 'touch /run/shm/a /data/a && [ -e /dev/shm/a ] && [ -e /dev/pts/ptmx ] && [ -n "$(ls /sys/fs/cgroup)" ] && ! touch /a';
+    expect(await exitCode(script, POD.namespaces, { privileged, runAsUser: 0 }, { image })).toBe(0);
+  });
+
+  test("give way to a file that the pod mounts at the same path", async () => {
+    const image = await imageWith("files:1", ["/etc/app.conf", "/etc/hostname"]);
+    const hostPath = join(machine.base, "app.conf");
+    writeFileSync(hostPath, "mine");
+    const mounts = [{ hostPath, containerPath: "/etc/app.conf", isReadOnly: true, propagation: "private" as const }];
+    expect(await exitCode('[ "$(cat /etc/app.conf)" = mine ] && [ -f /etc/hostname ]', POD.namespaces, {}, { image, mounts })).toBe(0);
   });
 
   test("take the overlays of an engine in a privileged container", async () => {

@@ -9,6 +9,7 @@ import { RemoteCri } from "../../../src/node/cri/client/index.js";
 import { type CriServer, serveCri } from "../../../src/node/cri/server/index.js";
 import { missingRoot, notInstalled } from "../../kit/missing.js";
 import { makeImage, ociArchive, type TestImage } from "../images/image.js";
+import type { Entry } from "../images/tar.js";
 
 const DIRECTORIES = ["/usr/bin", "/usr/sbin", "/bin", "/sbin"];
 const find = (name: string): string | undefined =>
@@ -31,14 +32,14 @@ export const missingForContainers = (): string | undefined => missingRoot() ?? m
 
 const APPLETS = "sh cat echo sleep id ps httpd wget ip hostname kill touch mkdir mount ls dd head tail yes stty nc".split(" ");
 /** Debian's static busybox. */
-export function busyboxImage(): TestImage {
+export function busyboxImage({ volumes = ["/tmp", "/var/lib/store"], entries = [] as readonly Entry[] } = {}): TestImage {
   const busybox = { path: "bin/busybox", text: readFileSync(find("busybox") as string), mode: 0o755 };
   const links = APPLETS.map((name) => ({ path: `bin/${name}`, type: "2", link: "busybox" }));
   const users = { path: "etc/passwd", text: "root:x:0:0::/:/bin/sh\nweb:x:101:102::/:/bin/sh\n" };
   // As packages bring them that were made on a machine with many users.
   const foreign = { path: "etc/foreign", text: "", uid: 197_609, gid: 197_121 };
-  const config = { Volumes: { "/tmp": {}, "/var/lib/store": {} } };
-  return makeImage({ layers: [[busybox, ...links, users, foreign, { path: "tmp/", type: "5", mode: 0o1777 }]], config });
+  const config = { Volumes: Object.fromEntries(volumes.map((path) => [path, {}])) };
+  return makeImage({ layers: [[busybox, ...links, users, foreign, { path: "tmp/", type: "5", mode: 0o1777 }, ...entries]], config });
 }
 /** An archive of `test:1`. */
 export const testImage = (): Buffer => ociArchive(busyboxImage(), "test:1");
@@ -64,9 +65,12 @@ export class TestMachine {
     writeFileSync(machine.network, "");
     execFileSync("unshare", [`--net=${machine.network}`, "ip", "link", "set", "lo", "up"]);
     await machine.open();
-    writeFileSync(join(machine.base, "image.tar"), testImage());
-    await machine.#own?.images.importFile(join(machine.base, "image.tar"));
+    await machine.importImage(testImage());
     return machine;
+  }
+  async importImage(archive: Buffer): Promise<void> {
+    writeFileSync(join(this.base, "image.tar"), archive);
+    await this.#own?.images.importFile(join(this.base, "image.tar"));
   }
   /** As a new process would: nothing is taken over in memory. */
   async open(): Promise<void> {
