@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
+import { askHealth } from "../../src/node/kubelet/probes/grpc.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCluster, type TestMaster } from "../kit/masters.js";
 import { missingProgram } from "../kit/missing.js";
@@ -240,11 +241,14 @@ describe.skipIf(lacks(missingProgram("etcdctl")))("etcdctl", () => {
     await until("the learner has the data", async () => (await localValue(c, joiner, "a")) === "1");
     await expect(c.etcdctl(["get", "a"], { endpoints: joiner.endpoint })).rejects.toThrow(/not supported for learner/);
     expect(await c.etcdctl(["endpoint", "status"], { endpoints: joiner.endpoint })).toMatch(/, true, /);
+    const checkHealth = () => askHealth(new URL(joiner.endpoint).host, "", 30);
+    expect(await checkHealth()).toMatchObject({ isFine: false, output: expect.stringMatching(/not supported for learner/) });
     await until("it is promoted", async () => /promoted/.test(await c.etcdctl(["member", "promote", id])));
     await until(
       "it answers as a voter",
       async () => (await c.etcdctl(["get", "a", "--print-value-only"], { endpoints: joiner.endpoint })) === "1\n",
     );
+    expect(await checkHealth()).toEqual({ isFine: true });
     expect(lines(await c.etcdctl(["member", "list"]))).toHaveLength(4);
     await until("it is removed", () => c.etcdctl(["member", "remove", id]).catch(retryUnhealthy));
     expect(lines(await c.etcdctl(["member", "list"], { endpoints: endpoints(c.masters.slice(0, 3)) }))).toHaveLength(3);

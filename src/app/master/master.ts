@@ -239,7 +239,7 @@ interface ServingParts {
 function clientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ServingParts) {
   const { clock, log } = member.parts.host;
   const withFaults = withClientFaults({ api, gate: member.gate, clock, injector: faults.clients.store });
-  const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(sharedMemory()))), ...admin];
+  const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(sharedMemory()), () => member.isLearner)), ...admin];
   return {
     ...observed(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
     receiveBytesMax: member.parts.config.requestBytesMax + GRPC_OVERHEAD_BYTES,

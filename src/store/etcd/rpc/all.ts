@@ -27,7 +27,7 @@ function unmapped(method: RpcMethod): RpcMethod {
 }
 
 /** Every method of etcd's services over one EtcdApi, as one table. With `queue`, long reads wait in it for memory. */
-export function etcdMethods(api: EtcdApi, queue?: ResponseQueue): readonly RpcMethod[] {
+export function etcdMethods(api: EtcdApi, queue?: ResponseQueue, isLearner = (): boolean => false): readonly RpcMethod[] {
   const methods = [
     ...kvMethods(api, queue),
     watchMethod(api),
@@ -38,7 +38,7 @@ export function etcdMethods(api: EtcdApi, queue?: ResponseQueue): readonly RpcMe
     ...authMethods(api.auth),
     ...lockMethods(api).map(unmapped),
     ...electionMethods(api).map(unmapped),
-    ...healthMethods(),
+    ...healthMethods(isLearner),
   ];
   return [...methods, ...reflectionMethods(methods)];
 }
