@@ -3,8 +3,8 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, readlink
 import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { utf8 } from "../../src/lib/base/index.js";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { NO_BYTES, utf8 } from "../../src/lib/base/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCa } from "../kit/certificates.js";
@@ -254,6 +254,36 @@ describe("etcd's other programs", () => {
     expect((await api.memberList({}, { linearizable: true })).members.map((m) => m.clientUrls)).toEqual([["proxy.test:1"]]);
     await expect(api.put({}, putRequest({ key: utf8(""), value: utf8("") }))).rejects.toThrow("etcdserver: key is not provided");
     api.close();
+  });
+
+  test("a watch through grpc-proxy stays open while its only member restarts, and misses nothing", async () => {
+    const { client, other, flags } = await alone();
+    const member = etcd(flags);
+    const proxy = etcd(["grpc-proxy", "start", `--endpoints=127.0.0.1:${client}`, "--listen-addr", `127.0.0.1:${other}`]);
+    await until("both are ready", () => member.said().includes(READY) && proxy.said().includes("started gRPC proxy"));
+    // With one endpoint, this client does not resume watches itself.
+    const api = new RemoteEtcd({ endpoints: [`http://127.0.0.1:${other}`] });
+    onTestFinished(() => api.close());
+    const seen: string[] = [];
+    const stream = api.watch(
+      {},
+      {
+        deliver: ({ created, events }) => seen.push(...(created ? ["created"] : events.map(({ kv }) => `version ${kv.version}`))),
+        closed: (error) => seen.push(`closed: ${error?.message}`),
+      },
+    );
+    const plain = { startRevision: 0, progressNotify: false, filters: [], prevKv: false, watchId: 0n, fragment: false };
+    stream.create({ ...plain, key: utf8("k"), rangeEnd: NO_BYTES });
+    await until("the watch is created", () => seen.length === 1);
+
+    await end(member.child);
+    const restarted = etcd(flags);
+    await until(READY, () => restarted.said().includes(READY));
+    await roundTrip({ endpoints: [`http://127.0.0.1:${client}`] });
+
+    await until("the watch reports something", () => seen.length === 2);
+    expect(seen).toEqual(["created", "version 1"]);
+    stream.close();
   });
 
   test.each([

@@ -81,7 +81,7 @@ async function follow(api: Behind, log: Log): Promise<void> {
 class Behind extends RemoteEtcd {
   readonly #address: string;
   constructor(options: RemoteOptions, address: string) {
-    super(options);
+    super(options, { keepsWatches: true });
     this.#address = address;
   }
   members(): ReturnType<RemoteEtcd["memberList"]> {

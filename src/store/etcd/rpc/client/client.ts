@@ -2,6 +2,7 @@ import type { LeaseId } from "../../../../lib/base/index.js";
 import {
   type CallContext,
   type Credentials,
+  EtcdError,
   isUnavailable,
   type LeaseKeepAliveResult,
   type WatchSink,
@@ -27,16 +28,28 @@ export interface RemoteOptions {
 /** The store's interface over gRPC: a quorum elsewhere, or a real etcd. */
 export class RemoteEtcd extends EtcdStub {
   readonly #connection: Connection;
-  constructor(options: RemoteOptions) {
+  readonly #keepsWatches: boolean;
+  /** With `keepsWatches`, a watch waits for the members to return until its caller closes it, instead of ending after a few tries. */
+  constructor(options: RemoteOptions, { keepsWatches } = { keepsWatches: false }) {
     const connection = new Connection({ ...options, nowMs: options.nowMs ?? (() => performance.now()) });
     super(connection);
     this.#connection = connection;
+    this.#keepsWatches = keepsWatches;
   }
 
   /** With several endpoints the stream goes on at another one when its own is lost, silent or sick. */
   override watch(context: CallContext, sink: WatchSink): WatchStream {
-    if (this.#connection.resumesMax === 0) return super.watch(context, sink);
-    return new ResumingWatch(sink, { clock: CLOCK, open: (own) => super.watch(context, own), triesMax: () => this.#connection.resumesMax });
+    if (this.#connection.resumesMax === 0 && !this.#keepsWatches) return super.watch(context, sink);
+    return new ResumingWatch(sink, {
+      clock: CLOCK,
+      open: (own) => super.watch(context, own),
+      triesMax: (error) => this.#watchTriesMax(error),
+    });
+  }
+  #watchTriesMax(error: Error): number {
+    // A caller that requires a leader has asked to be told when there is none.
+    const isLeaderless = error instanceof EtcdError && error.code === "noLeader";
+    return this.#keepsWatches && !isLeaderless && !this.#connection.isClosed ? Number.POSITIVE_INFINITY : this.#connection.resumesMax;
   }
 
   /** A renewal does no harm if it is carried out twice. */

@@ -57,6 +57,9 @@ export class Connection implements Calls {
     this.#endpoints = new Endpoints(options.endpoints, { clock: CLOCK, open, probe: (client) => this.#probe(client) });
   }
 
+  get isClosed(): boolean {
+    return this.#endpoints.isClosed;
+  }
   /** How often a stream that broke is opened again; 0 if there is no other endpoint to go to. */
   get resumesMax(): number {
     const { count, isClosed } = this.#endpoints;

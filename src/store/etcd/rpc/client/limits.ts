@@ -24,5 +24,8 @@ export const STREAM_SILENCE_MS = 2_000;
 /** Tries of one call, and of a watch without a stream that lasted, for each endpoint. */
 export const TRIES_PER_ENDPOINT = 2;
 export const REWATCH_PAUSE_MS = 50;
+/** After so many tries in a row all members are probably down, and a watch that keeps waiting for them tries less often. */
+export const REWATCH_QUICK_TRIES = 10;
+export const REWATCH_SLOW_PAUSE_MS = 500;
 /** A watch stream that was open for so long starts the count of tries again. */
 export const WATCH_LASTED_MS = 1_000;

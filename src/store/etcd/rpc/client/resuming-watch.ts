@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { isUnavailable, type WatchCreateRequest, type WatchResponse, type WatchSink, type WatchStream } from "../../api/index.js";
-import { REWATCH_PAUSE_MS, WATCH_LASTED_MS } from "./limits.js";
+import { REWATCH_PAUSE_MS, REWATCH_QUICK_TRIES, REWATCH_SLOW_PAUSE_MS, WATCH_LASTED_MS } from "./limits.js";
 
 /** The id of responses that are not one watcher's. */
 const NO_WATCHER = -1n;
@@ -10,8 +10,8 @@ export interface ResumingWatchOptions {
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
   /** A stream to the endpoint that is the best now. */
   readonly open: (sink: WatchSink) => WatchStream;
-  /** Streams in a row that may end early. */
-  readonly triesMax: () => number;
+  /** How many streams in a row may end early, given the error of the last one. */
+  readonly triesMax: (error: Error) => number;
 }
 
 interface Watcher {
@@ -114,11 +114,11 @@ export class ResumingWatch implements WatchStream {
   #lost(error: Parameters<WatchSink["closed"]>[0]): void {
     if (this.#isClosed) return;
     this.#stream = undefined;
-    if (!isUnavailable(error) || ++this.#tries > this.#options.triesMax()) return this.#fail(error);
+    if (!isUnavailable(error) || ++this.#tries > this.#options.triesMax(error)) return this.#fail(error);
     this.#creating = [...this.#created.values(), ...this.#creating];
     this.#created.clear();
     for (const watcher of this.#creating) watcher.fragments = [];
-    this.#timer = this.#options.clock.after(REWATCH_PAUSE_MS, () => {
+    this.#timer = this.#options.clock.after(this.#tries > REWATCH_QUICK_TRIES ? REWATCH_SLOW_PAUSE_MS : REWATCH_PAUSE_MS, () => {
       try {
         this.#open();
       } catch (thrown) {
