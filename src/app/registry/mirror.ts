@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { PassThrough, type Readable } from "node:stream";
 import type { Bytes } from "../../lib/base/index.js";
 import { type Digest, hexOf, isDigest, MANIFEST_BYTES_MAX, MANIFEST_TYPES, manifestType } from "../../node/images/format/index.js";
-import { BlobStore, RegistryClient, type RegistryClientOptions, readBody, registryUrl } from "../../node/images/index.js";
+import { BlobStore, openRepository, type RegistryClientOptions, readBody, registryUrl } from "../../node/images/index.js";
 import type { StoredManifest } from "./catalog/index.js";
 import { Refusal } from "./errors.js";
 
@@ -87,8 +87,12 @@ export class Mirror {
 
   async #get({ registry, repository }: Place, path: string, headers: readonly string[], method: "GET" | "HEAD" = "GET") {
     const { retryDelayMs } = this.#options;
-    const client = new RegistryClient({ attemptsMax: ATTEMPTS_MAX, ...(retryDelayMs === undefined ? {} : { retryDelayMs }) });
-    return client.send({ method, url: new URL(`/v2/${repository}/${path}`, registryUrl(registry)), headers });
+    const { client, url } = openRepository(
+      { url: registryUrl(registry), isRegistry: true },
+      { name: repository, action: "pull", credentials: undefined },
+      { attemptsMax: ATTEMPTS_MAX, ...(retryDelayMs === undefined ? {} : { retryDelayMs }) },
+    );
+    return client.send({ method, url: new URL(path, url), headers });
   }
   /** Passes the bytes on as they come. A client that leaves ends the download. */
   async *#storing(source: Readable, blob: { readonly digest: Digest; readonly sizeBytes: number }): AsyncGenerator<Bytes> {

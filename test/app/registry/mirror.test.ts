@@ -1,7 +1,10 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Mirror } from "../../../src/app/registry/mirror.js";
 import { ImageStore } from "../../../src/node/images/index.js";
 import { missingRoot } from "../../kit/missing.js";
@@ -42,6 +45,24 @@ describe("images of other registries", () => {
     } finally {
       await all.stop();
     }
+  });
+
+  test("are fetched through the machine's proxy", async () => {
+    const tunnels: string[] = [];
+    const proxy = createServer().on("connect", ({ url = "" }, socket) => {
+      tunnels.push(url);
+      socket.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+    });
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      proxy.close();
+    });
+    for (const name of ["NO_PROXY", "no_proxy"]) vi.stubEnv(name, "");
+    vi.stubEnv("HTTPS_PROXY", `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+    const mirror = await Mirror.open({ directory: base, wallMs: Date.now, retryDelayMs: 0 });
+    await expect(mirror.manifest({ registry: "registry.invalid", repository: "team/app" }, "1")).rejects.toThrow();
+    expect(tunnels[0]).toBe("registry.invalid:443");
   });
 
   test("of registries that nobody named are not fetched", async () => {

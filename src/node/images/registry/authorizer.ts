@@ -35,10 +35,10 @@ interface BearerSession {
 /** Answers the challenges of each host separately. Only the repository's own host, and the token service that it names, get the login. */
 export class Authorizer {
   readonly #exchange: Exchange;
-  readonly #access: RepositoryAccess | undefined;
+  readonly #access: RepositoryAccess;
   readonly #sessions = new Map<string, Session>();
 
-  constructor(exchange: Exchange, access: RepositoryAccess | undefined) {
+  constructor(exchange: Exchange, access: RepositoryAccess) {
     this.#exchange = exchange;
     this.#access = access;
   }
@@ -101,13 +101,13 @@ export class Authorizer {
       throw new RegistryError("unauthorized", `${url.host} ${problem}`);
     }
     // A challenge may name no scope, or only that of the current request.
-    const scopes = new Set([...challenge.scope.split(" "), this.#access === undefined ? "" : scopeOf(this.#access)]);
+    const scopes = new Set([...challenge.scope.split(" "), scopeOf(this.#access)]);
     scopes.delete("");
     return { realm, service: challenge.service, scopes: [...scopes].sort(), login: loginOf(this.#credentialsFor(url)) };
   }
 
   #credentialsFor(url: URL): RegistryCredentials | undefined {
-    return this.#access !== undefined && sharesCredentials(this.#access.url, url) ? this.#access.credentials : undefined;
+    return sharesCredentials(this.#access.url, url) ? this.#access.credentials : undefined;
   }
 }
 

@@ -23,11 +23,10 @@ export class RegistryClient {
   readonly #authorizer: Authorizer;
   readonly #action: RepositoryAccess["action"];
 
-  /** Without `access` the client is anonymous, and requests only the scopes that challenges name. */
-  constructor(options: RegistryClientOptions, access?: RepositoryAccess) {
+  constructor(options: RegistryClientOptions, access: RepositoryAccess) {
     this.#options = options;
     this.#authorizer = new Authorizer(createExchange(options), access);
-    this.#action = access?.action ?? "pull";
+    this.#action = access.action;
   }
 
   /** Resolves with a response of status 2xx, and the URL that it came from. */
