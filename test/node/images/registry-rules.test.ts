@@ -396,6 +396,13 @@ const PUSHES: readonly Row[] = [
     check: () => expect(mocks.other.seen.map(({ method }) => method)).toEqual(["GET", "GET"]),
   },
   {
+    name: "Trimast's rule: a registry with HTTPS cannot name an upload's location without it",
+    isHttps: true,
+    registry: uploadsAt(() => `${urlOf("other")}/up`),
+    error: ["notFound", "registry names an address without HTTPS for an upload: correct the registry's external URL"],
+    check: () => expect(mocks.other.seen).toEqual([]),
+  },
+  {
     name: "an upload needs a location",
     registry: when(isMethod("POST"), always(202)),
     error: ["notFound", "registry names no address for an upload"],

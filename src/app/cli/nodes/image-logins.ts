@@ -18,7 +18,7 @@ export type Logins = readonly (RegistryCredentials | undefined)[];
 export async function findLogins(action: "pull" | "push", image: string, flags: LoginFlags, out: Pick<Out, "complain">): Promise<Logins> {
   const creds = secretOf("--creds", flags.creds, flags.credsFile);
   if (creds !== undefined) return [parseCreds(creds)];
-  // The room is loaded late because it brings Kubernetes' schemas, which the other image commands do not need.
+  // This module is loaded late because it brings Kubernetes' schemas, which the other image commands do not need.
   const { DockerLogins } = await import("../../../node/kubelet/logins/index.js");
   const log = { warn: (message: string, fields?: LogFields) => out.complain(`${message}: ${fields?.["why"]}`) };
   const folders = [process.env["DOCKER_CONFIG"] || join(homedir(), ".docker")];

@@ -4,7 +4,7 @@ import type { BlobStore } from "../blob-store.js";
 import { type Descriptor, type Digest, decodeManifest, ImageFormatError, isDigest, manifestType, type Reference } from "../format/index.js";
 import { RegistryError } from "./errors.js";
 import { credentialsOf, openRepository, type PullOptions, type Repository, registryItself } from "./repository.js";
-import { locationOf, type RegistryRequest } from "./requests.js";
+import { isDowngrade, locationOf, type RegistryRequest } from "./requests.js";
 
 /** Sends an image for one platform: first the blobs that the registry lacks, then the manifest, which makes it visible. */
 export async function pushImage(blobs: BlobStore, digest: Digest, to: Reference, options: PullOptions): Promise<void> {
@@ -35,6 +35,11 @@ async function pushBlob(repository: Repository, blobs: BlobStore, blob: Descript
   begun.response.resume();
   const target = locationOf(begun);
   if (target === undefined) throw new RegistryError("notFound", `${url.host} names no address for an upload`);
+  if (isDowngrade(begun.url, target))
+    throw new RegistryError(
+      "notFound",
+      `${begun.url.host} names an address without HTTPS for an upload: correct the registry's external URL`,
+    );
   // The location's query may be signed, so it is not encoded again.
   target.search += `${target.search === "" ? "?" : "&"}digest=${encodeURIComponent(blob.digest)}`;
   await upload(repository, blob.digest, {
