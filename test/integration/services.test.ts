@@ -1,8 +1,9 @@
 // What pods of our own nodes reach, and what reaches them, as docs/services.md says it.
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Node, RESOURCES } from "../../src/kube/api/index.js";
 import { GATEWAY_GROUP, GATEWAYS, httpGateway, httpRoute, installGatewayApi } from "../kit/gateway-api.js";
 import { lacks } from "../kit/needs.js";
@@ -114,6 +115,30 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     expect(await fetched).toBe("web\n");
   });
 
+  test("leads an Ingress to a server of the machine itself", async () => {
+    // A rootless Ingress does not have the machine's port 80, so it must not hide a server there from pods.
+    const [port, ingressPort] = user === 0 ? [8091, 80] : [80, 8080];
+    const [program = "", ...args] = cluster.inside("busybox", "httpd", "-f", "-p", `${NODE}:${port}`, "-h", "/etc");
+    const server = spawn(program, args, { stdio: "ignore" });
+    onTestFinished(async () => {
+      server.kill();
+      await once(server, "exit");
+    });
+    const metadata = { name: "machine", labels: { "kubernetes.io/service-name": "machine" } };
+    const paths = [{ path: "/", pathType: "Prefix", backend: { service: { name: "machine", port: { number: 80 } } } }];
+    await cluster.api.apply(
+      webService("machine", "", { selector: undefined }),
+      {
+        ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", metadata, addressType: "IPv4" },
+        ...{ ports: [{ name: "", port }], endpoints: [{ addresses: [NODE] }] },
+      },
+      { apiVersion: "networking.k8s.io/v1", kind: "Ingress", metadata, spec: { rules: [{ host: "machine.example", http: { paths } }] } },
+    );
+    const wget = ["busybox", "wget", "-qO-", "--header", "Host: machine.example", `http://${NODE}:${ingressPort}/passwd`];
+    expect(await until("the Ingress answers", () => cluster.on("world", ...wget))).toContain("root:");
+    expect(await cluster.inPod("client", get(`${NODE}:${port}/passwd`))).toContain("root:");
+  });
+
   test("carries out Gateways once their definitions are there, and exposes none by itself", async () => {
     await installGatewayApi(cluster);
     const exposure = (value: string) => ({ "trimast.dev/exposure": value });
@@ -134,6 +159,15 @@ describe.each(USERS)("a node of $name", ({ user = 0, masters, skip }) => {
     expect(await cluster.inPod("client", get(await address("second")))).toBe("web\n");
     await cluster.api.apply(httpGateway("second", 80, exposure("machine")));
     await until("a declaration moves it out", async () => (await address("second")) === NODE && (await fromOutside()) === "web\n");
+
+    // Release 0.5.0 left no condition, only the Service of the Gateway's address. The class is set last, so that this is all the node finds.
+    const old = httpGateway("old", 81) as { readonly spec: object };
+    await cluster.api.apply({ ...old, spec: { ...old.spec, gatewayClassName: "none" } });
+    const { uid } = JSON.parse(await cluster.api.text(`${GATEWAYS}/namespaces/default/gateways/old`)).metadata;
+    await cluster.api.apply(webService(`gateway-${uid}`, "", { selector: undefined, ports: [{ name: "port-81", port: 81 }] }), old);
+    await until("it has an address", async () => (await address("old")) !== "");
+    expect(await address("old")).toBe((await specOf(`gateway-${uid}`)).clusterIP);
+
     await cluster.kubectl("delete", "crd", `httproutes.${GATEWAY_GROUP}`, `gateways.${GATEWAY_GROUP}`);
     // The Ingress has the port.
     await until("nothing is left of them", async () => (await fromOutside()).includes("404"));

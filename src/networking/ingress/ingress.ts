@@ -3,17 +3,17 @@ import { type Ingress, type Node, RESOURCES, type Service } from "../../kube/api
 import type { RestClient } from "../../kube/client/index.js";
 import { addonFacts, isOwnIngress, isSwitchedOff, type PortReport } from "../../kube/meta/index.js";
 import { DelayedTask, type Log } from "../../lib/host/index.js";
-import { type Listener, listenOnMachine, type NodeNetwork } from "../network/index.js";
+import { type Listener, listenOnMachine, machineNetwork, type NodeNetwork, type Place } from "../network/index.js";
 import { balancerAt } from "./balanced-ports.js";
 import { Certificates } from "./certificates.js";
 import { Entrances, type OpenPorts } from "./entrances.js";
 import { type Directions, HttpFront, type Received, type ServerCertificate } from "./front/index.js";
-import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways } from "./gateway/index.js";
+import { type Gateway, type GatewayPlan, type PlannedGateway, placeGateways, planGateways, reportedPlace } from "./gateway/index.js";
 import { GatewayApi } from "./gateway-api.js";
 import { NamedSecrets } from "./named-secrets.js";
 import { OwnAddresses } from "./own-addresses.js";
 import { PORTS, Reports, type Served } from "./reports.js";
-import { decide, type Port, type PortSource, portsOf, secretFor, sourceOf } from "./routes/index.js";
+import { decide, type Port, type PortSource, type Ports, portsOf, secretFor, sourceOf } from "./routes/index.js";
 import { Services, type ServicesOptions } from "./services.js";
 
 export interface IngressOptions extends ServicesOptions {
@@ -27,7 +27,7 @@ export interface IngressOptions extends ServicesOptions {
   readonly ownAddress: string;
   /** False: the node may read only the secrets that Ingresses name. */
   readonly readsSecrets: boolean;
-  /** False: the node may not read the Gateway API, and serves Ingresses alone. */
+  /** False: the node may not read the Gateway API, and serves only Ingresses. */
   readonly readsGateways: boolean;
   /** Takes the ports that are open. The masters write the status of Ingresses from them. */
   report(ports: Pick<PortReport, "ingress" | "gateways">): void;
@@ -44,6 +44,7 @@ const NOTHING_OPEN: OpenPorts = { open: new Map(), problems: new Map() };
 interface Open {
   readonly front: HttpFront;
   readonly machine: Entrances;
+  readonly forPods: Entrances;
   /** Entrances of Gateways that have addresses of their own, by uid. */
   readonly own: Map<string, Entrances>;
 }
@@ -64,6 +65,8 @@ export class IngressController {
   /** Waits for the next time that all is applied. */
   #applied = (): void => {};
   #isClosed = false;
+  /** The last problem that was logged for the pods' entrances. Without nftables it never ends, and must not fill the log. */
+  #podsProblem = "";
 
   constructor(options: IngressOptions) {
     this.#options = options;
@@ -138,20 +141,21 @@ export class IngressController {
     // Secrets are read only where something needs them.
     await this.#certificates.follow(ofIngresses.flatMap(({ source }) => source.certificates.map(([, secret]) => secret)));
     if (this.#isClosed) return true;
-    const { atMachine, alone } = placeGateways(gateways, ofIngresses, (gateway) => this.#hasClusterIp(gateway));
+    const { atMachine, internal } = placeGateways(gateways, ofIngresses, (gateway) => this.#wasInternal(gateway));
     const ports = portsOf([...ofIngresses, ...atMachine.flatMap(({ sources }) => sources)]);
-    if (ports.size === 0 && alone.length === 0) this.#closeFront();
+    if (ports.size === 0 && internal.length === 0) this.#closeFront();
     else this.#open ??= this.#openFront();
     const machine = (await this.#open?.machine.follow(ports)) ?? NOTHING_OPEN;
     for (const problem of machine.problems.values()) this.#options.log.warn("cannot apply Ingress rules", { why: problem });
+    const servesPods = await this.#serveForPods(ports, atMachine, machine);
     if (this.#isClosed) return true;
     const open = Object.values(PORTS).flatMap((port) => machine.open.get(port) ?? []);
     const isServed = ingresses.length > 0 && open.length === Object.values(PORTS).length;
     report({ ingress: isServed ? open : [], gateways: readsGateways ? [...machine.open.keys()] : undefined });
-    this.#served = { ingresses, machine, atMachine, alone: await this.#serveAlone(alone), routes };
+    this.#served = { ingresses, machine, atMachine, internal: await this.#serveInternal(internal), routes };
     // Statuses take their time, and must not hold up the next change of a route.
     this.#reporting.after(0);
-    return machine.problems.size === 0;
+    return machine.problems.size === 0 && servesPods;
   }
 
   async #planGateways(): Promise<GatewayPlan> {
@@ -164,24 +168,42 @@ export class IngressController {
       certificateProblem: (secret) => this.#certificates.problem(secret),
     });
   }
-  /** A Gateway is served internally for a moment before its Service exists. */
-  #hasClusterIp(gateway: Gateway): boolean {
-    return this.#open?.own.has(gateway.metadata.uid) === true || this.#ownAddresses.has(gateway);
+  /**
+   * A new Gateway is served internally for a moment before its Service exists. One that the status places on the machine must not be held back
+   * by a brief conflict that only this node saw.
+   */
+  #wasInternal(gateway: Gateway): boolean {
+    const isServedInternally = this.#open?.own.has(gateway.metadata.uid) === true;
+    return this.#ownAddresses.has(gateway) || (isServedInternally && reportedPlace(gateway) !== "machine");
+  }
+  /**
+   * On a rootless node, the pods' network has the machine's address too, and no privileged ports. Pods reach a Gateway there at its listener's own
+   * port, which is all that its status can tell them. Returns false if a port could not be opened.
+   */
+  async #serveForPods(ports: Ports, atMachine: readonly PlannedGateway[], { open }: OpenPorts): Promise<boolean> {
+    if (this.#open === undefined || this.#options.network.isMachine) return true;
+    const ofGateways = new Set(atMachine.flatMap(({ sources }) => sources.map(({ port }) => port)));
+    const shifted = [...ports].filter(([port]) => ofGateways.has(port) && (open.get(port) ?? port) !== port);
+    const { problems } = await this.#open.forPods.follow(new Map(shifted));
+    const why = [...problems.values()].join("; ");
+    if (why !== "" && why !== this.#podsProblem) this.#options.log.warn("pods cannot reach a Gateway at its listener's port", { why });
+    this.#podsProblem = why;
+    return why === "";
   }
   /** Serves the Gateways that do not listen on the machine. */
-  async #serveAlone(alone: readonly PlannedGateway[]): Promise<Served["alone"]> {
+  async #serveInternal(internal: readonly PlannedGateway[]): Promise<Served["internal"]> {
     if (this.#open === undefined) return [];
     const { front, own } = this.#open;
-    const uids = new Set(alone.map(({ gateway }) => gateway.metadata.uid));
+    const uids = new Set(internal.map(({ gateway }) => gateway.metadata.uid));
     for (const [uid, entrances] of own)
       if (!uids.has(uid)) {
         own.delete(uid);
         entrances.close();
       }
     const served: (readonly [PlannedGateway, OpenPorts])[] = [];
-    for (const planned of alone) {
+    for (const planned of internal) {
       const { uid } = planned.gateway.metadata;
-      const entrances = own.get(uid) ?? this.#ownEntrances(front);
+      const entrances = own.get(uid) ?? this.#innerEntrances(front, () => ({ address: this.#options.ownAddress, port: 0 }));
       own.set(uid, entrances);
       served.push([planned, await entrances.follow(portsOf(planned.sources))]);
     }
@@ -193,36 +215,26 @@ export class IngressController {
   }
 
   #openFront(): Open {
-    const front = new HttpFront(this.#options);
+    const { clock, network, address } = this.#options;
+    const front = new HttpFront({ clock, network: withMachineServers(network, address) });
     const machine = new Entrances({
       ...{ front, certificate: (at, host) => this.#certificate(at, host) },
       listen: (port, accept) => this.#listenOnMachine(port, accept),
       direct: (at, { opened }, request) => this.#direct(at, opened, request),
     });
-    return { front, machine, own: new Map() };
+    return { front, machine, forPods: this.#innerEntrances(front, (port) => ({ address, port })), own: new Map() };
   }
   async #listenOnMachine(port: number, accept: (socket: Socket) => void): Promise<Listener> {
-    const { network, address, ownAddress, log } = this.#options;
+    const { network, address, ownAddress } = this.#options;
     const owner = balancerAt(this.#services.services.list(), port, [address, ownAddress]);
     if (owner !== undefined) throw new Error(`the service ${owner} of the type LoadBalancer has it`);
-    const outer = await listenOnMachine(network, { address: "0.0.0.0", port }, accept);
-    if (outer.port === port || network.isMachine) return outer;
-    // The pods' network has the machine's address too, and no privileged ports. Pods can therefore use the port that a status implies.
-    const inner = await network.listen({ address, port }, accept).catch(({ message }: Error) => {
-      log.warn("pods cannot reach Ingresses and Gateways at their own port", { port, use: outer.port, why: message });
-    });
-    const close = (): void => {
-      outer.close();
-      inner?.close();
-    };
-    return { port: outer.port, close };
+    return listenOnMachine(network, { address: "0.0.0.0", port }, accept);
   }
-  #ownEntrances(front: HttpFront): Entrances {
-    const { network, ownAddress: address } = this.#options;
+  /** Entrances in the node's own network. Their clients know the listener's port, whichever one is open here. */
+  #innerEntrances(front: HttpFront, placeFor: (port: number) => Place): Entrances {
     return new Entrances({
       ...{ front, certificate: (at, host) => this.#certificate(at, host) },
-      listen: (_, accept) => network.listen({ address, port: 0 }, accept),
-      // Clients know the service's port.
+      listen: (port, accept) => this.#options.network.listen(placeFor(port), accept),
       direct: (at, { asked }, request) => this.#direct(at, asked, request),
     });
   }
@@ -230,6 +242,7 @@ export class IngressController {
     const open = this.#open;
     this.#open = undefined;
     for (const entrances of open?.own.values() ?? []) entrances.close();
+    open?.forPods.close();
     open?.machine.close();
     open?.front.close();
   }
@@ -255,4 +268,12 @@ export class IngressController {
       found.kind === "missing" ? `there is no service ${name} with the port ${backend.port}\n` : `no pod of the service ${name} is ready\n`;
     return { kind: "refuse", status: UNAVAILABLE, text };
   }
+}
+
+/** On a rootless node, an endpoint at the machine's address is either a `hostNetwork` pod in the node's network, or a server of the machine itself. */
+function withMachineServers(network: NodeNetwork, machineAddress: string): NodeNetwork {
+  if (network.isMachine) return network;
+  const connect = (to: Place): Promise<Socket> =>
+    to.address === machineAddress ? network.connect(to).catch(() => machineNetwork().connect(to)) : network.connect(to);
+  return { ...network, connect };
 }

@@ -24,7 +24,7 @@ export interface Served {
   readonly machine: OpenPorts;
   readonly atMachine: readonly PlannedGateway[];
   /** With ports that lead to them. */
-  readonly alone: readonly (readonly [planned: PlannedGateway, ports: OpenPorts])[];
+  readonly internal: readonly (readonly [planned: PlannedGateway, ports: OpenPorts])[];
   readonly routes: readonly PlannedRoute[];
 }
 export const PORTS = { http: 80, https: 443 };
@@ -46,7 +46,7 @@ export class Reports {
     this.#isClosed = true;
   }
 
-  async write({ ingresses, machine, atMachine, alone, routes }: Served): Promise<void> {
+  async write({ ingresses, machine, atMachine, internal, routes }: Served): Promise<void> {
     const { gateways, address, nodeName, ownAddresses } = this.#options;
     this.#problems.tell(ingresses.map((ingress) => [ingress, this.#problemsOf(ingress, machine)]));
     if (gateways.objects() === undefined) return;
@@ -60,7 +60,7 @@ export class Reports {
       const others = nodes.filter(({ ports }) => needed.every((port) => ports.includes(port))).map((node) => node.address);
       await gateways.reportGateway(planned, { address, others, isInternal: false, machinePorts: machine.open, problems: machine.problems });
     });
-    await this.#each(alone, async ([planned, { open, problems }]) => {
+    await this.#each(internal, async ([planned, { open, problems }]) => {
       const own = await ownAddresses.ensure(planned.gateway, open);
       await gateways.reportGateway(planned, { address: own, isInternal: true, problems });
     });

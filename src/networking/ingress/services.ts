@@ -1,4 +1,4 @@
-import { type EndpointSlice, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.js";
+import { type Endpoint, type EndpointSlice, RESOURCES, type Service, type ServicePort } from "../../kube/api/index.js";
 import type { InformerFactory, Lister } from "../../kube/client/index.js";
 import type { Random } from "../../lib/base/index.js";
 import type { Clock } from "../../lib/host/index.js";
@@ -51,11 +51,10 @@ export class Services {
     this.#affinity = new SessionAffinity(clock);
   }
 
-  /** Calls `left` with the addresses that stop being ready in an EndpointSlice. Returns a function that ends the subscription. */
+  /** Calls `left` with the addresses that stop being ready, or stop serving, in an EndpointSlice. Returns a function that ends the subscription. */
   onEndpointsLeft(left: (addresses: ReadonlySet<string>) => void): () => void {
     const compare = (old: EndpointSlice, now?: EndpointSlice): void => {
-      const addresses = readyAddresses(old);
-      for (const address of readyAddresses(now)) addresses.delete(address);
+      const addresses = new Set([...lostAddresses(old, now, isReady), ...lostAddresses(old, now, isServing)]);
       if (addresses.size > 0) left(addresses);
     };
     return this.#options.informers
@@ -104,6 +103,13 @@ function withoutFailed(endpoints: readonly Place[], failed: readonly Place[]): r
   const others = endpoints.filter(({ address, port }) => !failed.some((one) => one.address === address && one.port === port));
   return others.length > 0 ? others : endpoints;
 }
-function readyAddresses(slice: EndpointSlice | undefined): Set<string> {
-  return new Set((slice?.endpoints ?? []).flatMap(({ addresses, conditions }) => (conditions?.ready === false ? [] : addresses)));
+
+const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
+const isServing = ({ conditions }: Endpoint): boolean => conditions?.serving === true;
+
+/** The addresses whose endpoints passed `test` in the old slice, and no longer do. */
+function lostAddresses(old: EndpointSlice, now: EndpointSlice | undefined, test: (endpoint: Endpoint) => boolean): readonly string[] {
+  const passing = (slice: EndpointSlice | undefined) => (slice?.endpoints ?? []).filter(test).flatMap(({ addresses }) => addresses);
+  const remaining = new Set(passing(now));
+  return passing(old).filter((address) => !remaining.has(address));
 }

@@ -127,9 +127,9 @@ describe.each([
       agent.destroy();
       front.close();
     });
-    const begin = () => {
-      const request = http.request({ host: address, port: ports.http, method: "POST", headers, agent });
-      request.write("part");
+    const begin = (method = "POST") => {
+      const request = http.request({ host: address, port: ports.http, method, headers, agent });
+      if (method === "POST") request.write("part");
       return { end: () => request.end(), answer: once(request, "response").then(([response]) => text(response)) };
     };
     const answers = async (): Promise<ReadonlySet<string>> => {
@@ -161,6 +161,21 @@ describe.each([
     expect(await running.answer).toBe("old");
     await until("its connection is closed", () => old.sockets.size === 0);
   });
+
+  if (createServer === http.createServer)
+    test("are repeated at another pod if they are GETs, and theirs left while it closed their idle connection", async () => {
+      const [proxy, old, next] = [await startProxy(), await startPod("old"), await startPod("next")];
+      proxy.setEndpoint(old.port);
+      await proxy.answers();
+      old.server.prependOnceListener("request", ({ socket }) => {
+        socket.destroy();
+        proxy.setEndpoint(next.port);
+        proxy.setEndpoint(old.port, { conditions: { ready: false } });
+      });
+      const { end, answer } = proxy.begin("GET");
+      end();
+      expect(await answer).toBe("next");
+    });
 
   test("go to another pod if the chosen one refuses the connection", async () => {
     const [proxy, alive, ...dead] = [await startProxy(), await startPod("alive"), await startPod("dead"), await startPod("dead")];

@@ -247,9 +247,9 @@ describe("a Gateway", () => {
     const { gateways } = plan({
       gateways: [gateway("1"), gateway("2"), gateway("3", [hosted("a")]), gateway("4", [hosted("a")]), gateway("5", [secure])],
     });
-    const { atMachine, alone } = placeGateways(gateways, [], () => false);
+    const { atMachine, internal } = placeGateways(gateways, [], () => false);
     const names = (all: typeof gateways): readonly string[] => all.map((one) => one.gateway.metadata.name);
-    expect([names(atMachine), names(alone)]).toEqual([
+    expect([names(atMachine), names(internal)]).toEqual([
       ["1", "3"],
       ["2", "4", "5"],
     ]);
@@ -267,8 +267,8 @@ describe("the exposure of a Gateway", () => {
   function place(gateways: readonly object[], hasClusterIp = false) {
     const planned = plan({ gateways }).gateways;
     const last = planned.at(-1) as (typeof planned)[number];
-    const { alone } = placeGateways(planned, [], (one) => hasClusterIp && one === last.gateway);
-    return gatewayStatus(last, { ...PLACE, isInternal: alone.includes(last) }, NOW);
+    const { internal } = placeGateways(planned, [], (one) => hasClusterIp && one === last.gateway);
+    return gatewayStatus(last, { ...PLACE, isInternal: internal.includes(last) }, NOW);
   }
   const wasInternal = place([exposed("g", "internal")]);
 

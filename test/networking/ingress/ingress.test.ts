@@ -1,7 +1,11 @@
-import { afterEach, expect, test, vi } from "vitest";
+import { once } from "node:events";
+import { Agent, get } from "node:http";
+import { text } from "node:stream/consumers";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import type { InformerFactory } from "../../../src/kube/client/index.js";
 import { RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
+import { Entrances } from "../../../src/networking/ingress/entrances.js";
 import { ensureIngressClass, HttpFront, IngressController } from "../../../src/networking/ingress/index.js";
 import { type Listener, machineNetwork } from "../../../src/networking/network/index.js";
 import { ManualClock, settle } from "../../kube/client/manual-clock.js";
@@ -15,11 +19,13 @@ const INGRESS = { metadata: { namespace: "ns", name: "web" }, spec: { ingressCla
 /** One Ingress, which is there from the start. */
 function started(transport: ScriptedTransport) {
   const clock = new ManualClock();
+  const deleteHandlers: ((last: object) => void)[] = [];
   const informer = {
     lister: { list: () => [INGRESS], get: () => undefined, size: 0 },
     addIndex: () => {},
-    addHandlers: ({ add }: { add?(): void }) => {
+    addHandlers: ({ add, delete: deleted }: { add?(): void; delete(last: object): void }) => {
       add?.();
+      deleteHandlers.push(deleted);
       return () => {};
     },
   };
@@ -32,7 +38,7 @@ function started(transport: ScriptedTransport) {
     client: new RestClient({ transport, clock, userAgent: "test/1" }),
     informers: { of: () => informer } as unknown as InformerFactory,
   });
-  return { clock, controller, report };
+  return { clock, controller, report, deleteHandlers };
 }
 
 test("a controller that is closed while it opens its ports closes them, and reports nothing", async () => {
@@ -49,6 +55,38 @@ test("a controller that is closed while it opens its ports closes them, and repo
   await settle();
   expect(close).toHaveBeenCalledOnce();
   expect(report).not.toHaveBeenCalled();
+});
+
+test("connections to the endpoints of a deleted EndpointSlice are retired, also to terminating ones", async () => {
+  vi.spyOn(HttpFront.prototype, "open").mockResolvedValue({ port: 80, close: () => {} });
+  const retire = vi.spyOn(HttpFront.prototype, "retire");
+  const { clock, controller, deleteHandlers } = started(new ScriptedTransport());
+  controller.start();
+  await clock.advance(GATHER_MS);
+  const endpoints = [{ addresses: ["192.0.2.2"] }, { addresses: ["192.0.2.3"], conditions: { ready: false, serving: true } }];
+  for (const deleted of deleteHandlers) deleted({ endpoints });
+  controller.close();
+  expect(retire.mock.calls).toEqual([[new Set(["192.0.2.2", "192.0.2.3"])]]);
+});
+
+test("a kept-alive connection loses its routes when its entrances are closed", async () => {
+  const front = new HttpFront({ clock: new ManualClock(), network: machineNetwork() });
+  const agent = new Agent({ keepAlive: true });
+  onTestFinished(() => {
+    agent.destroy();
+    front.close();
+  });
+  const served = { isSecure: false, table: new Map(), certificates: new Map() };
+  const entrances = new Entrances({
+    ...{ front, certificate: () => undefined },
+    listen: (_, accept) => machineNetwork().listen({ address: "127.0.0.1", port: 0 }, accept),
+    direct: (at) => ({ kind: "refuse", status: 404, text: at === served ? "served" : "not served" }),
+  });
+  const { open } = await entrances.follow(new Map([[80, served]]));
+  const request = async () => text((await once(get({ host: "127.0.0.1", port: open.get(80), agent }), "response"))[0]);
+  expect(await request()).toBe("served");
+  entrances.close();
+  expect(await request()).toBe("not served");
 });
 
 test("it is no error that another process creates the class first", async () => {

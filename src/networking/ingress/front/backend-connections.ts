@@ -20,6 +20,7 @@ export class BackendConnections {
   readonly #all = new Set<BackendConnection>();
   readonly #waiting: Waiting[] = [];
   #opening = 0;
+  #retirements = 0;
   #isClosed = false;
   constructor(options: ConnectionsOptions) {
     this.#options = options;
@@ -34,8 +35,10 @@ export class BackendConnections {
     this.#isClosed = true;
     for (const { socket } of this.#all) socket.destroy();
   }
-  /** Closes the idle connections now, and the others after their current requests. */
+  /** Closes the idle connections now, and the others after their current requests. Requests that wait are rejected, and choose again. */
   retire(): void {
+    this.#retirements++;
+    for (const { reject } of this.#waiting.splice(0)) reject(new Error("its endpoint is no longer ready"));
     for (const connection of this.#all) connection.endMs = Number.NEGATIVE_INFINITY;
     for (const { socket } of this.#idle.splice(0)) socket.destroy();
   }
@@ -60,8 +63,10 @@ export class BackendConnections {
     const { clock, connect } = this.#options;
     this.#opening++;
     try {
+      const retirements = this.#retirements;
       const socket = await connect();
-      const connection = new BackendConnection(socket, clock.monotonicMs() + BACKEND_CONNECTION_MS, {
+      const endMs = retirements === this.#retirements ? clock.monotonicMs() + BACKEND_CONNECTION_MS : Number.NEGATIVE_INFINITY;
+      const connection = new BackendConnection(socket, endMs, {
         free: (idleMs) => this.#free(connection, idleMs),
         closed: () => {
           this.#all.delete(connection);

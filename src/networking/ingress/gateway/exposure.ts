@@ -14,9 +14,12 @@ export function exposureOf({ metadata }: Gateway): Exposure {
 }
 export const INVALID_EXPOSURE = `the annotation ${ANNOTATION} must be "internal" or "machine"`;
 
-/** The status keeps this fact when the object is replaced, and when the Service of its address is deleted. */
-export const isReportedInternal = ({ status }: Gateway): boolean =>
-  status?.conditions?.some(({ type, status: value }) => type === CONDITION && value === "True") === true;
+/** Where the status places a Gateway. Unlike an annotation, the status survives `kubectl replace`. */
+export function reportedPlace({ status }: Gateway): "internal" | "machine" | undefined {
+  const condition = status?.conditions?.find(({ type }) => type === CONDITION);
+  if (condition === undefined) return undefined;
+  return condition.status === "True" ? "internal" : "machine";
+}
 
 /** The condition that says whether a Gateway has only a cluster IP, and why. */
 export function internalCondition(gateway: Gateway, isInternal: boolean): Said {

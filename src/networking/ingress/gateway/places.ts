@@ -1,12 +1,12 @@
 import type { PortSource } from "../routes/index.js";
-import { exposureOf, isReportedInternal } from "./exposure.js";
+import { exposureOf, reportedPlace } from "./exposure.js";
 import type { PlannedGateway } from "./plan.js";
 import type { Gateway } from "./types.js";
 
 export interface Places {
   readonly atMachine: readonly PlannedGateway[];
   /** These do not listen on the machine, so each needs a cluster IP. */
-  readonly alone: readonly PlannedGateway[];
+  readonly internal: readonly PlannedGateway[];
 }
 /** A port that is in use, and the hosts for which Gateways have it. */
 interface Claim {
@@ -16,19 +16,20 @@ interface Claim {
 
 /**
  * Gateways share the machine's address with Ingress, and with each other as long as no two have the same host at the same port: a request would then
- * belong to both. The oldest ones keep it. `hasClusterIp` knows of Gateways whose status does not say that they are internal: it may not be
+ * belong to both. The oldest ones keep it. `wasInternal` knows of Gateways whose status does not say that they are internal: it may not be
  * written yet, or be from a release without that condition.
  */
 export function placeGateways(
   gateways: readonly PlannedGateway[],
   others: readonly PortSource[],
-  hasClusterIp: (gateway: Gateway) => boolean,
+  wasInternal: (gateway: Gateway) => boolean,
 ): Places {
   const claims = new Map<number, Claim>(others.map(({ port, isSecure }) => [port, { isSecure, hosts: new Set() }]));
   const atMachine = gateways.filter(({ gateway, listeners }) => {
     const exposure = exposureOf(gateway);
     // Its routes may rely on being private, so only a declaration moves a Gateway outward.
-    const mayBeExposed = exposure === "undeclared" ? !isReportedInternal(gateway) && !hasClusterIp(gateway) : exposure === "machine";
+    const mayBeExposed =
+      exposure === "undeclared" ? reportedPlace(gateway) !== "internal" && !wasInternal(gateway) : exposure === "machine";
     if (!mayBeExposed) return false;
     const wanted = listeners.filter(({ isUsable }) => isUsable);
     const isFree = wanted.every(({ isSecure, listener: { port, hostname = "" } }) => {
@@ -44,5 +45,5 @@ export function placeGateways(
     return true;
   });
   const placed = new Set(atMachine);
-  return { atMachine, alone: gateways.filter((one) => !placed.has(one)) };
+  return { atMachine, internal: gateways.filter((one) => !placed.has(one)) };
 }
