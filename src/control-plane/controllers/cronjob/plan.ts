@@ -4,7 +4,7 @@ import type { CronSchedule } from "../../../kube/meta/index.js";
 import type { PlannedEvent } from "../framework/types.js";
 import { finishedCondition } from "../job/tracking.js";
 import { ownerReference } from "../shared/claim.js";
-import { nextTime, offsetAt, parseSchedule } from "./schedule.js";
+import { isZone, nextTime, offsetAt, parseSchedule, zoneInSchedule } from "./schedule.js";
 
 interface Observed {
   readonly cron: CronJob;
@@ -25,6 +25,7 @@ export interface Plan {
   readonly requeueAfterMs: number | undefined;
 }
 const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+const MANUAL = "https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/";
 /** More missed starts than this are worth a warning. */
 const MISSED_MAX = 100;
 /** Check this much later: a check just before the full minute would find no job due. */
@@ -39,11 +40,12 @@ export function plan({ cron, jobs, nowMs, changedMs = 0 }: Observed): Plan {
   const status = statusOf(cron, jobs, new Set(forget), events);
   const rest: Plan = { create: undefined, replace: [], forget, status, events, requeueAfterMs: undefined };
   if (cron.metadata.deletionTimestamp !== undefined) return rest;
-  const schedule = parsed(cron, events);
-  if (schedule === undefined || cron.spec.suspend) return rest;
-  const zone = cron.spec.timeZone ?? "";
-  const due = lastDue(cron, schedule, nowMs);
-  const next = nextTime(schedule, nowMs, zone);
+  const times = timesOf(cron, events);
+  if (times === undefined) return rest;
+  const sinceMs = msOf(cron.status?.lastScheduleTime) ?? msOf(cron.metadata.creationTimestamp) ?? nowMs;
+  const deadlineMs = (cron.spec.startingDeadlineSeconds ?? Number.POSITIVE_INFINITY) * 1_000;
+  const due = lastDue(times, { fromMs: Math.max(sinceMs, nowMs - deadlineMs), nowMs });
+  const next = nextDue(times, { fromMs: sinceMs, nowMs });
   if (due.isNever) {
     const why = "time difference between two schedules is less than 1 second";
     events.push({ type: "Warning", reason: "InvalidSchedule", message: `invalid schedule: ${cron.spec.schedule} : ${why}` });
@@ -68,43 +70,55 @@ export function plan({ cron, jobs, nowMs, changedMs = 0 }: Observed): Plan {
   return { ...waiting, create, replace: jobs.filter((j) => replaced.has(j.metadata.uid)) };
 }
 
-function parsed(cron: CronJob, events: PlannedEvent[]): CronSchedule | undefined {
-  const { schedule, timeZone } = cron.spec;
-  try {
-    if (timeZone !== undefined) offsetAt(0, timeZone);
-  } catch {
-    events.push({ type: "Warning", reason: "UnknownTimeZone", message: `invalid timeZone: "${timeZone}": unknown time zone ${timeZone}` });
-    return undefined;
-  }
-  const found = parseSchedule(schedule);
-  if (found === undefined)
-    events.push({ type: "Warning", reason: "UnparseableSchedule", message: `unparseable schedule: "${schedule}" : no such schedule` });
-  return found;
+interface Times {
+  readonly schedule: CronSchedule;
+  readonly zone: string;
+}
+/** Returns undefined if the CronJob is suspended or its schedule cannot be used. */
+function timesOf({ spec }: CronJob, events: PlannedEvent[]): Times | undefined {
+  const warn = (reason: string, message: string): undefined => void events.push({ type: "Warning", reason, message });
+  const { timeZone = "" } = spec;
+  if (!isZone(timeZone)) return warn("UnknownTimeZone", `invalid timeZone: "${timeZone}": unknown time zone ${timeZone}`);
+  if (spec.suspend) return undefined;
+  // Validation refuses a zone in a new schedule, but data that was imported from an older cluster may have one.
+  const ownZone = zoneInSchedule(spec.schedule);
+  if (ownZone !== undefined)
+    warn(
+      "UnsupportedSchedule",
+      `CRON_TZ or TZ used in schedule "${spec.schedule}" is not officially supported, see ${MANUAL} for more details`,
+    );
+  const schedule = parseSchedule(spec.schedule);
+  if (schedule === undefined) return warn("UnparseableSchedule", `unparseable schedule: "${spec.schedule}" : no such schedule`);
+  return { schedule, zone: ownZone ?? timeZone };
 }
 
+interface Period {
+  readonly fromMs: number;
+  readonly nowMs: number;
+}
+/**
+ * Finds the latest time in the period as Kubernetes does (`mostRecentScheduleTime`). The gap between the first two times gives an estimate of how
+ * many were missed, and only the last one or two such gaps before now are searched. If an uneven schedule has no time there, no job is started.
+ */
 function lastDue(
-  cron: CronJob,
-  schedule: CronSchedule,
-  nowMs: number,
+  { schedule, zone }: Times,
+  { fromMs, nowMs }: Period,
 ): { readonly ms: number | undefined; readonly missed: number; readonly isNever: boolean } {
-  const zone = cron.spec.timeZone ?? "";
-  const deadline = cron.spec.startingDeadlineSeconds;
-  const since = msOf(cron.status?.lastScheduleTime) ?? msOf(cron.metadata.creationTimestamp) ?? nowMs;
-  const from = deadline === undefined ? since : Math.max(since, nowMs - deadline * 1_000);
-  const first = nextTime(schedule, from, zone);
+  const first = nextTime(schedule, fromMs, zone);
   if (first === undefined) return { ms: undefined, missed: 0, isNever: true };
   if (nowMs < first) return { ms: undefined, missed: 0, isNever: false };
   const second = nextTime(schedule, first, zone);
   if (second === undefined || nowMs < second) return { ms: first, missed: 1, isNever: false };
   const missed = Math.floor((nowMs - first) / (second - first)) + 1;
-  // Start shortly before now: stepping through a year of minutes would take long.
-  let at = Math.max(first, first + (missed - 2) * (second - first) - 1);
-  let last = first;
-  for (let t = nextTime(schedule, at, zone); t !== undefined && t <= nowMs; t = nextTime(schedule, at, zone)) {
-    last = t;
-    at = t;
-  }
+  const searchMs = first + (missed - 2) * (second - first);
+  let last: number | undefined;
+  for (let t = nextTime(schedule, searchMs, zone); t !== undefined && t <= nowMs; t = nextTime(schedule, t, zone)) last = t;
   return { ms: last, missed, isNever: false };
+}
+/** Finds the first time after the period. An `@every` schedule counts its intervals from the period's start, and not from now. */
+function nextDue({ schedule, zone }: Times, { fromMs, nowMs }: Period): number | undefined {
+  const elapsedMs = Math.max(0, nowMs - fromMs);
+  return nextTime(schedule, fromMs + elapsedMs - (schedule.kind === "every" ? elapsedMs % schedule.ms : 0), zone);
 }
 
 /** `forgotten`: their end is not reported, because they are deleted at once. */

@@ -7,11 +7,25 @@ const YEARS_MAX = 5;
 
 /** Returns undefined for a schedule that cannot be used. */
 export function parseSchedule(spec: string): CronSchedule | undefined {
-  const parsed = parseCron(spec.trim(), () => true);
+  const parsed = parseCron(spec.trim(), isZone);
   if (parsed.kind !== "fields") return parsed.kind === "every" ? parsed : undefined;
   // Validation accepts a field that is only a comma. `nextTime` would search every minute of five years for it.
   const { minutes, hours, days, months, weekdays } = parsed;
   return [minutes, hours, days, months, weekdays].some((values) => values.size === 0) ? undefined : parsed;
+}
+
+/** Returns the zone of a schedule that begins with `TZ=` or `CRON_TZ=`. The controller's local time is always UTC. */
+export function zoneInSchedule(spec: string): string | undefined {
+  const zone = /^(?:CRON_)?TZ=(\S*)/.exec(spec.trim())?.[1];
+  return zone === "Local" ? "" : zone;
+}
+export function isZone(name: string): boolean {
+  try {
+    offsetAt(0, name);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 const FORMATS = new Map<string, Intl.DateTimeFormat>();

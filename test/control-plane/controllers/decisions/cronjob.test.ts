@@ -54,6 +54,36 @@ decisions("cronjob", decide, [
     "start for 12:00; TooManyMissedTimes",
   ],
   ["mostRecentScheduleTime", "only times within the deadline count", { at: "10:08:00", spec: { startingDeadlineSeconds: 60 } }, "nothing"],
+  [
+    "mostRecentScheduleTime",
+    "an uneven schedule has missed its times, and the last is long ago",
+    { at: "18:00:00", spec: { schedule: "*/5 10,11,12 * * *" } },
+    "nothing",
+  ],
+  [
+    "mostRecentScheduleTime",
+    "an uneven schedule has missed its times, and the last has just passed",
+    { at: "12:57:00", spec: { schedule: "*/5 10,12 * * *" } },
+    "start for 12:55",
+  ],
+  [
+    "formatSchedule",
+    "a zone in the schedule counts before the field",
+    { at: "10:30:00", spec: { schedule: "CRON_TZ=Asia/Kolkata 0 16 * * *", timeZone: "Europe/Berlin" } },
+    "start for 10:30; UnsupportedSchedule",
+  ],
+  [
+    "formatSchedule",
+    "a zone in the schedule does not exist",
+    { at: "10:30:00", spec: { schedule: "TZ=Nowhere/None * * * * *" } },
+    "UnsupportedSchedule; UnparseableSchedule",
+  ],
+  [
+    "syncCronJob",
+    "it is suspended, so its schedule is not read",
+    { at: "10:05:00", spec: { schedule: "often", suspend: true } },
+    "nothing",
+  ],
   ["mostRecentScheduleTime", "the schedule has no date", { at: "10:05:00", spec: { schedule: "0 0 31 2 *" } }, "InvalidSchedule"],
   ["syncCronJob", "the time was seen to already", { at: "10:05:01", status: { lastScheduleTime: on("10:05:00") } }, "nothing"],
   [
