@@ -311,6 +311,63 @@ describe("a container with other resources than it has", () => {
   });
 });
 
+describe("a container whose run the status reports, and the runtime has lost", () => {
+  const startedAt = "2026-01-01T00:05:00Z";
+  const statusOf = (name: string, state: object, more: object = {}) => ({
+    ...{ name, containerID: `r://${name}-lost`, image: "i", imageID: "sha256:i", restartCount: 0, state, lastState: {} },
+    ...more,
+  });
+  const running = { running: { startedAt } };
+  const exited = (name: string, exitCode: number) => ({
+    terminated: { exitCode, reason: "Seen", startedAt, finishedAt: "2026-01-01T00:06:00Z", containerID: `r://${name}-lost` },
+  });
+  const reported = (spec: object, ...containerStatuses: readonly object[]): Pod =>
+    podOf(spec, { status: { phase: "Running", containerStatuses } });
+  const NEVER = { restartPolicy: "Never" };
+  const LOST = { terminated: { exitCode: 137, reason: "ContainerStatusUnknown", containerID: "r://a-lost" } };
+  const nothing = observedOf([], { sandbox: undefined });
+
+  test("fails a pod that may run only once", () => {
+    const plan = planPod(reported(NEVER, statusOf("a", running)), nothing, NOW_MS);
+    expect(plan).toMatchObject({ actions: [], status: { phase: "Failed", containerStatuses: [{ state: LOST, restartCount: 0 }] } });
+  });
+  test("fails such a pod also if it is an init container", () => {
+    const pod = podOf({ ...NEVER, initContainers: [INIT] }, { status: { initContainerStatuses: [statusOf("i1", running)] } });
+    expect(planPod(pod, nothing, NOW_MS)).toMatchObject({ actions: [], status: { phase: "Failed" } });
+  });
+  test.each(["OnFailure", "Always"])("is restarted under %s, and stays in lastState", (restartPolicy) => {
+    const pod = reported({ restartPolicy }, statusOf("a", running, { restartCount: 4 }));
+    const first = planPod(pod, observedOf([]), NOW_MS);
+    expect(first).toMatchObject({ actions: [{ kind: "start", attempt: 5 }], status: { phase: "Running" } });
+    const again = observedOf([runOf("a", undefined, { attempt: 5 })]);
+    const second = planPod({ ...pod, status: first.status } as Pod, again, NOW_MS);
+    expect(second.status?.containerStatuses).toMatchObject([{ restartCount: 5, lastState: LOST }]);
+    expect(planPod({ ...pod, status: second.status } as Pod, again, NOW_MS).status).toEqual(second.status);
+  });
+  test("keeps its exit code if it had ended, and does not run again", () => {
+    const pod = reported({ ...TWO, restartPolicy: "OnFailure" }, statusOf("a", exited("a", 0)), statusOf("b", running));
+    const plan = planPod(pod, observedOf([]), NOW_MS);
+    expect([stepsOf(plan), plan.status?.containerStatuses?.[0]?.state]).toEqual([["start b"], exited("a", 0)]);
+  });
+  test("keeps its restart count if it was in a back-off", () => {
+    const waiting = statusOf("a", { waiting: { reason: "CrashLoopBackOff" } }, { restartCount: 3, lastState: exited("a", 1) });
+    expect(planPod(reported({}, waiting), observedOf([]), NOW_MS).actions).toMatchObject([{ kind: "start", attempt: 4 }]);
+  });
+  test("is started if it was only waiting", () => {
+    const waiting = statusOf("a", { waiting: { reason: "ContainerCreating" } }, { containerID: undefined });
+    expect(planPod(reported(NEVER, waiting), observedOf([]), NOW_MS).actions).toMatchObject([{ kind: "start", attempt: 0 }]);
+  });
+  test("is not started beside a run that the runtime has", () => {
+    const pod = reported({}, statusOf("a", running, { restartCount: 2 }));
+    expect(stepsOf(planPod(pod, observedOf([runOf("a")]), NOW_MS))).toEqual([]);
+  });
+});
+
+test("a back-off does not outlast the restart of the machine", () => {
+  const after = (sandboxId: string) => stepsOf(planPod(podOf({}), observedOf([runOf("a", 255, { crashes: 4, sandboxId })]), NOW_MS));
+  expect([after("s"), after("former")]).toEqual([["tell"], ["start a"]]);
+});
+
 describe("a pod that its node evicts", () => {
   const end = { kind: "evicted", isDisruption: true, reason: "Evicted", message: "short of memory", graceSeconds: 1 } as const;
   test("ends at once, has failed, and says that it was disturbed", () => {

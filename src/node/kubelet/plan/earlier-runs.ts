@@ -1,0 +1,69 @@
+import type { ContainerState, ContainerStatus, Pod } from "../../../kube/api/index.js";
+import { allContainersOf } from "../config/index.js";
+import type { ContainerRun, Observed } from "./types.js";
+
+/** The end of a container that was reported as running and that the runtime does not know. Source: the kubelet. */
+const LOST = {
+  exitCode: 137,
+  reason: "ContainerStatusUnknown",
+  message: "The container could not be located when the pod was terminated",
+} as const;
+/** A container's status reports two runs, in `state` and `lastState`. */
+const REPORTED_RUNS = 2;
+
+/**
+ * Completes what the runtime knows of the time before a restart of the machine, or before the loss of its state. Runs that only the pod's status reports
+ * are added, because a container that must run once would otherwise run again. Runs outside the current sandbox cause no back-off: Kubernetes keeps
+ * that in memory, where a restart of the machine clears it.
+ */
+export function withEarlierRuns(pod: Pod, observed: Observed): Observed {
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
+  const statuses = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
+  const sandboxId = observed.sandbox?.isReady ? observed.sandbox.id : undefined;
+  const runs = new Map(observed.runs);
+  for (const { name, image = "" } of allContainersOf(pod)) {
+    const known = (runs.get(name) ?? []).map((run) => (run.sandboxId === sandboxId ? run : { ...run, crashes: 0 }));
+    const status = statuses.find((one) => one.name === name);
+    const all = merged(known, status === undefined ? [] : reportedRuns(status, image));
+    if (all.length > 0) runs.set(name, all);
+  }
+  return { ...observed, runs };
+}
+
+/** The runtime is right wherever it knows a run, and a container that is running is always the latest run. */
+function merged(known: readonly ContainerRun[], reported: readonly ContainerRun[]): readonly ContainerRun[] {
+  const isLost = ({ id, attempt }: ContainerRun): boolean =>
+    known.every((run) => run.id !== id && run.attempt !== attempt && (run.state === "exited" || run.attempt > attempt));
+  const all = [...known, ...reported.filter(isLost)].sort((a, b) => b.attempt - a.attempt);
+  // An outdated status may name runs that the kubelet has removed since, because they were too old.
+  return all.filter((run, i) => i < REPORTED_RUNS || known.includes(run));
+}
+
+function reportedRuns(status: ContainerStatus, requestedImage: string): readonly ContainerRun[] {
+  const ends = [status.state, status.lastState].flatMap((state) => endOf(state, status) ?? []);
+  const user = status.user?.linux;
+  return ends.map((end, i) => ({
+    ...end,
+    sandboxId: "",
+    attempt: status.restartCount - i,
+    crashes: 0,
+    isWithAll: false,
+    knownAllMs: undefined,
+    state: "exited",
+    image: status.image,
+    imageId: status.imageID,
+    requestedImage,
+    readOnlyBelow: (status.volumeMounts ?? []).filter((mount) => mount.recursiveReadOnly === "Enabled").map((mount) => mount.mountPath),
+    user: user && { uid: user.uid, gid: user.gid, supplementalGroups: user.supplementalGroups ?? [] },
+  }));
+}
+
+type RunEnd = Pick<ContainerRun, "id" | "startedMs" | "finishedMs" | "exitCode" | "reason" | "message">;
+function endOf({ running, terminated }: ContainerState = {}, status: ContainerStatus): RunEnd | undefined {
+  const id = (running === undefined ? terminated?.containerID : status.containerID)?.split("://")[1];
+  if (id === undefined) return undefined;
+  const startedMs = Date.parse((running ?? terminated)?.startedAt ?? "") || 0;
+  if (terminated === undefined) return { id, startedMs, finishedMs: startedMs, ...LOST };
+  const { exitCode, reason = "", message = "" } = terminated;
+  return { id, startedMs, finishedMs: Date.parse(terminated.finishedAt ?? "") || startedMs, exitCode, reason, message };
+}
