@@ -11,6 +11,7 @@ import { NO_ORDINARY_USER } from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
 import { missingForContainers, testImage } from "../node/containers/machine.js";
 import { ordinaryUser, trimastOf } from "../node/containers/ordinary-user.js";
+import { cutPower, outcomesOf } from "./node-faults.js";
 
 const missing = missingForContainers();
 if (missing !== undefined) console.warn(`skipped: ${missing}`);
@@ -40,6 +41,42 @@ describe.skipIf(lacks(missing))("a cluster whose node runs containers", () => {
       items: { status: { nodeInfo: { containerRuntimeVersion: string } } }[];
     };
     expect(items.map(({ status }) => status.nodeInfo.containerRuntimeVersion.split("://")[0])).toEqual(["trimast"]);
+  });
+
+  test("`kill` and `down` end pods as a real power loss does, under each restart policy", async () => {
+    const node = hostname().toLowerCase();
+    const real = await outcomesOf(api, join(directory, "real"), async () => {
+      await cutPower(api.directory, node);
+      await api.trimast("start", node);
+    });
+    const unseen = "255 Unknown";
+    const restarted = {
+      phase: "Running",
+      state: "running",
+      lastState: unseen,
+      restarts: 1,
+      runs: 2,
+      inits: 2,
+      log: "run 2",
+      previousLog: "run 1",
+    };
+    const once = { lastState: "none", restarts: 0, runs: 1, inits: 1, log: "run 1", previousLog: "none" };
+    expect(real).toEqual({
+      never: { ...once, phase: "Failed", state: unseen },
+      "on-failure": restarted,
+      always: restarted,
+      finished: { ...once, phase: "Succeeded", state: "0 Completed" },
+    });
+    const killed = await outcomesOf(api, join(directory, "killed"), async () => {
+      await api.trimast("kill", node);
+      await api.trimast("start", node);
+    });
+    expect(killed, "after kill and start").toEqual(real);
+    const stopped = await outcomesOf(api, join(directory, "stopped"), async () => {
+      await api.trimast("down");
+      await api.trimast("up", "--detach");
+    });
+    expect(stopped, "after down and up").toEqual(real);
   });
 
   test("ends pods that others need after all others", async () => {

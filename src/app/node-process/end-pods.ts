@@ -13,7 +13,7 @@ export async function endPods(folder: string, nodeNetwork: string | undefined): 
     ...(nodeNetwork === undefined ? {} : { nodeNetwork }),
   });
   try {
-    await Promise.all((await runtime.listPodSandboxes()).map(({ id }) => runtime.removePodSandbox(id)));
+    await Promise.all((await runtime.listPodSandboxes()).map(({ id }) => runtime.shutDownPodSandbox(id, 0)));
     await removeTables(runtime.network, runtime.linkGroup);
   } finally {
     runtime.close();

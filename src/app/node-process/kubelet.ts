@@ -89,8 +89,8 @@ export interface RunningKubelet {
   readonly port: number;
   /** Resolves when the cluster has its StorageClass and IngressClass, or after a while. */
   untilClassesExist(): Promise<void>;
-  /** Containers go on, unless they are removed. */
-  stop(options?: { readonly removesPods: boolean }): Promise<void>;
+  /** Containers go on, unless `endsPods` is set for a node with the built-in runtime. */
+  stop(options?: { readonly endsPods: boolean }): Promise<void>;
 }
 
 /** Tells when a pod has its link. */
@@ -212,15 +212,15 @@ export async function runKubelet(args: KubeletArguments): Promise<RunningKubelet
     name,
     port: kubelet.port,
     untilClassesExist: () => addons.untilClassesExist(),
-    stop: async ({ removesPods } = { removesPods: false }) => {
+    stop: async ({ endsPods } = { endsPods: false }) => {
       traffic?.stopWaiting();
       for (const part of [addons, renewal, serving]) part.stop();
       stopNetwork();
       const critical = kubelet.criticalPods();
       await kubelet.stop();
-      if (removesPods) await removeAllPods(cri, { log, critical, kubelet, root });
+      if (endsPods && !(cri instanceof EngineCri)) await endAllPods(cri, { log, critical, kubelet, root });
       await Promise.all([informers.stop(), following.stop(), trust.stop(), report.stop()]);
-      await traffic?.close({ removesRules: removesPods });
+      await traffic?.close({ removesRules: endsPods });
       await server?.close();
       cri.close();
       transport.close();
@@ -282,8 +282,8 @@ const carryTraffic = async (options: TrafficOptions): Promise<Traffic> => (await
 const serveRuntime = async (cri: CriApi, path: string): Promise<CriServer> => (await loadServer()).serveCri(cri, path);
 
 /** `critical`: those that others need, which go last. */
-async function removeAllPods(
-  cri: CriApi,
+async function endAllPods(
+  runtime: ContainerRuntime,
   {
     log,
     critical,
@@ -291,19 +291,16 @@ async function removeAllPods(
     root,
   }: { readonly log: Log; readonly critical: ReadonlySet<string>; readonly kubelet: Kubelet; readonly root: string },
 ): Promise<void> {
-  await removePods(cri, log, (uid) => !critical.has(uid));
-  await removePods(cri, log, () => true);
+  await shutDownPods(runtime, log, (uid) => !critical.has(uid));
+  await shutDownPods(runtime, log, () => true);
   await kubelet.removeLeftovers();
   await unmountBelow(root);
 }
 /** Time for containers to end by themselves when their node stops. */
 const SHUTDOWN_SECONDS = 5;
-/** All of them at once, so that the slowest decides how long it takes. One that cannot be removed does not keep the others. */
-async function removePods(cri: CriApi, log: Log, isMeant: (uid: string) => boolean): Promise<void> {
-  const pods = (await cri.listPodSandboxes()).filter(({ identity }) => isMeant(identity.uid));
-  const ids = new Set(pods.map(({ id }) => id));
-  const containers = (await cri.listContainers()).filter(({ podSandboxId }) => ids.has(podSandboxId));
-  await Promise.allSettled(containers.map(({ id }) => cri.stopContainer(id, SHUTDOWN_SECONDS)));
-  const failed = ({ message }: Error): void => log.warn("cannot remove a pod", { why: message });
-  await Promise.all(pods.map(({ id }) => cri.removePodSandbox(id).catch(failed)));
+/** All of them at once, so that the slowest decides how long it takes. One that cannot be ended does not keep the others. */
+async function shutDownPods(runtime: ContainerRuntime, log: Log, isMeant: (uid: string) => boolean): Promise<void> {
+  const pods = (await runtime.listPodSandboxes()).filter(({ identity }) => isMeant(identity.uid));
+  const failed = ({ message }: Error): void => log.warn("cannot stop a pod", { why: message });
+  await Promise.all(pods.map(({ id }) => runtime.shutDownPodSandbox(id, SHUTDOWN_SECONDS).catch(failed)));
 }

@@ -93,5 +93,5 @@ async function start(
     await deleteFormerNodes({ kubeconfig, root, machineNodes: machineNodes() }).catch(({ message }: Error) =>
       createNodeLog({}).warn("cannot delete nodes that this machine had", { why: message }),
     );
-  return { ready: node.untilClassesExist(), end: () => node.stop({ removesPods: true }) };
+  return { ready: node.untilClassesExist(), end: () => node.stop({ endsPods: true }) };
 }

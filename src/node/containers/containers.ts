@@ -91,7 +91,7 @@ export class Containers {
     }
     if (mayStillReport) return undefined;
     // The machine was started anew, or the supervisor was killed.
-    return { exitCode: UNKNOWN_CODE, finishedMs: record.startedMs, reason: "Unknown", message: "the container ended unseen" };
+    return unseenEnd(record);
   }
 
   async create(podSandboxId: string, config: ContainerConfig): Promise<string> {
@@ -193,12 +193,30 @@ export class Containers {
     // Its layers were kept for it if its image was removed before.
     if (this.#parts.images.find(record.image.ref) === undefined) await this.#parts.images.collect();
   }
+  /**
+   * Ends a container as the end of its machine would, and keeps nothing but its record. One that still ran counts as ended unseen whatever its exit
+   * code was: a job that exits with 0 on its stop signal has not done its work.
+   */
+  async shutDown(id: string, timeoutSeconds: number): Promise<void> {
+    const record = this.#records.get(id);
+    if (record === undefined) return;
+    if (this.stateOf(record) === "created") return this.remove(id);
+    // An earlier call has left only the record. Releasing again would start several programs for nothing.
+    if (record.end !== undefined && !existsSync(join(this.directory(id), "config.json"))) return;
+    const end = this.endOf(record) ?? unseenEnd(record);
+    await this.stop(id, timeoutSeconds);
+    await this.#records.saveIfRoom({ ...record, end });
+    await this.#release(id);
+    await this.#records.removeOtherFiles(id);
+  }
   async #clear(id: string): Promise<void> {
-    const directory = this.directory(id);
-    await this.#parts.program.delete(id);
-    await this.#files.release(directory);
+    await this.#release(id);
     await this.#records.remove(id);
     await this.#parts.exits.forget(id);
+  }
+  async #release(id: string): Promise<void> {
+    await this.#parts.program.delete(id);
+    await this.#files.release(this.directory(id));
     await rm(join(this.#parts.conmon.sockets, id), { force: true });
   }
 
@@ -227,5 +245,11 @@ export class Containers {
   }
 }
 
+const unseenEnd = ({ startedMs }: ContainerRecord): ContainerEnd => ({
+  exitCode: UNKNOWN_CODE,
+  finishedMs: startedMs,
+  reason: "Unknown",
+  message: "the container ended unseen",
+});
 const withoutUndefined = ({ process, supervisor }: CreatedContainer): Pick<ContainerRecord, "process" | "supervisor"> =>
   supervisor === undefined ? { process } : { process, supervisor };

@@ -91,6 +91,10 @@ export class Records<T extends { readonly id: string }> {
     await rm(join(this.directory(id), this.#name), { force: true });
     await rm(this.directory(id), { recursive: true, force: true });
   }
+  async removeOtherFiles(id: string): Promise<void> {
+    const others = (await readdir(this.directory(id))).filter((name) => name !== this.#name);
+    for (const name of others) await rm(join(this.directory(id), name), { recursive: true, force: true });
+  }
 
   async #read(id: string): Promise<T | undefined> {
     const path = join(this.directory(id), this.#name);

@@ -243,6 +243,21 @@ export class ContainerRuntime implements CriApi {
     await this.stopPodSandbox(id);
     for (const container of this.#containers.inPod(id)) await this.#containers.remove(container.id);
     await this.#pods.remove(id);
+    await this.#removeSupervisorGroup(supervisors);
+  }
+  /**
+   * Ends a pod as the end of its machine would. No process or mount is left, but the records stay: from them the next kubelet learns which containers
+   * have run. Containers get `timeoutSeconds` after their stop signal.
+   */
+  async shutDownPodSandbox(id: string, timeoutSeconds: number): Promise<void> {
+    if (!this.#pods.has(id)) return;
+    const supervisors = supervisorsPathOf(this.#pods.get(id));
+    const ends = await Promise.allSettled(this.#containers.inPod(id).map((one) => this.#containers.shutDown(one.id, timeoutSeconds)));
+    await this.stopPodSandbox(id);
+    await this.#removeSupervisorGroup(supervisors);
+    for (const end of ends) if (end.status === "rejected") throw end.reason;
+  }
+  async #removeSupervisorGroup(supervisors: string): Promise<void> {
     // Also a group that a node of ours made. Any other is removed by the program that made it.
     if (!this.#surroundings.hasCgroups || !isOwnCgroup(supervisors)) return;
     // A supervisor ends a moment after its container.

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { NodeCluster } from "../../kit/node-cluster.js";
@@ -170,13 +170,23 @@ async function differences(cluster: NodeCluster): Promise<readonly string[]> {
   ];
 }
 
+/** Only the records of stopped pods and ended containers may stay: the next kubelet learns from them what has run. */
+function leftInRuntime(runtime: string): readonly string[] {
+  const recordOf = (path: string) => (existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {});
+  const foldersOf = (kind: string) => readdirSync(join(runtime, kind)).map((id) => join(runtime, kind, id));
+  return [
+    ...foldersOf("pods").filter((folder) => recordOf(join(folder, "pod.json")).isStopped !== true),
+    ...foldersOf("containers").filter(
+      (folder) => recordOf(join(folder, "container.json")).end === undefined || readdirSync(folder).length > 1,
+    ),
+  ];
+}
+
 /** After `down`. */
 function leftBehind(cluster: NodeCluster): readonly string[] {
   const { containers, supervisors } = podProcesses(cluster.directory);
   const root = join(cluster.directory, "data/node");
-  const files = readdirSync(root).flatMap((node) =>
-    ["pods", "containers"].flatMap((kind) => readdirSync(join(root, node, "runtime", kind)).map((id) => `${kind}/${id}`)),
-  );
+  const files = readdirSync(root).flatMap((node) => leftInRuntime(join(root, node, "runtime")));
   const mounts = readFileSync("/proc/mounts", "utf8")
     .split("\n")
     .filter((line) => line.includes(cluster.directory));

@@ -75,12 +75,20 @@ export async function releaseNamespaces(directory: string): Promise<void> {
   for (const name of ["holder", HOLDER, USERS]) await rm(join(directory, name), { force: true });
 }
 
-/** Each node has a folder there, and each pod of it one below. */
+/** Each node has a folder there, and each pod of it one below. A stopped pod keeps its folder, but has nothing in the namespaces. */
 async function hasPods(directory: string): Promise<boolean> {
-  const podsOf = (node: string): Promise<readonly string[]> => readdir(join(directory, node, "runtime/pods")).catch(() => []);
-  const pods = await Promise.all((await readdir(directory)).map(podsOf));
-  return pods.flat().length > 0;
+  for (const node of await readdir(directory)) {
+    const pods = join(directory, node, "runtime/pods");
+    for (const id of await readdir(pods).catch(() => [])) if (!(await isStopped(join(pods, id, "pod.json")))) return true;
+  }
+  return false;
 }
+/** A pod without a readable record may be half made, and counts as running. */
+const isStopped = (record: string): Promise<boolean> =>
+  readRefs<{ readonly isStopped: boolean }>(record).then(
+    (pod) => pod?.isStopped === true,
+    () => false,
+  );
 
 const held = async (holder: ProcessRef): Promise<HeldNamespaces> => ({
   holder,

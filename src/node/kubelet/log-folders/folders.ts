@@ -76,6 +76,7 @@ export class LogFolders {
     await finishMove(this.#root, folderName(pod));
     const present = this.pathOf(pod);
     if (present !== place) {
+      if (this.#places.containers !== undefined) await removeLinks(this.#places.containers, new Set([present]));
       if (present !== own) await bringHome(this.#root, folderName(pod));
       if (place !== own) await this.#sendOut(pod, place);
     }
@@ -109,11 +110,14 @@ export class LogFolders {
   async unlink(run: Omit<LoggedRun, "attempt">): Promise<void> {
     if (this.#places.containers !== undefined) await rm(join(this.#places.containers, linkName(run)), { force: true });
   }
-  /** After a time without this node: containers came and went, or an earlier release ran them. */
-  async relink(runs: readonly LoggedRun[]): Promise<void> {
+  /**
+   * After a time without this node: containers came and went, or an earlier release ran them. Existing links of `kept` stay. Runs of stopped pods belong
+   * only there, because their logs may be about to move, and a new link would then lead nowhere.
+   */
+  async relink(runs: readonly LoggedRun[], kept: readonly LoggedRun[] = runs): Promise<void> {
     const { containers } = this.#places;
     if (containers === undefined) return;
-    const names = new Set(runs.map(linkName));
+    const names = new Set(kept.map(linkName));
     await removeLinks(containers, await foldersOf(this.#root), (name) => !names.has(name));
     for (const run of runs) await this.link(run);
   }

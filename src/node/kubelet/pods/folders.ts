@@ -9,7 +9,7 @@ const POD_FOLDERS = "pods";
 const LOG_FOLDERS = "logs";
 export const podFolder = (root: string, uid: string): string => join(root, POD_FOLDERS, uid);
 /**
- * The number of a container's next run when the runtime has forgotten the earlier ones, as after the machine was down: counted on from their
+ * The number of a container's next run when the runtime has forgotten the earlier ones, as after the loss of its state: counted on from their
  * logs, as a kubelet does. Two runs would write into one file otherwise. Only the last log stays.
  */
 export async function nextAttempt(logs: string, container: string): Promise<number> {

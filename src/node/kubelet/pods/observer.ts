@@ -1,6 +1,8 @@
+import { join } from "node:path";
 import type { Pod } from "../../../kube/api/index.js";
 import type { Container, ContainerStatus, PodSandbox } from "../../cri/api/index.js";
 import { CriError } from "../../cri/api/index.js";
+import { logName } from "../log-folders/index.js";
 import type { ContainerRun, ObservedSandbox } from "../plan/index.js";
 import type { NodeContext } from "./context.js";
 import { messageFile } from "./folders.js";
@@ -81,8 +83,11 @@ export class PodObserver {
   }
   async #messageOf(pod: Pod, { name }: Container, status: ContainerStatus): Promise<string> {
     if (status.message !== "") return status.message;
-    const file = messageFile(this.#context.root, this.#uid, name, notesOf(status).attempt);
-    return lastWords(pod, { container: name, exitCode: status.exitCode, file, logPath: status.logPath });
+    const { attempt } = notesOf(status);
+    const file = messageFile(this.#context.root, this.#uid, name, attempt);
+    // The runtime's path may be outdated: logs move to the node's folder while the cluster is down.
+    const logPath = join(this.#context.logs.pathOf(pod.metadata), logName(name, attempt));
+    return lastWords(pod, { container: name, exitCode: status.exitCode, file, logPath });
   }
 }
 function notesAs(container: Container): Pick<ContainerRun, "attempt" | "crashes" | "isWithAll" | "knownAllMs" | "requestedImage"> {

@@ -167,7 +167,9 @@ export class NodePods {
       );
     }
     if (this.#isTidy) return;
-    await this.#context.logs.relink(containers.filter(({ state }) => state !== "created").map(loggedRun));
+    const started = containers.filter(({ state }) => state !== "created");
+    const isLive = ({ podSandboxId }: Container): boolean => sandboxes.some(({ id, isReady }) => isReady && id === podSandboxId);
+    await this.#context.logs.relink(started.filter(isLive).map(loggedRun), started.map(loggedRun));
     await removeForgotten(this.#context, (uid) => seen.has(uid) || this.#isWanted(uid)).then(
       () => {
         this.#isTidy = true;

@@ -285,7 +285,7 @@ export class PodWorker {
         this.#told.add(action.key);
         return;
       case "makeSandbox":
-        return this.#withSandbox(() => this.#makeSandbox(action.attempt));
+        return this.#withSandbox(() => this.#makeSandbox(action.attempt, view));
       case "stopSandbox":
         return this.#withSandbox(() => this.#stopSandbox(action.id));
       case "start":
@@ -325,7 +325,7 @@ export class PodWorker {
     // A pod that has ended may stay for long, and others wait for its devices.
     if (this.#isEnding) await this.#context.claimDevices.release(this.#pod.metadata.uid);
   }
-  async #makeSandbox(attempt: number): Promise<void> {
+  async #makeSandbox(attempt: number, view: RuntimeView): Promise<void> {
     const refuse = (reason: string, message: string): void => {
       tell(this.#context, this.#pod, { type: "Warning", reason, message });
       // The containers wait; their status has no reason of its own.
@@ -351,8 +351,17 @@ export class PodWorker {
       this.#refusals.delete("");
     } catch (error) {
       const message = (error as Error).message;
-      refuse("FailedCreatePodSandBox", `Failed to create pod sandbox: ${error instanceof ConfigError ? "" : "rpc error: "}${message}`);
+      return refuse(
+        "FailedCreatePodSandBox",
+        `Failed to create pod sandbox: ${error instanceof ConfigError ? "" : "rpc error: "}${message}`,
+      );
     }
+    await this.#removeEmptySandboxes(view);
+  }
+  /** Each restart of the machine leaves a stopped sandbox. It is needed only while it holds a run that the status may report. */
+  async #removeEmptySandboxes({ sandboxIds, runs }: RuntimeView): Promise<void> {
+    const used = new Set([...runs.values()].flat().map(({ sandboxId }) => sandboxId));
+    for (const id of sandboxIds) if (!used.has(id)) await this.#context.cri.removePodSandbox(id);
   }
 
   #start({ kind: _, container: name, ...notes }: Extract<PodAction, { kind: "start" }>, view: RuntimeView): void {
@@ -369,7 +378,7 @@ export class PodWorker {
     const step = async (): Promise<void> => {
       for (const { id } of unstarted.filter((c) => c.name === name)) await this.#context.cri.removeContainer(id);
       await this.#volumes.prepare(this.#pod);
-      const attempt = runs.has(name) ? notes.attempt : await nextAttempt(this.#context.logs.pathOf(pod.metadata), name);
+      const attempt = Math.max(notes.attempt, runs.has(name) ? 0 : await nextAttempt(this.#context.logs.pathOf(pod.metadata), name));
       const starting = { pod, container, ...notes, attempt, sandbox, runs, volumes: this.#volumes };
       await this.#allocation.makeRoom(pod);
       await startContainer(this.#context, starting, { images: this.#images, pulled });

@@ -184,6 +184,16 @@ describe("a node on a runtime that remembers what it is told", () => {
     expect(readdirSync(logs).sort()).toEqual(["1.log", "1.log.1"]);
   });
 
+  test("stopped sandboxes do not pile up when the machine restarts again and again", async () => {
+    await node.create("rebooted", {});
+    const sandboxes = () => [...cri.sandboxes.values()].filter(({ identity }) => identity.name === "rebooted");
+    for (let restarts = 0; restarts < 6; restarts++) {
+      await node.untilPod("rebooted", "runs", (pod) => pod.status.containerStatuses?.[0]?.restartCount === restarts && isReady(pod));
+      if (restarts < 5) for (const { id } of sandboxes()) await cri.stopPodSandbox(id);
+    }
+    expect(sandboxes().map(({ identity }) => identity.attempt)).toEqual([3, 4, 5]);
+  });
+
   test("the log of a container that ended is there after the runtime has forgotten it, and no other one", async () => {
     const { uid } = (await node.create("ended", { restartPolicy: "Never" })).metadata;
     await node.untilPod("ended", "runs", isReady);
