@@ -52,7 +52,10 @@ export function offsetAt(ms: number, zone: string): number {
   return Date.UTC(of("year"), of("month") - 1, of("day"), of("hour"), of("minute"), of("second")) - Math.floor(ms / 1_000) * 1_000;
 }
 
-/** The first time after `afterMs`; undefined: never. */
+/**
+ * The first time after `afterMs`; undefined: never. It follows the zone's wall clock also where that changes at midnight or by half an hour. Kubernetes'
+ * cron library misses a time on such days, or takes one that does not match.
+ */
 export function nextTime(schedule: CronSchedule, afterMs: number, zone: string): number | undefined {
   if (schedule.kind === "every") return Math.floor(afterMs / 1_000) * 1_000 + schedule.ms;
   const endMs = afterMs + YEARS_MAX * 366 * 24 * HOUR_MS;
