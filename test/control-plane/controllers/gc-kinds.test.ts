@@ -52,6 +52,21 @@ test.each(CASES)("a deleted definition takes along what its objects own: $name",
   await until("all are gone", async () => (await left(kind, 1)) === 0);
 });
 
+test("a reference may spell its kind in lower case and name any served version; with another one the dependent stays", async () => {
+  const autoscalers = cluster.client.resource<ApiObject>(RESOURCES.horizontalPodAutoscalers, "default");
+  const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "none" }, maxReplicas: 1 };
+  const { name, uid } = (await autoscalers.create({ metadata: { name: "owner" }, spec } as never)).metadata;
+  const [exact, lower, upper] = ["HorizontalPodAutoscaler", "horizontalpodautoscaler", "HORIZONTALPODAUTOSCALER"] as const;
+  await ownedBy("by-removed-version", { apiVersion: "autoscaling/v2beta1", kind: exact, name, uid });
+  await ownedBy("by-upper-case", { apiVersion: "autoscaling/v2", kind: upper, name, uid });
+  await ownedBy("by-lower-case", { apiVersion: "autoscaling/v2", kind: lower, name, uid });
+  await ownedBy("by-older-version", { apiVersion: "autoscaling/v1", kind: exact, name, uid });
+  await autoscalers.delete(name);
+  const names = async () => (await configMaps().list()).items.map(({ metadata }) => metadata.name).filter((one) => one.startsWith("by-"));
+  await until("two are collected", async () => !(await names()).some((one) => one === "by-lower-case" || one === "by-older-version"));
+  expect(await names()).toEqual(["by-removed-version", "by-upper-case"]);
+});
+
 /** Serves one rose, as other programs serve kinds of their own. */
 async function serveRose() {
   const { certPem, keyPem } = selfSigned({ commonName: "roses", dnsNames: ["roses.default.svc"], usages: ["server"] });

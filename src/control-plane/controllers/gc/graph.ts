@@ -91,7 +91,7 @@ export class OwnerGraph {
       if (old?.owners.some((o) => o.uid === owner.uid)) continue;
       // An unknown owner may never have existed; one in another namespace does not count.
       if (there === undefined || isForeground(there) || !matches(node, owner, there)) look.push(node.uid);
-      if (there !== undefined && !matches(node, owner, there)) elsewhere.push({ node, owner });
+      if (there !== undefined && !isReachable(node, there)) elsewhere.push({ node, owner });
     }
     for (const owner of old?.owners ?? []) {
       const now = node.owners.find((o) => o.uid === owner.uid);
@@ -112,7 +112,7 @@ export class OwnerGraph {
     for (const reference of dependent.owners) {
       if (reference.uid !== owner.uid || matches(dependent, reference, owner)) continue;
       look.push(dependent.uid);
-      elsewhere.push({ node: dependent, owner: reference });
+      if (!isReachable(dependent, owner)) elsewhere.push({ node: dependent, owner: reference });
     }
   }
 
@@ -147,8 +147,10 @@ export class OwnerGraph {
 
 /** The reference names the object that has the uid, and one that this dependent may name. */
 function matches(dependent: Node, reference: Readonly<OwnerReference>, owner: Identity): boolean {
-  const sameKind = reference.kind === owner.resource.kind && reference.name === owner.name;
-  const reachable = owner.namespace === "" || owner.namespace === dependent.namespace;
-  return sameKind && reachable && groupOf(reference.apiVersion) === owner.resource.group;
+  const sameKind = spellingsOf(owner.resource.kind).includes(reference.kind) && reference.name === owner.name;
+  return sameKind && isReachable(dependent, owner) && groupOf(reference.apiVersion) === owner.resource.group;
 }
+const isReachable = (dependent: Node, owner: Identity): boolean => owner.namespace === "" || owner.namespace === dependent.namespace;
+/** Kubernetes' REST mapper knows each kind by these two spellings, and by no other. */
+export const spellingsOf = (kind: string): readonly string[] => [kind, kind.toLowerCase()];
 export const groupOf = (apiVersion: string): string => (apiVersion.includes("/") ? (apiVersion.split("/")[0] ?? "") : "");

@@ -3,7 +3,8 @@ import { type ApiObject, Informer, isNotFound, pause, type Resource, type Resour
 import { apiVersionOf, type OwnerReference, StatusError } from "../../../kube/meta/index.js";
 import type { ControllerContext, ControllerRow, Enqueue, RunningController } from "../framework/types.js";
 import { type Discovered, discover } from "../shared/discovery.js";
-import { blocks, FOREGROUND, groupOf, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
+import { blocks, FOREGROUND, isForeground, isOrphaning, type Node, nodeOf, ORPHAN, OwnerGraph, type Wanted } from "./graph.js";
+import { OwnerKinds } from "./kinds.js";
 import { type OwnerState, plan } from "./plan.js";
 
 export const garbageCollectorRow: ControllerRow = {
@@ -26,14 +27,13 @@ const DISCOVER_AGAIN_MS = 1_000;
 const UNSEEN_OWNER_MS = 30_000;
 /** Events have no owners and there are many. */
 const isIgnored = (r: Resource): boolean => r.resource === "events" && (r.group === "" || r.group === "events.k8s.io");
-const keyOfKind = (group: string, kind: string): string => `${group}/${kind}`;
 
 /** Deletes objects without remaining owners, and blocks the deletion of owners that wait for their dependents. */
 class GarbageCollector implements RunningController {
   readonly #x: ControllerContext;
   readonly #graph = new OwnerGraph();
   readonly #monitors = new Map<string, { readonly informer: Informer<ApiObject>; readonly resource: Discovered }>();
-  #kinds = new Map<string, Discovered>();
+  readonly #kinds = new OwnerKinds();
   #enqueue: Enqueue | undefined;
   #ready: Promise<void> | undefined;
   #stopped = false;
@@ -82,7 +82,7 @@ class GarbageCollector implements RunningController {
       // Watches that began now would never be stopped.
       if (this.#stopped) return false;
       const wanted = resources.filter((r) => ["list", "watch", "delete"].every((v) => r.verbs.has(v)) && !isIgnored(r));
-      this.#kinds = new Map(resources.map((r) => [keyOfKind(r.group, r.kind), r]));
+      this.#kinds.set(resources);
       for (const resource of wanted) if (!this.#monitors.has(monitorKey(resource))) this.#monitor(resource);
       const known = new Set(wanted.map(monitorKey));
       for (const [key, { informer, resource }] of this.#monitors) {
@@ -196,11 +196,11 @@ class GarbageCollector implements RunningController {
    * kind's server may just not be registered now.
    */
   async #stateOf(node: Node, reference: Readonly<OwnerReference>): Promise<OwnerState | undefined> {
-    if (this.#graph.isAbsent(node, reference)) return "dangling";
-    const known = this.#kinds.get(keyOfKind(groupOf(reference.apiVersion), reference.kind));
-    if (known === undefined) throw new Error(`unable to get REST mapping for ${reference.apiVersion}/${reference.kind}.`);
-    if (known.namespaced && node.namespace === "") return undefined;
-    const namespace = known.namespaced ? node.namespace : "";
+    const found = this.#kinds.lookUp(this.#graph, node, reference);
+    if (found.kind === "unmapped") throw new Error(`unable to get REST mapping for ${reference.apiVersion}/${reference.kind}.`);
+    if (found.kind === "absent") return "dangling";
+    if (found.kind === "invalid") return undefined;
+    const { resource: known, namespace } = found;
     const owner = await this.#x.client.metadata(known, namespace).get(reference.name).catch(ifObjectGone);
     if (owner === undefined || owner.metadata.uid !== reference.uid) {
       this.#graph.setAbsent({ uid: reference.uid, name: reference.name, namespace, resource: known });

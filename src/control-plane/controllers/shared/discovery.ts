@@ -2,6 +2,8 @@ import type { Resource, RestClient } from "../../../kube/client/index.js";
 
 export interface Discovered extends Resource {
   readonly verbs: ReadonlySet<string>;
+  /** All versions that serve the resource, beginning with `version`. */
+  readonly servedVersions: readonly string[];
 }
 export interface Discovery {
   /** Each resource once, in its group's preferred version. */
@@ -46,7 +48,11 @@ export async function discover(client: RestClient): Promise<Discovery> {
       for (const r of version.resources ?? []) {
         const key = `${name}/${r.resource}`;
         // Versions come in the order of preference.
-        if (found.has(key)) continue;
+        const preferred = found.get(key);
+        if (preferred !== undefined) {
+          found.set(key, { ...preferred, servedVersions: [...preferred.servedVersions, version.version] });
+          continue;
+        }
         found.set(key, {
           group: name,
           version: version.version,
@@ -54,6 +60,7 @@ export async function discover(client: RestClient): Promise<Discovery> {
           kind: r.responseKind?.kind ?? "",
           namespaced: r.scope === "Namespaced",
           verbs: new Set(r.verbs ?? []),
+          servedVersions: [version.version],
         });
       }
     }

@@ -1,0 +1,39 @@
+import type { OwnerReference } from "../../../kube/meta/index.js";
+import type { Discovered } from "../shared/discovery.js";
+import { groupOf, type Node, type OwnerGraph, spellingsOf } from "./graph.js";
+
+/** What can be said about an owner without a request to the server. */
+export type OwnerLookup =
+  /** The reference cannot be resolved now, which says nothing about its owner. */
+  | { readonly kind: "unmapped" }
+  | { readonly kind: "absent" }
+  /** A cluster-scoped object cannot have a namespaced owner. */
+  | { readonly kind: "invalid" }
+  | { readonly kind: "ask"; readonly resource: Discovered; readonly namespace: string };
+
+const keyOfKind = (group: string, kind: string): string => `${group}/${kind}`;
+
+/** Resolves owner references as Kubernetes' REST mapper does: the kind may be in lower case, and must be served in the reference's version. */
+export class OwnerKinds {
+  #served = new Map<string, Discovered>();
+  /** A kind that is no longer served keeps its last versions here, because owners that were seen to go may have gone with their CRD. */
+  readonly #versions = new Map<string, readonly string[]>();
+
+  set(resources: readonly Discovered[]): void {
+    const spelled = resources.flatMap((r) => spellingsOf(r.kind).map((kind) => [keyOfKind(r.group, kind), r] as const));
+    // Exact spellings come last, so that they win over the lower case of another kind.
+    this.#served = new Map([...spelled, ...resources.map((r) => [keyOfKind(r.group, r.kind), r] as const)]);
+    for (const [key, { servedVersions }] of this.#served) this.#versions.set(key, servedVersions);
+  }
+
+  lookUp(graph: OwnerGraph, dependent: Node, reference: Readonly<OwnerReference>): OwnerLookup {
+    const key = keyOfKind(groupOf(reference.apiVersion), reference.kind);
+    const version = reference.apiVersion.slice(reference.apiVersion.indexOf("/") + 1);
+    if (this.#versions.get(key)?.includes(version) !== true) return { kind: "unmapped" };
+    if (graph.isAbsent(dependent, reference)) return { kind: "absent" };
+    const resource = this.#served.get(key);
+    if (resource === undefined) return { kind: "unmapped" };
+    if (!resource.namespaced) return { kind: "ask", resource, namespace: "" };
+    return dependent.namespace === "" ? { kind: "invalid" } : { kind: "ask", resource, namespace: dependent.namespace };
+  }
+}
