@@ -166,7 +166,6 @@ export {
   type PeerFaultView,
   type ProbeAnswer,
   type RivalStatus,
-  SERVE,
   type StartOthersAnswer,
   type StartOthersRequest,
   type StartRefusal,

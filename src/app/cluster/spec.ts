@@ -81,9 +81,9 @@ export interface MasterArguments {
   readonly frontFd?: number;
   /** Others answer there already: this one joins them when it can, and not before. */
   readonly joinsFront?: boolean;
-  /** The open socket of its own API, inherited: another master has its API first, and this one's begins when it is told to. */
+  /** The open socket of its own API, inherited. Absent: it binds the address itself. */
   readonly apiFd?: number;
-  /** A second descriptor of that socket: a majority has its API first, and this one's also waits until it is needed or writes pause. */
+  /** @deprecated A master no longer delays its API, so it needs no second descriptor of that socket. */
   readonly spareFd?: number;
   /** Where the dashboard is; absent: none, or an older parent process. */
   readonly dashboard?: string;

@@ -38,7 +38,7 @@ import { checkFront, FrontHolder, type FrontPlace, type HolderOptions } from "..
 import { MACHINE_LIMITS } from "../machine/index.js";
 import { adminMethods } from "./admin-methods.js";
 import type { ApiArguments } from "./api/api-messages.js";
-import { type ApiThread, laterApiThread, startApiThread } from "./api/api-thread-host.js";
+import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
 import { createAuth } from "./auth/index.js";
 import { openClientPorts, servingOf } from "./client-ports/index.js";
 import { statusOf, type WatchedMember } from "./control.js";
@@ -68,7 +68,7 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly log: Log;
   /** Through it the caller slows this master's disk, moves its clock and cuts its links. */
   readonly faults?: MasterFaults;
-  /** Resolves when a master with `apiFd` may begin its API. */
+  /** The API begins when this resolves; the start does not wait for that. Absent: it begins with the master. */
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
@@ -130,7 +130,7 @@ function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefin
   if (args === undefined) loaded(true);
   const { clockOffsetMs } = options.faults;
   const thread = args && { args: { ...args, clockOffsetMs }, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
-  return thread && (options.mayServe === undefined ? startApiThread(thread) : laterApiThread(thread, options.mayServe));
+  return thread && startApiThread(thread);
 }
 
 const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
@@ -208,7 +208,7 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
   clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
   metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
-  const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() });
+  const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() }, options.mayServe);
   if (start.clusterDir !== undefined)
     keepKeys({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, backups, host }, disposers);
   backups?.start();

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { writeFailureOf } from "../../lib/host/folders/index.js";
 import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
-import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
+import { createNodeLog } from "../../lib/host/node/index.js";
 import { BackendTooNew } from "../../store/backend/index.js";
-import { CannotRecover, type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
+import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import {
   CLUSTER_LIMITS,
@@ -13,13 +13,10 @@ import {
   type MasterArguments,
   type MasterFailure,
   type MasterMessage,
-  mastersDown,
-  SERVE,
   type StartOthersRequest,
   StartRefused,
   whenDirectoryIsGone,
 } from "../cluster/index.js";
-import { watchBacklog, whenSpareIsDue } from "./api/spare.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
 import { type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
@@ -50,7 +47,6 @@ async function startProcess(args: MasterArguments, log: Log, controlled: () => v
     log.info("ending for a restart: the service starts what is installed", { member: args.name });
     stop({ transfer: true });
   };
-  const mayServe = args.apiFd === undefined ? {} : { mayServe: whenApiMayBegin(args, () => running.watched?.member) };
   const control = async (): Promise<void> => {
     if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
     const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
@@ -68,7 +64,7 @@ async function startProcess(args: MasterArguments, log: Log, controlled: () => v
   const opened = (watched: WatchedMember): void => {
     running.watched = watched;
   };
-  const master = await startMaster({ ...args, ...mayServe, log, opened, waiting, fatal: (error) => die(log, error), removed, restart });
+  const master = await startMaster({ ...args, log, opened, waiting, fatal: (error) => die(log, error), removed, restart });
   disposers.defer(() => master.stop({ transfer: false }));
   running.master = master;
   const { member } = master;
@@ -87,25 +83,6 @@ async function startProcess(args: MasterArguments, log: Log, controlled: () => v
   report();
   void master.serving?.then(() => tell({ kind: "serving" }));
   return master;
-}
-
-/** The parent process may have ended, or wait long for a node. */
-const SERVE_MS_MAX = 3_000;
-const toldToServe = (): Promise<void> =>
-  new Promise((resolve) => {
-    process.on("message", (message) => message === SERVE && resolve());
-    setTimeout(resolve, SERVE_MS_MAX).unref();
-  });
-
-async function whenApiMayBegin({ spareFd }: MasterArguments, opened: () => StoreMember | undefined): Promise<void> {
-  await toldToServe();
-  if (spareFd === undefined) return;
-  const backlog = watchBacklog(spareFd);
-  await whenSpareIsDue(createNodeClock(), () => {
-    const member = opened();
-    return member && { appliedIndex: member.state.appliedIndex, isNeeded: backlog.hasClient || mastersDown(member).length > 0 };
-  });
-  backlog.stop();
 }
 
 function logOptions(args: MasterArguments): Parameters<typeof createNodeLog>[0] {

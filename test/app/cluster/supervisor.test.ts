@@ -15,8 +15,8 @@ afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
 const statusOf = (url: string): Promise<number | undefined> =>
   new Promise((resolve, reject) => {
-    // Probes are answered before.
-    request(`${url}/version`, { rejectUnauthorized: false, agent: false }, (response) => {
+    // Probes do not wait for a start, and these checks do not depend on the speed of the store.
+    request(`${url}/readyz?exclude=etcd&exclude=etcd-readiness`, { rejectUnauthorized: false, agent: false }, (response) => {
       response.resume();
       resolve(response.statusCode);
     })
@@ -24,16 +24,15 @@ const statusOf = (url: string): Promise<number | undefined> =>
       .end();
   });
 
-test("a start is over when one master has its API, and clients of the others wait for theirs", async () => {
+test("a start is over when the APIs of all masters are ready", async () => {
   const { spec, origin } = await planUp(dataDir, undefined, { masters: "3", nodes: "0", ports: "auto" });
   const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
   const names = spec.masters.map((m) => m.name);
-  await supervisor.prepareApi(names);
+  await supervisor.prepareApi();
   supervisor.start(names);
   try {
     await supervisor.ready(60_000);
     const answers = Promise.all([spec.front, ...spec.masters.map((m) => m.apiUrl)].map((url) => statusOf(url ?? "")));
-    supervisor.serveAll();
     expect(await answers).toEqual([200, 200, 200, 200]);
   } finally {
     await supervisor.stop();

@@ -143,7 +143,7 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   });
   const ended = attached ? untilStopped(supervisor, plan, { out, report, owner }) : undefined;
   const names = plan.spec.masters.map((m) => m.name);
-  await supervisor.prepareApi(names);
+  await supervisor.prepareApi();
   supervisor.start(names);
   const started = new Started(plan.dataDir);
   started.add(...supervisor.running);
@@ -171,7 +171,6 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
       () => true,
       (error: Error) => out.complain(warn(out.errorStyle, error.message)),
     );
-    supervisor.serveAll();
     beside.release();
     supervisor.release();
     started.add(...beside.names);
@@ -180,7 +179,6 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   }
   beside.ready().then(
     () => {
-      supervisor.serveAll();
       if (!flags.json) for (const line of beside.text) out.print(ok(out.style, line));
     },
     (error: Error) => ended.stopping() || out.complain(warn(out.errorStyle, error.message)),

@@ -144,9 +144,6 @@ export type FaultRequest =
   | { readonly clear: true }
   | { readonly peers: readonly string[] | "all"; readonly drop?: boolean; readonly delayMs?: number; readonly forMs?: number };
 
-/** From the parent process, to a master that has the socket of its API: it begins to answer there. */
-export const SERVE = "serve";
-
 /** POST /stop. `transfer`: leadership is handed over first; not when all stop. */
 export interface StopRequest {
   readonly transfer: boolean;

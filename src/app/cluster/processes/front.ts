@@ -1,6 +1,5 @@
 import { createServer } from "node:net";
 import { descriptorOf, endpointOf } from "../../../lib/host/index.js";
-import type { ClusterSpec } from "../spec.js";
 
 /** A listening socket for children to inherit. Closed here in the same turn in which they are started, nothing is accepted here. */
 export interface FrontSocket {
@@ -21,13 +20,4 @@ export function openFront(url: string): Promise<FrontSocket | undefined> {
       else resolve({ fd, close: () => void server.close() });
     });
   });
-}
-
-/** The sockets of these masters' own APIs, by name: clients that come early wait there, as at the front. One that cannot be opened is absent. */
-export async function openApis({ masters }: ClusterSpec, names: readonly string[]): Promise<ReadonlyMap<string, FrontSocket>> {
-  const opened = masters.map(async ({ name, apiUrl }) => {
-    const socket = apiUrl === undefined || !names.includes(name) ? undefined : await openFront(apiUrl);
-    return socket === undefined ? [] : [[name, socket] as const];
-  });
-  return new Map((await Promise.all(opened)).flat());
 }

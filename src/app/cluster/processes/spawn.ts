@@ -6,7 +6,7 @@ import { argumentsPath, controlSocketPath, logDirectory, logPath, masterDirector
 import { DIRECTORY_MODE, FILE_MODE } from "../limits.js";
 import { isSpread } from "../machines.js";
 import type { ClusterSpec, MasterArguments } from "../spec.js";
-import { type MasterMessage, type MasterProgram, SERVE } from "./control-protocol.js";
+import type { MasterMessage, MasterProgram } from "./control-protocol.js";
 import { turnOver } from "./own-log.js";
 
 export interface SpawnOptions {
@@ -20,10 +20,6 @@ export interface SpawnOptions {
   /** Others answer there already. */
   readonly joinsFront?: boolean;
   readonly dashboard?: { readonly url: string; readonly fd?: number | undefined } | undefined;
-  /** An open listening socket for its own API, which begins when it is told to. */
-  readonly apiFd?: number | undefined;
-  /** With `apiFd`: its API also waits until it is needed or writes pause. */
-  readonly isSpare?: boolean;
   /** Default: that of this process. */
   readonly program?: MasterProgram | undefined;
 }
@@ -52,8 +48,6 @@ export interface SpawnedMaster {
   readonly pid: number;
   readonly socket: string;
   kill(signal: NodeJS.Signals): void;
-  /** Lets its API begin. */
-  serve(): void;
   /** Lets go of a daemon, so that this process can end. */
   release(): void;
 }
@@ -99,7 +93,6 @@ export function spawnMaster(name: string, options: SpawnOptions, handlers: Spawn
     pid: child.pid ?? 0,
     socket,
     kill: (signal) => signalChild(child, signal),
-    serve: () => void (child.connected && child.send(SERVE, () => {})),
     release: () => release(child),
   };
 }
@@ -122,8 +115,6 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
     ...(options.joinsFront ? { joinsFront: true } : {}),
     ...(options.dashboard === undefined ? {} : { dashboard: options.dashboard.url }),
     ...(options.dashboard?.fd === undefined ? {} : { dashboardFd: DASHBOARD_FD }),
-    ...(options.apiFd === undefined ? {} : { apiFd: API_FD }),
-    ...(spareFdOf(options) === undefined ? {} : { spareFd: SPARE_FD }),
     ...(options.forceNewCluster ? { forceNewCluster: true } : {}),
   };
   writeFileSync(file, JSON.stringify(args), { mode: FILE_MODE });
@@ -133,9 +124,6 @@ function writeArguments(name: string, controlSocket: string, options: SpawnOptio
 /** Where the child finds the front socket: behind the three streams and the channel. */
 const FRONT_FD = 4;
 const DASHBOARD_FD = 5;
-const API_FD = 6;
-const SPARE_FD = 7;
-const spareFdOf = ({ apiFd, isSpare }: SpawnOptions): number | undefined => (isSpare ? apiFd : undefined);
 
 /** For a process that outlives this one. Logs may quote keys and values. */
 export function openLog(dataDir: string, name: string): number {
@@ -145,7 +133,7 @@ export function openLog(dataDir: string, name: string): number {
 }
 
 function stdioOf(name: string, options: SpawnOptions): ("ignore" | "pipe" | "ipc" | number)[] {
-  const inherited = [options.frontFd, options.dashboard?.fd, options.apiFd, spareFdOf(options)].map((fd) => fd ?? ("ignore" as const));
+  const inherited = [options.frontFd, options.dashboard?.fd].map((fd) => fd ?? ("ignore" as const));
   if (options.attached) return ["ignore", "pipe", "pipe", "ipc", ...inherited];
   const log = openLog(options.dataDir, name);
   // The child has its own copy by the time the loop turns.

@@ -19,7 +19,7 @@ import { controlPost } from "./control-client.js";
 import type { MasterFailure, MasterMessage, MasterProgram, NamesRequest, StopRequest } from "./control-protocol.js";
 import { type ControlServer, serveControl } from "./control-server.js";
 import { type DashboardAt, openDashboard } from "./dashboard.js";
-import { type FrontSocket, openApis, openFront } from "./front.js";
+import { type FrontSocket, openFront } from "./front.js";
 import { turnOver } from "./own-log.js";
 import { processState, signal } from "./process-state.js";
 import { type SpawnedMaster, spawnMaster } from "./spawn.js";
@@ -64,8 +64,6 @@ interface Run {
   /** As the cluster's file names it. */
   readonly entry: MasterProcess;
   state: "spawned" | "awaitingSnapshot" | "listening" | "serving";
-  /** A start does not wait for this master's API, which begins with `serveAll`. */
-  readonly defersApi: boolean;
   leader: string;
   term: number;
   isExitExpected: boolean;
@@ -77,20 +75,9 @@ interface Run {
 
 const isListening = ({ state }: Run): boolean => state === "listening" || state === "serving";
 
-/**
- * Of the masters behind the first. Whichever minority fails, one master with an API must be left: a spare does not notice that clients wait at
- * the front for masters that hang.
- */
-export function sparesAmong(others: readonly string[]): readonly string[] {
-  const majority = Math.floor((others.length + 1) / 2) + 1;
-  return others.slice(majority - 1);
-}
-
 /** Open sockets that a master is started with, by number. */
 interface Inherited {
   readonly front: number | undefined;
-  readonly api: number | undefined;
-  readonly isSpare: boolean;
   readonly page: DashboardAt | undefined;
 }
 
@@ -103,8 +90,6 @@ export class Supervisor {
   #control: ControlServer | undefined;
   #front: FrontSocket | undefined;
   #dashboard: DashboardAt | undefined;
-  /** The sockets of masters that defer their API. */
-  #apis: ReadonlyMap<string, FrontSocket> = new Map();
   #stopping = false;
   #started = 0;
 
@@ -129,11 +114,8 @@ export class Supervisor {
     return best;
   }
 
-  /**
-   * Before the first start: certificates and kubeconfig, and the socket that all masters of that start inherit. `inTurn`: the first of these has its
-   * API at once, and has the CPU to itself. Standbys begin when `serveAll` is called, and spares later.
-   */
-  async prepareApi(inTurn: readonly string[] = []): Promise<void> {
+  /** Before the first start: certificates and kubeconfig, and the sockets that all masters of that start inherit. */
+  async prepareApi(): Promise<void> {
     const { cluster, dataDir } = this.#options;
     // What can throw comes before the first socket is opened.
     prepareCertificates(dataDir, cluster, cluster.masters);
@@ -142,7 +124,6 @@ export class Supervisor {
     const page = openDashboard(cluster, { known: file?.dashboard, othersRun: file !== undefined && livingMasters(file).length > 0 });
     this.#front = await opening;
     this.#dashboard = await page;
-    if (this.#front !== undefined) this.#apis = await openApis(cluster, this.#members(inTurn).slice(1));
   }
 
   /** Processes first, everything else afterwards: a start waits for nothing that it does not need. */
@@ -150,8 +131,7 @@ export class Supervisor {
     // A rolling restart that was under way must not start what a stop has just ended.
     if (this.#stopping) return;
     const front = this.#front;
-    const apis = this.#apis;
-    [this.#front, this.#apis] = [undefined, new Map()];
+    this.#front = undefined;
     const page = this.#dashboard;
     this.#dashboard = page && { url: page.url };
     // A command sees a process end before its parent does.
@@ -159,8 +139,7 @@ export class Supervisor {
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
       const shared = { front: front?.fd ?? this.#options.lent?.frontFd, page };
-      const spares = sparesAmong([...apis.keys()]);
-      for (const name of missing) this.#spawn(name, { ...shared, api: apis.get(name)?.fd, isSpare: spares.includes(name) });
+      for (const name of missing) this.#spawn(name, shared);
       this.#started = Math.max(this.#started, missing.length);
       this.#record([...this.#runs.values()].map(({ entry }) => entry));
     } catch (error) {
@@ -168,7 +147,7 @@ export class Supervisor {
       if (!this.#options.attached) for (const name of missing) this.kill(name, "SIGKILL");
       throw error;
     } finally {
-      for (const socket of [front, ...apis.values()]) socket?.close();
+      front?.close();
       page?.socket?.close();
     }
   }
@@ -192,12 +171,7 @@ export class Supervisor {
     );
   }
 
-  /** Starts the API on the masters that deferred it. */
-  serveAll(): void {
-    for (const { defersApi, process } of this.#runs.values()) if (defersApi) process.serve();
-  }
-
-  /** Resolves when all that were started listen and most know a leader; rejects with why the first one could not start. */
+  /** Resolves when all that were started serve and most know a leader; rejects with why the first one could not start. */
   ready(timeoutMs: number): Promise<void> {
     const majority = Math.floor(this.#members(this.#options.cluster.masters.map((m) => m.name)).length / 2) + 1;
     return new Promise((resolve, reject) => {
@@ -213,7 +187,7 @@ export class Supervisor {
         if (runs.length < majority && !this.#stopping && this.#started >= majority)
           return done(() => reject(new MastersEnded(runs.length)));
         const led = runs.filter((r) => r.leader !== "").length;
-        if (runs.every((r) => r.state === "serving" || (r.state === "listening" && r.defersApi)) && led >= majority) done(resolve);
+        if (runs.every((r) => r.state === "serving") && led >= majority) done(resolve);
       };
       const waiting = () => this.running.filter((name) => this.#runs.get(name)?.state === "awaitingSnapshot");
       const timer = setTimeout(() => done(() => reject(new NotReadyInTime(timeoutMs, waiting()))), timeoutMs);
@@ -260,7 +234,7 @@ export class Supervisor {
 
   // ---------------------------------------------------------------- one master
 
-  #spawn(name: string, { front, api, isSpare, page }: Inherited): void {
+  #spawn(name: string, { front, page }: Inherited): void {
     const { dataDir, cluster, attached } = this.#options;
     const process = spawnMaster(
       name,
@@ -269,8 +243,6 @@ export class Supervisor {
         cluster,
         attached,
         ...(front === undefined ? {} : { frontFd: front }),
-        apiFd: api,
-        isSpare,
         program: this.#options.lent?.program,
         joinsFront: front !== undefined && front === this.#options.lent?.frontFd,
         dashboard: page && { url: page.url, fd: page.socket?.fd },
@@ -285,7 +257,6 @@ export class Supervisor {
       process,
       entry: { ...refOf(process.pid), name, socket: process.socket },
       state: "spawned",
-      defersApi: api !== undefined,
       leader: "",
       term: 0,
       isExitExpected: false,

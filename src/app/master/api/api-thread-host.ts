@@ -34,8 +34,8 @@ const STOP_MS_MAX = 500;
 /** The thread of the API, seen from the store's. It loads its program while the store opens. */
 export interface ApiThread {
   readonly injector: ApiInjector;
-  /** Resolves when it listens; rejects when it cannot. */
-  begin(store: StoreAnswers): Promise<RunningApi>;
+  /** Resolves when it listens; rejects when it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
+  begin(store: StoreAnswers, mayServe?: Promise<void>): Promise<RunningApi>;
   /** Resolves when it uses the keys and certificates that the data directory has now. */
   reloadKeys(): Promise<void>;
   /** The socket of the front, if it has it. */
@@ -84,26 +84,17 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   // The thread may end before `begin` awaits this.
   listening.promise.catch(() => {});
   const watches: { stop(): void }[] = [];
+  const listen = async ({ member, methods, nowMs }: StoreAnswers): Promise<void> => {
+    serveThread({ port: own, methods, nowMs, statusOf });
+    order({ kind: "begin", paths: methods.map((m) => m.path), ...linkStateOf(member) });
+    watches.push(...mirrorMember(member, order));
+    await listening.promise;
+  };
   return {
     injector,
-    begin: async ({ member, methods, nowMs }) => {
-      serveThread({ port: own, methods, nowMs, statusOf });
-      let { isLearner } = member;
-      const state = (): LinkState => ({ down: mastersDown(member), isLearner });
-      const tellRole = (): void => {
-        if (isLearner === member.isLearner) return;
-        isLearner = member.isLearner;
-        order({ kind: "links", ...state(), lost: true });
-      };
-      order({ kind: "begin", paths: methods.map((m) => m.path), ...state() });
-      const tellHealth = (): void => order({ kind: "health", sickness: member.health.sickness });
-      tellHealth();
-      watches.push(
-        member.onLink((isUp) => order({ kind: "links", ...state(), lost: !isUp })),
-        member.observe(tellRole),
-        member.health.onChange(tellHealth),
-      );
-      await listening.promise;
+    begin: async (answers, mayServe) => {
+      if (mayServe === undefined) await listen(answers);
+      else mayServe.then(() => (isStopping ? undefined : listen(answers))).catch(fatal);
       return { ready: ready.promise };
     },
     reloadKeys: () => reloads.ask(),
@@ -122,39 +113,23 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   };
 }
 
-/** The API of a master whose cluster has another one first: it loads its program when `mayServe` resolves, or for a fault. Its socket is open, so clients wait. */
-export function laterApiThread(options: ApiThreadOptions, mayServe: Promise<void>): ApiThread {
-  let thread: ApiThread | undefined;
-  let isStopped = false;
-  const [asked, started] = [deferred(), deferred()];
-  const ready = async (store: StoreAnswers): Promise<void> => {
-    await Promise.race([mayServe, asked.promise]);
-    if (isStopped) return;
-    thread = startApiThread(options);
-    started.resolve();
-    await (await thread.begin(store)).ready;
+const linkStateOf = (member: StoreMember): LinkState => ({ down: mastersDown(member), isLearner: member.isLearner });
+
+/** Reports the member's health now, and each change of its health, links and role from now on. */
+function mirrorMember(member: StoreMember, order: (message: ApiOrder) => void): readonly { stop(): void }[] {
+  let { isLearner } = member;
+  const tellRole = (): void => {
+    if (isLearner === member.isLearner) return;
+    isLearner = member.isLearner;
+    order({ kind: "links", ...linkStateOf(member), lost: true });
   };
-  return {
-    injector: {
-      ask: (request) => {
-        asked.resolve();
-        return started.promise.then(() => (thread as ApiThread).injector.ask(request));
-      },
-      faults: () => thread?.injector.faults() ?? [],
-    },
-    begin: async (store) => {
-      const served = ready(store);
-      served.catch(options.fatal);
-      return { ready: served };
-    },
-    // One that has not started reads them when it does.
-    reloadKeys: async () => thread?.reloadKeys(),
-    frontFd: () => thread?.frontFd(),
-    stop: async () => {
-      isStopped = true;
-      await thread?.stop();
-    },
-  };
+  const tellHealth = (): void => order({ kind: "health", sickness: member.health.sickness });
+  tellHealth();
+  return [
+    member.onLink((isUp) => order({ kind: "links", ...linkStateOf(member), lost: !isUp })),
+    member.observe(tellRole),
+    member.health.onChange(tellHealth),
+  ];
 }
 
 /** Requests to the thread's injector. */

@@ -42,9 +42,6 @@ export interface ServeApi extends ApiArguments {
   readonly holdsFront: (fd: number | undefined) => void;
 }
 
-/** An API that loads after `up` has said "ready" must not fail probes just for that. Without a quorum they fail after this time. */
-const LATE_PROBES_WAIT_MS = 5_000;
-
 /** Webhooks, nodes and servers in a recording belong to the cluster that was recorded. */
 const dialNothing = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
 
@@ -95,8 +92,7 @@ export async function serveApi(options: ServeApi, disposers: Disposers): Promise
   const own = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
   const listen = [own, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
   const isSick = (): boolean => health.sickness !== undefined;
-  const times = { electionMs: settings.store?.electionMs, probesWaitMs: apiFd === undefined ? undefined : LATE_PROBES_WAIT_MS };
-  const api = await assembleApi({ ...config, ...times, etcd, listen, injector, isSick }, disposers);
+  const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, isSick }, disposers);
   disposers.use(followCertificates({ read: () => readPki(clusterDir), used: pki, api, host }));
   serveJoin(api, { etcd, links, dataDir: clusterDir, host });
   const key = (): string => pki.serviceAccountKey;
