@@ -23,6 +23,7 @@ import { refusedResponse } from "./refused.js";
 import type { User } from "./resources/index.js";
 import { RefusedWithWarnings } from "./route.js";
 import { Passage, STAGES, type StageParts } from "./stages.js";
+import type { StartGate } from "./start-gate.js";
 import { storeError, withUnknownOutcome } from "./store-error.js";
 import { asExpired, warningHeaders } from "./verbs/index.js";
 
@@ -32,6 +33,8 @@ interface ServerOptions extends Omit<StageParts, "fairness"> {
   /** Absent: of its own, with the levels that every cluster has. */
   readonly fairness?: Fairness;
   readonly log: Log;
+  /** Absent: the server has its data from the beginning. */
+  readonly gate?: Pick<StartGate, "isOpen" | "wait">;
   /** Called for each request; the response goes through the returned function. */
   readonly begin?: (request: ApiRequest, info: RequestInfo) => (response: ApiResponse) => ApiResponse;
   /** Called with each answer; of a stream, when it begins. */
@@ -78,7 +81,9 @@ export class ApiServer {
 
   async handle(request: ApiRequest): Promise<ApiResponse> {
     const info = requestInfo(request.method, request.url);
-    const { begin, answered: tell, clock } = this.#options;
+    const { begin, answered: tell, clock, gate } = this.#options;
+    const refusal = gate === undefined || gate.isOpen ? undefined : await gate.wait(request, info);
+    if (refusal !== undefined) return refusal;
     const began = clock.monotonicMs();
     const finish = begin?.(request, info);
     const headers = new Map<string, string | readonly string[]>();

@@ -44,7 +44,7 @@ export interface StageParts extends RouteParts {
   /** Undefined: no request is audited. */
   readonly audit?: AuditParts | undefined;
   /** The response of another server; undefined: not its group. */
-  readonly elsewhere?: (request: ApiRequest, info: RequestInfo, user: User, work: RequestWork) => Promise<ApiResponse> | undefined;
+  readonly elsewhere?: (request: ApiRequest, info: RequestInfo, user: User, work: RequestWork) => Soon<ApiResponse | undefined>;
 }
 
 /** A request on its way through the stages, with what they learned of it. */

@@ -1,61 +1,81 @@
 import { failure } from "../../kube/meta/index.js";
-import { type Clock, resolvesWithin, type Timer } from "../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, requestInfo } from "./chain/index.js";
+import type { Clock, Timer } from "../../lib/host/index.js";
+import { type ApiRequest, type ApiResponse, isImpersonating, isOpenProbe, MASTERS, type RequestInfo } from "./chain/index.js";
 import { isHealthPath } from "./health.js";
 import { refusedResponse } from "./refused.js";
 
 /** How often a waiting request looks whether its master has become sick. */
 const SICKNESS_POLL_MS = 100;
 const NOT_LOADED = "this API has not loaded yet: the store has no quorum or no leader at the moment, or the server is stopping";
+/** These routes show and repair the quorum. They read no cached object, and admission does not apply to them. */
+const QUORUM_ROUTES = "/trimast/";
 
 export interface StartGateOptions {
   readonly clock: Clock;
   /** Absent: requests wait however long the start takes. */
   readonly isSick?: (() => boolean) | undefined;
-  /** For so long after the start, health probes wait for readiness instead of failing. */
-  readonly probesWaitMs?: number | undefined;
-}
-export interface StartStages {
-  /** The cache has the roles, webhooks and policies, without which no request can be judged. */
-  readonly answering: Promise<void>;
-  readonly ready: Promise<void>;
 }
 
-/** Holds requests from sockets while the server starts. A sick master holds none, because its cache may never fill. */
+/**
+ * Holds requests, from any port and from this process, until authentication, authorization, admission and routing have their data. A sick
+ * master refuses them instead, because its cache may never fill.
+ */
 export class StartGate {
   readonly #options: StartGateOptions;
-  readonly #answering: Promise<void>;
-  readonly #probing: Promise<unknown>;
-  #isAnswering = false;
+  readonly #waiting = new Set<() => void>();
+  #state: "loading" | "open" | "abandoned" = "loading";
+  #poll: Timer | undefined;
 
-  constructor(options: StartGateOptions, { answering, ready }: StartStages) {
+  constructor(options: StartGateOptions) {
     this.#options = options;
-    this.#answering = answering;
-    this.#probing = options.probesWaitMs === undefined ? Promise.resolve() : resolvesWithin(ready, options.probesWaitMs, options.clock);
-    answering.then(
-      () => (this.#isAnswering = true),
-      () => {},
-    );
   }
 
-  async pass(request: ApiRequest, handle: (request: ApiRequest) => Promise<ApiResponse>): Promise<ApiResponse> {
-    const isProbe = isHealthPath(request.url.split("?")[0] as string);
-    await this.#waitUnlessSick(isProbe ? this.#probing : this.#answering);
-    if (isProbe || this.#isAnswering) return handle(request);
-    const error = failure("ServiceUnavailable", NOT_LOADED, { details: { retryAfterSeconds: 1 } });
-    return refusedResponse(request, requestInfo(request.method, request.url), error);
+  get isOpen(): boolean {
+    return this.#state === "open";
+  }
+  open(): void {
+    if (this.#state === "loading") this.#state = "open";
+    this.#release();
+  }
+  /** Call this when the server stops or cannot load. A gate that has not opened then refuses all requests. */
+  abandon(): void {
+    if (this.#state === "loading") this.#state = "abandoned";
+    this.#release();
   }
 
-  async #waitUnlessSick(turn: Promise<unknown>): Promise<void> {
+  /** Resolves with a refusal, or with undefined when the request may go on. */
+  async wait(request: ApiRequest, info: RequestInfo): Promise<ApiResponse | undefined> {
+    if (needsNoData(request, info)) return undefined;
+    if (this.#state === "loading" && !this.#options.isSick?.())
+      await new Promise<void>((resolve) => {
+        this.#waiting.add(resolve);
+        this.#pollSickness();
+      });
+    if (this.isOpen) return undefined;
+    return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED, { details: { retryAfterSeconds: 1 } }));
+  }
+
+  #pollSickness(): void {
     const { clock, isSick } = this.#options;
-    if (isSick?.()) return;
-    let poll: Timer | undefined;
-    const sickness = new Promise<void>((resolve) => {
-      const lookLater = (): void => {
-        poll = clock.after(SICKNESS_POLL_MS, () => (isSick?.() ? resolve() : lookLater()));
-      };
-      lookLater();
+    if (isSick === undefined) return;
+    this.#poll ??= clock.after(SICKNESS_POLL_MS, () => {
+      this.#poll = undefined;
+      if (isSick()) this.#release();
+      else this.#pollSickness();
     });
-    await Promise.race([turn, sickness]).finally(() => poll?.cancel());
   }
+  #release(): void {
+    this.#poll?.cancel();
+    this.#poll = undefined;
+    for (const resolve of this.#waiting) resolve();
+    this.#waiting.clear();
+  }
+}
+
+/** Probes report on the start itself, and administrators must see the quorum while there is none. Neither depends on a role. */
+function needsNoData(request: ApiRequest, { path }: RequestInfo): boolean {
+  if (isOpenProbe(path)) return true;
+  const { identity, certificate } = request;
+  const groups = identity?.groups ?? (certificate?.isTrusted ? certificate.organizations : []);
+  return groups.includes(MASTERS) && !isImpersonating(request) && (isHealthPath(path) || path.startsWith(QUORUM_ROUTES));
 }

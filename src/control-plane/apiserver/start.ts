@@ -1,6 +1,6 @@
 import type { Injector } from "../../faults/injector/index.js";
 import type { Family } from "../../lib/base/index.js";
-import type { Clock, Identifiers, Log } from "../../lib/host/index.js";
+import { type Clock, type Identifiers, type Log, resolvesWithin } from "../../lib/host/index.js";
 import { type Dial, HttpClient } from "../../lib/http/index.js";
 import { isUnavailable } from "../../store/etcd/api/index.js";
 import { actionFor } from "./actions/index.js";
@@ -79,8 +79,6 @@ export interface ApiServerOptions extends Omit<BootstrapFacts, "trust">, Authent
   readonly webhooks?: Webhooks | undefined;
   readonly tls: ListenerOptions["tls"];
   readonly listen: readonly ListenAt[];
-  /** For so long after the start, health probes wait for readiness instead of failing. */
-  readonly probesWaitMs?: number | undefined;
   /** Token issuers besides the cluster, and the paths that need no credentials. Absent: no issuers, all paths. */
   readonly authentication?: AuthenticationConfig | undefined;
   /** A server that knows more tokens. */
@@ -123,14 +121,19 @@ export type ApiKeys = Pick<ApiServerOptions, "caPem" | "tokenKey" | "frontProxy"
 export interface RunningApiServer extends SteppingAside {
   /** Signs what a service account's token says. */
   readonly signToken: (claims: object) => string;
+  /** Its `handle` holds requests until the server has the data to judge them. */
   readonly server: ApiServer;
+  /** False while it holds them. */
+  isAnswering(): boolean;
   readonly listeners: readonly Listener[];
-  /** Resolves when reads of all kinds but events can be answered. */
+  /** Resolves when reads of all kinds but events can be answered, and the repairs of a start are done. */
   readonly ready: Promise<void>;
   /** Serves more paths that are no resources, from now on. */
   serve(paths: PathHandler): void;
   /** Serves an API group from now on, while no APIService has it. Undefined: no longer. */
   serveGroup(group: LocalGroup | undefined): void;
+  /** Runs `decide`, which must not reject, once requests are answered. Discovery and requests for metrics wait for it, so that it can call `serveGroup`. */
+  expectGroup(decide: () => Promise<void>): void;
   /** Other settings than it began with, from now on. */
   readonly use: {
     /** Throws if others may come without credentials than before. */
@@ -168,7 +171,10 @@ const othersIn = (remote: Aggregator, { families }: More, configured: () => read
 });
 /** Work that an apiserver does beside its requests, from when its cache is filled. */
 interface Follower {
-  start(): void;
+  /** Reads from the cache what requests depend on. It must send no request, because the gate is still closed. */
+  load?(): Promise<void>;
+  /** May return the repairs that are made at a start only. The server is not ready before they are done. */
+  start(): void | Promise<void>;
   stop(): void | Promise<void>;
 }
 /** What the server's life is made of. */
@@ -177,17 +183,19 @@ interface Life {
   isFilled: boolean;
   isReady: boolean;
   isStopping: boolean;
+  readonly gate: StartGate;
 }
 
 const RBAC = ["roles", "rolebindings", "clusterroles", "clusterrolebindings"];
 /** Returns a number that changes with every change of objects of these resources. */
-function versionOf(cacher: Cacher, resources: readonly string[]): () => number {
+function versionOf(cacher: Cacher, life: Life, resources: readonly string[]): () => number {
   let version = 0;
   const grow = (): void => {
     version++;
   };
   for (const resource of resources) cacher.subscribe(`/registry/${resource}/`, { change: grow, broken: grow });
-  return () => version;
+  // The first fill reports no changes, and what was derived from a partial cache must not outlast it.
+  return () => (life.isFilled ? version : -1);
 }
 
 const authorizing =
@@ -344,7 +352,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const reader = cachedReader(table, cacher, store);
   const { pick, client, webhooks, converterOf, elsewhere } = outgoingOf(options, reader, ids);
   const definitions = new Definitions({ cacher, registry, table, clock, log, rules: customRules, converterOf });
-  const rbac = new RbacAuthorizer(reader, versionOf(cacher, RBAC));
+  const rbac = new RbacAuthorizer(reader, versionOf(cacher, life, RBAC));
   // Health checks are allowed before the other authorizers run, so access reviews do not include them.
   const nodes = nodeAccess({ reader, cacher, table, authorizers: () => authorizers });
   const { asked, useAuthorization, measures } = orderedAuthorizers(options, { node: nodes.authorizer, rbac });
@@ -353,7 +361,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const authentication = authenticating(options, { reader, cacher }, send);
   const { authenticators, anonymous, useAuthentication, tokens, sign, keys, terms } = authentication;
   const shared = { reader, table, authorizers, clock, webhooks, credentials: options.admission?.webhooks };
-  const configured = configuredAdmission({ ...shared, versionOf: (of) => versionOf(cacher, of) });
+  const configured = configuredAdmission({ ...shared, versionOf: (of) => versionOf(cacher, life, of) });
   const plugins = admissionPlugins({
     ...admissionParts({ ...options, authorizers, send }),
     reader,
@@ -372,11 +380,16 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
   const aggregator: Aggregator = new Aggregator(aggregatorParts({ ...following, client, pick, tls: options.frontProxy }));
   const addresses = new ApiAddresses({ ...following, store, advertise: options.advertise, electionMs: options.electionMs });
   const trust = new TrustKeeper({ ...following, facts: options });
-  const followers = [aggregator, trust, ...followersOf({ ...following, store, claims, definitions, api: () => api }, options)];
+  const followers: readonly Follower[] = [
+    aggregator,
+    trust,
+    ...followersOf({ ...following, store, claims, definitions, api: () => api }, options),
+  ];
   const server: ApiServer = new ApiServer({
     api,
     clock,
     log,
+    gate: life.gate,
     elsewhere: (request, info, user, work) => aggregator.answer(request, info, user, work),
     audit: options.audit,
     authenticators,
@@ -410,45 +423,59 @@ function reportedTo(interceptor: Api["interceptor"], request: ApiRequest, pendin
   });
 }
 
+/** A repair may wait for a webhook whose pods need this master's controllers. After this time it goes on beside a ready server. */
+const REPAIR_MS_MAX = 10_000;
+
+type Parts = ReturnType<typeof assemble>;
+
+/** Gives every stage of a request its data. Only a server that stops ends this early. */
+async function load({ api, cacher, definitions, followers }: Parts, options: ApiServerOptions, life: Life): Promise<void> {
+  const logged = (what: string) => (error: Error) => options.log.error(what, { why: error.message });
+  await fill(cacher, options, life);
+  if (life.isStopping) return;
+  life.isFilled = true;
+  definitions.start();
+  // If some of the cluster's initial objects cannot be created, the master serves nevertheless. The error is logged, and the next start
+  // tries again. Those that this or another master has just created must reach the cache first.
+  await bootstrap(api, factsOf(options))
+    .then(() => cacher.current())
+    .catch(logged("cannot create the built-in objects"));
+  // An object that cannot be decoded must not close the API, through which it would be deleted.
+  for (const follower of followers) await follower.load?.().catch(logged("cannot read APIServices or flow schemas"));
+}
+
+/** From open ports to a ready server. */
+async function becomeReady(parts: Parts, options: ApiServerOptions, life: Life): Promise<void> {
+  const { addresses, cacher, compactor, encryption, followers } = parts;
+  compactor.start();
+  await encryption?.start();
+  await load(parts, options, life);
+  if (life.isStopping) return;
+  life.gate.open();
+  await resolvesWithin(Promise.all(followers.map((follower) => follower.start())), REPAIR_MS_MAX, options.clock);
+  for (const resource of LATE) await cacher.loading(resource);
+  life.isReady = true;
+  // Its address brings clients that would wait for pods.
+  if (!life.isStopping) addresses.start();
+}
+
 /** Listens at once and answers for each kind as soon as the cache has it; probes are answered before. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
-  const life: Life = { isFilled: false, isReady: false, isStopping: false };
+  const life: Life = { isFilled: false, isReady: false, isStopping: false, gate: new StartGate(options) };
   const more: More = { paths: [], families: [] };
-  const { addresses, aggregator, exposed, ...parts } = assemble(options, life, more);
-  const { api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
+  const parts = assemble(options, life, more);
+  const { addresses, aggregator, exposed, api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
-  const whenReady = (request: ApiRequest) => (life.isReady ? handle(request) : starting.pass(request, handle));
   const gate = new AsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
     tls: options.tls,
     ...(options.pages === undefined ? {} : { pages: options.pages }),
-    handle: (request) => reportedTo(api.interceptor, request, gate.pass(request, whenReady)),
+    handle: (request) => reportedTo(api.interceptor, request, gate.pass(request, handle)),
   };
   const listening = listen(serving, options.listen);
   // Nothing runs before the ports are open, so a taken port leaves nothing to stop.
-  const filled = listening.then(async () => {
-    compactor.start();
-    await encryption?.start();
-    await fill(cacher, options, life);
-  });
-  const answering = filled.then(async () => {
-    life.isFilled = true;
-    definitions.start();
-    // If some of the cluster's initial objects cannot be created, the master serves nevertheless. The error is logged, and the next start
-    // tries again.
-    await bootstrap(api, factsOf(options)).catch((error: Error) =>
-      options.log.error("cannot create the built-in objects", { why: error.message }),
-    );
-    if (!life.isStopping) for (const follower of followers) follower.start();
-  });
-  const ready = answering.then(async () => {
-    for (const resource of LATE) await cacher.loading(resource);
-    life.isReady = true;
-    // Its address brings clients that would wait for pods.
-    if (!life.isStopping) addresses.start();
-  });
-  const starting: StartGate = new StartGate(options, { answering, ready });
+  const ready = listening.then(() => becomeReady(parts, options, life).finally(() => life.gate.abandon()));
   listening.catch(() => ready.catch(() => {}));
   const listeners = [...(await listening)];
   return {
@@ -458,6 +485,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     requestsElsewhere: elsewhere,
     serve: (paths) => void more.paths.push(paths),
     serveGroup: (group) => aggregator.serveGroup(group),
+    expectGroup: (decide) => aggregator.expectGroup(decide),
+    isAnswering: () => life.gate.isOpen,
     measure: (families) => void more.families.push(families),
     listeners,
     ready,
@@ -468,6 +497,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     ...steppingAside(gate, listeners, addresses),
     stop: async () => {
       life.isStopping = true;
+      life.gate.abandon();
       compactor.stop();
       definitions.stop();
       await Promise.all([addresses, ...followers].map((follower) => follower.stop()));

@@ -13,7 +13,7 @@ import type { Host } from "../../../lib/host/index.js";
 import type { Others } from "./step-aside.js";
 
 export interface OtherMastersOptions {
-  readonly api: Pick<RunningApiServer, "server">;
+  readonly api: Pick<RunningApiServer, "server" | "isAnswering">;
   readonly clock: Host["clock"];
   /** URLs of their APIs in the cluster's file, as it was at this master's start. */
   readonly configured: readonly string[];
@@ -56,7 +56,8 @@ export class OtherMasters {
 
   async #listed(): Promise<readonly string[]> {
     const { api, clock, listedAs } = this.#options;
-    if (listedAs === undefined) return [];
+    // An API that has not loaded would refuse, and the client's retries would delay stepping aside.
+    if (listedAs === undefined || !api.isAnswering()) return [];
     const identity = loopbackUser("system:apiserver", ["system:masters"]);
     const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
     const slices = new RestClient({ transport, clock, userAgent: AGENT }).resource<EndpointSlice>(RESOURCES.endpointSlices, "default");

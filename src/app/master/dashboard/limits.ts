@@ -20,5 +20,3 @@ export const CLIENTS_FRAME_MS = 1_000;
 export const ANSWER_LEAVES_MS = 50;
 /** For a command that was started to set its fault. */
 export const COMMAND_START_MS_MAX = 30_000;
-/** A request with a token waits so long for a master that is starting. */
-export const READY_WAIT_MS_MAX = 30_000;

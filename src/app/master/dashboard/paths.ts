@@ -19,7 +19,7 @@ const json = (code: number, value: object): BytesResponse => ({
   headers: new Map([["content-type", "application/json"]]),
   body: [utf8(JSON.stringify(value))],
 });
-export const refused = (code: number, message: string): BytesResponse =>
+const refused = (code: number, message: string): BytesResponse =>
   json(code, { kind: "Status", apiVersion: "v1", status: "Failure", code, message });
 
 interface PathParts {

@@ -11,10 +11,9 @@ import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS } from "./limits.js";
 import { onceIn } from "./once.js";
 import { dashboardPaths } from "./paths.js";
 import { quorumFrame } from "./quorum.js";
-import { whenReady } from "./when-ready.js";
 
 export interface ServeDashboard {
-  readonly api: Pick<RunningApiServer, "server" | "serve" | "recent" | "ready">;
+  readonly api: Pick<RunningApiServer, "server" | "serve" | "recent">;
   readonly etcd: EtcdApi;
   readonly host: Pick<Host, "clock" | "log">;
   /** This master's name. */
@@ -87,7 +86,7 @@ async function loaded({ api, etcd, host, key, name, version }: ServeDashboard, s
     version,
     nowMs: () => clock.wallMs(),
     useOnce: onceIn(etcd, clock),
-    ask: whenReady(api, clock),
+    ask: (request) => api.server.handle(request),
   });
 }
 

@@ -7,39 +7,43 @@ import { DelayedTask } from "../../../lib/host/index.js";
 import { ADDONS_LEASE } from "./handover.js";
 
 export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
-  readonly api: Pick<RunningApiServer, "serveGroup">;
+  readonly api: Pick<RunningApiServer, "serveGroup" | "expectGroup">;
   readonly client: RestClient;
+  /** Reads nodes before the API is ready, because discovery waits for them. */
+  readonly nodesClient: RestClient;
 }
 const AGAIN_MS = 10_000;
 
 /** Volumes, addresses and metrics for Trimast's nodes. Many clusters have none: the code is loaded, and the Lease is taken, with the first one. */
-export function startAddons({ api, client, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
+export function startAddons({ api, client, nodesClient, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
   const { clock, log } = options;
-  const informers = new InformerFactory({ ...options, client });
+  const informers = new InformerFactory({ ...options, client: nodesClient });
   const nodes = informers.of<Node>(RESOURCES.nodes, { labelSelector: `${ADDONS_KEY}=true` });
   let controllers: RunningControllers | undefined;
   let metrics: LocalGroup | undefined;
   let isStopped = false;
-  const following = new DelayedTask({
-    clock,
-    failed: ({ message }) => log.warn("cannot start the controllers for nodes' add-ons", { why: message }),
-    againMs: AGAIN_MS,
-    run: async () => {
-      const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
-      if (isStopped) return true;
-      controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
-      metrics ??= metricsGroup({ client, clock, log });
-      api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
-      return true;
-    },
-  });
+  const follow = async (): Promise<boolean> => {
+    const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
+    if (isStopped) return true;
+    controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
+    metrics ??= metricsGroup({ client, clock, log });
+    api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
+    return true;
+  };
+  const failed = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
+  const following = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: follow });
   const changed = (): void => following.after(0);
   nodes.addHandlers({
     add: changed,
     delete: changed,
     update: (old, now) => hasAddon(old, "metrics") !== hasAddon(now, "metrics") && changed(),
   });
-  informers.start();
+  api.expectGroup(async () => {
+    if (isStopped) return;
+    informers.start();
+    await nodes.synced();
+    if (nodes.lister.list().length > 0) await follow().catch(failed);
+  });
   return {
     nudge: () => controllers?.nudge(),
     stop: async () => {

@@ -110,7 +110,7 @@ const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
  */
 export function startLoops(options: LoopsOptions): RunningLoops {
   const { loops, api, host, name, links } = options;
-  // Before the first answer is possible a request waits, as one on a socket does.
+  // The loops wait longer than other clients: a master that still loads its pods must not win their Leases.
   let isReady = false;
   api.ready.then(
     () => (isReady = true),
@@ -119,16 +119,20 @@ export function startLoops(options: LoopsOptions): RunningLoops {
   const handle: LoopbackHandle = (request) => (isReady ? api.server.handle(request) : api.ready.then(() => api.server.handle(request)));
   const metrics = new LoopMetrics(host.clock);
   api.measure(() => metrics.families());
-  const client = (identity: LoopbackUser, userAgent: string): RestClient =>
-    new RestClient({ transport: loopbackTransport({ handle, identity }), clock: host.clock, userAgent, metrics: metrics.client });
+  const client = (identity: LoopbackUser, userAgent: string, through = handle): RestClient =>
+    new RestClient({ transport: loopbackTransport({ handle: through, identity }), clock: host.clock, userAgent, metrics: metrics.client });
   let isAside = false;
   const isUnfit = (): boolean => isAside || links.isLearner?.() === true;
   const election = { ...options.election, isGone: (identity: string) => links.isDown(identity), isUnfit };
   const common = { clock: host.clock, log: host.log, identity: name, election, metrics };
   const running = loops.map((loop) => STARTS[loop]({ ...common, options, client, random: host.random.fork(loop) }));
   if (options.addons !== undefined) {
-    const as = client(loopbackUser("system:trimast-addons", ["system:masters"]), "trimast-addons");
-    running.push(startAddons({ ...common, api: options.addons, client: as, random: host.random.fork("addons") }));
+    const user = loopbackUser("system:trimast-addons", ["system:masters"]);
+    const clients = {
+      client: client(user, "trimast-addons"),
+      nodesClient: client(user, "trimast-addons", (request) => api.server.handle(request)),
+    };
+    running.push(startAddons({ ...common, ...clients, api: options.addons, random: host.random.fork("addons") }));
   }
   const nudge = (): void => {
     for (const loop of running) loop.nudge();

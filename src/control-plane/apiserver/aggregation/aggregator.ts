@@ -1,6 +1,6 @@
 import { failure, type KubeObject } from "../../../kube/meta/index.js";
 import { CounterVec, type Family, gauge } from "../../../lib/base/index.js";
-import type { Clock, Log, Timer } from "../../../lib/host/index.js";
+import { type Clock, type Log, resolvesWithin, type Soon, type Timer } from "../../../lib/host/index.js";
 import type { HttpClient } from "../../../lib/http/index.js";
 import {
   type ApiRequest,
@@ -27,12 +27,12 @@ import {
   type Verdict,
   withVerdict,
 } from "./availability.js";
-import { CHECK_MS, LOSSES_MAX, SETTLE_MS } from "./limits.js";
+import { CHECK_MS, CHECK_MS_MAX, LOSSES_MAX, SETTLE_MS } from "./limits.js";
 import { answerLocally, discoveryOf, type LocalGroup } from "./local-group.js";
 import { ask, type FrontProxyTls, type Incoming, passOn, passUpgradeOn } from "./outgoing.js";
 import { authorizedPath } from "./path.js";
 import { LOCAL, Routes } from "./routes.js";
-import { STAND_IN, standInOf } from "./stand-in.js";
+import { METRICS_GROUP, STAND_IN, standInOf } from "./stand-in.js";
 
 export interface AggregatorParts {
   readonly reader: Pick<ObjectReader, "get" | "list">;
@@ -40,6 +40,8 @@ export interface AggregatorParts {
   readonly log: Log;
   readonly client: HttpClient;
   readonly tls: FrontProxyTls | undefined;
+  /** Unlike `reader`, it never asks the store, so routes are known without a quorum too. */
+  cachedService(at: { readonly namespace: string; readonly name: string }): Promise<KubeObject | undefined>;
   /** Calls for every change of APIServices, services and their endpoint slices; `at`: "namespace/name". */
   subscribe(changed: (resource: "services" | "endpointslices" | "apiservices", at: string) => void): () => void;
   /** Writes an APIService's status. */
@@ -63,6 +65,11 @@ const byPriority = ({ remote: a }: Known, { remote: b }: Known): number =>
 const routeOf = ({ object, remote }: Known): string => JSON.stringify([object?.metadata.uid, remote.service]);
 const OPENAPI = "/openapi/v3/apis/";
 const GROUP = "apiregistration.k8s.io";
+/** These documents list other servers' resources, and whether the nodes serve metrics is in no APIService. */
+const dependsOnChecks = ({ path }: RequestInfo): boolean => {
+  const [root, group] = pathSegments(path);
+  return root === "openapi" || (root === "apis" && (group === undefined || group === METRICS_GROUP));
+};
 
 /** Forwards requests for aggregated groups to their servers, provides their discovery, and checks their availability regularly. */
 export class Aggregator {
@@ -74,6 +81,10 @@ export class Aggregator {
   readonly #routes = new Routes();
   readonly #losses = new CounterVec(LOSSES_MAX);
   #generation = 0;
+  #shownGroups = "[]";
+  readonly #expected: (() => Promise<void>)[] = [];
+  /** Pending from the start until each server has been checked once. */
+  #firstChecks: Promise<void> | undefined;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #unsubscribe: (() => void) | undefined;
   #stopped = false;
@@ -82,12 +93,22 @@ export class Aggregator {
   constructor(parts: AggregatorParts) {
     this.#x = parts;
   }
-  /** The cache is filled. */
+  /** Reads the routes from the filled cache. It contacts no server, since one may need this API to answer. */
+  async load(): Promise<void> {
+    this.#show(await this.#read());
+  }
+  expectGroup(decide: () => Promise<void>): void {
+    if (this.#unsubscribe === undefined) this.#expected.push(decide);
+    else void decide();
+  }
   start(): void {
     this.#unsubscribe = this.#x.subscribe((resource, at) => {
       if (resource === "apiservices" || this.#concerns(at)) this.#later(SETTLE_MS);
     });
-    this.#later(0);
+    const checks = resolvesWithin(this.#turn(), CHECK_MS_MAX, this.#x.clock);
+    this.#firstChecks = Promise.all([checks, ...this.#expected.map((decide) => decide())]).then(() => {
+      this.#firstChecks = undefined;
+    });
   }
   /** Services change all the time, but those behind an APIService rarely do. A slice's name starts with its service's. */
   #concerns(at: string): boolean {
@@ -108,8 +129,8 @@ export class Aggregator {
 
   /** Undefined: none any more. */
   serveGroup(group: LocalGroup | undefined): void {
-    if (group !== this.#local) this.#generation++;
     this.#local = group;
+    this.#noteGroups();
   }
   /** An APIService takes precedence; the stand-in of hollow nodes does not, since its process may be gone. */
   #servedLocally(): LocalGroup | undefined {
@@ -117,7 +138,9 @@ export class Aggregator {
     return local !== undefined && this.#known.get(`${local.version}.${local.group}`)?.object === undefined ? local : undefined;
   }
   /** Returns undefined for a group that is served here. */
-  answer(request: ApiRequest, info: RequestInfo, user: User, work: RequestWork): Promise<ApiResponse> | undefined {
+  answer(request: ApiRequest, info: RequestInfo, user: User, work: RequestWork): Soon<ApiResponse | undefined> {
+    if (this.#firstChecks !== undefined && dependsOnChecks(info))
+      return this.#firstChecks.then(() => this.answer(request, info, user, work));
     if (this.#known.size === 0 && this.#local === undefined) return undefined;
     const segments = pathSegments(info.path);
     const local = this.#servedLocally();
@@ -221,32 +244,41 @@ export class Aggregator {
     if (this.#known.size > 0) this.#later(CHECK_MS);
   }
   async #look(): Promise<void> {
+    const next = await this.#read();
+    this.#show(next);
+    const checked = await Promise.all([...next].map(async ([name, known]) => [name, await this.#check(known)] as const));
+    this.#show(new Map(checked));
+  }
+  async #read(): Promise<ReadonlyMap<string, Known>> {
     const objects = (await this.#x.reader.list(GROUP, "apiservices", "")) as readonly KubeObject[];
     const next = new Map<string, Known>();
     for (const object of objects) {
       const remote = remoteOf(object);
       if (remote !== undefined) next.set(remote.name, { remote, object, ...this.#learned(remote.name) });
     }
-    this.#standIn = standInOf(await this.#x.reader.get("", "services", STAND_IN.namespace, STAND_IN.name));
+    this.#standIn = standInOf(await this.#x.cachedService(STAND_IN));
     const other = this.#standIn;
     if (other !== undefined && !next.has(other.name)) {
       const before = this.#known.get(other.name);
       const isAvailable = before?.object === undefined && before?.remote.isAvailable === true;
       next.set(other.name, { remote: { ...other, isAvailable }, object: undefined, ...this.#learned(other.name) });
     }
-    this.#show(next);
-    const checked = await Promise.all([...next].map(async ([name, known]) => [name, await this.#check(known)] as const));
-    this.#show(new Map(checked));
+    return next;
   }
   #learned(name: string): Pick<Known, "resources" | "document"> {
     const before = this.#known.get(name);
     return { resources: before?.resources, document: before?.document };
   }
   #show(next: ReadonlyMap<string, Known>): void {
-    const before = JSON.stringify(this.groups());
     this.#known = next;
     this.#routes.set(new Map([...next].map(([name, known]) => [name, routeOf(known)])));
-    if (JSON.stringify(this.groups()) !== before) this.#generation++;
+    this.#noteGroups();
+  }
+  /** A check changes its entry in place, so the comparison is with what was shown last. */
+  #noteGroups(): void {
+    const groups = JSON.stringify(this.groups());
+    if (groups !== this.#shownGroups) this.#generation++;
+    this.#shownGroups = groups;
   }
   async #check(known: Known): Promise<Known> {
     const verdict = await this.#verdict(known);

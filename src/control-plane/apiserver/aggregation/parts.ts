@@ -35,6 +35,10 @@ export function aggregatorParts({ clock, log, client, tls, reader, table, cacher
     log,
     client,
     tls,
+    cachedService: async ({ namespace, name }) => {
+      const key = `${table.row("", "services")?.stored?.prefix}${namespace}/${name}`;
+      return cacher.get(key) && reader.get("", "services", namespace, name);
+    },
     subscribe: (changed) => {
       const ends = WATCHED.map(([group, resource]) => {
         const prefix = table.row(group, resource)?.stored?.prefix ?? "";

@@ -41,14 +41,14 @@ export class Registrar {
     const failed = (error: Error): void => parts.log.warn("cannot register served groups", { why: error.message });
     this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: REGISTRATION_AGAIN_MS, run: () => this.#look() });
   }
-  /** The cache is filled, and the definitions are read. */
-  start(): void {
+  /** Call this when the definitions are read. Resolves after the first attempt, which also repairs the built-in APIServices. */
+  async start(): Promise<void> {
     const { table, cacher } = this.#x;
     const look = (): void => this.#looking.after(SETTLE_MS);
     this.#unsubscribe = WATCHED.map(([group, resource]) =>
       cacher.subscribe(table.row(group, resource)?.stored?.prefix ?? "", { change: look, broken: look }),
     );
-    look();
+    await this.#look().catch(look);
   }
   stop(): void {
     this.#looking.stop();

@@ -6,7 +6,8 @@ import type { Remote } from "./availability.js";
  * own there already. It is only used for this group: otherwise a user with the right to write services could take over others.
  */
 export const STAND_IN = { namespace: "kube-system", name: "hollow-metrics" } as const;
-const GROUP = { group: "metrics.k8s.io", version: "v1beta1" } as const;
+export const METRICS_GROUP = "metrics.k8s.io";
+const GROUP = { group: METRICS_GROUP, version: "v1beta1" } as const;
 const AUTHORITY = "trimast.dev/authority";
 
 interface ServiceView {

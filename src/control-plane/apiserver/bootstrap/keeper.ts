@@ -51,8 +51,8 @@ export class ObjectKeeper {
     const failed = (error: Error): void => parts.log.warn("cannot reconcile built-in objects", { why: error.message });
     this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#look() });
   }
-  /** The first objects are made. */
-  start(): void {
+  /** Call this when the first objects are made. Resolves after the first attempt to repair roles and bindings. */
+  async start(): Promise<void> {
     const api = this.#x.api();
     const kept = new Map(
       this.#objects.flatMap((object) => (targetOf(api, object) ? [[keyOf(targetOf(api, object) as never), object]] : [])),
@@ -64,6 +64,8 @@ export class ObjectKeeper {
     };
     const prefixes = new Set([...kept.values()].map((object) => targetOf(api, object)?.row.stored?.prefix ?? ""));
     this.#unsubscribe = [...prefixes].map((prefix) => api.cacher.subscribe(prefix, { change, broken: look }));
+    // The next look repeats a failed attempt, and logs its error.
+    await this.#restoreAllRights().catch(() => {});
     look();
   }
   stop(): void {
@@ -74,9 +76,12 @@ export class ObjectKeeper {
   async #look(): Promise<boolean> {
     await createMissing(this.#x.api(), this.#objects, this.#x.facts);
     for (const object of this.#objects) if (isFlowControl(object)) await this.#revise(object);
+    await this.#restoreAllRights();
+    return true;
+  }
+  async #restoreAllRights(): Promise<void> {
     if (!this.#hasRights) for (const object of rightsObjects()) await this.#restoreRights(object);
     this.#hasRights = true;
-    return true;
   }
   async #revise(object: KubeObject): Promise<void> {
     const target = targetOf(this.#x.api(), object);

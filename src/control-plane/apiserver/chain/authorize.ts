@@ -19,9 +19,10 @@ export const masters: Authorizer = {
         }
       : NO_RULES,
 };
+export const isOpenProbe = (path: string): boolean => ALWAYS_ALLOWED.has(path);
 /** Probes need no credentials. */
 export const healthPaths: Authorizer = {
-  authorize: (a): Decision => (!a.isResource && ALWAYS_ALLOWED.has(a.path) ? { kind: "allow", reason: "" } : { kind: "none", reason: "" }),
+  authorize: (a): Decision => (!a.isResource && isOpenProbe(a.path) ? { kind: "allow", reason: "" } : { kind: "none", reason: "" }),
   rulesFor: () => NO_RULES,
 };
 

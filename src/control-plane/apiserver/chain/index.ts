@@ -1,4 +1,4 @@
-export { attributesOf, decide, healthPaths, masters, refusal } from "./authorize.js";
+export { attributesOf, decide, healthPaths, isOpenProbe, masters, refusal } from "./authorize.js";
 export { Deadlines } from "./deadline.js";
 export { forwardedFor, TOKEN_PROTOCOL, withoutToken } from "./forwarded.js";
 export { headerLines, keyInHeader } from "./header-lines.js";

@@ -38,6 +38,10 @@ export class FlowSchemaStatuses {
     const failed = (error: Error): void => parts.log.warn("cannot load flow schemas", { why: error.message });
     this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#look() });
   }
+  /** Without this, the first requests would all share the two mandatory levels. */
+  async load(): Promise<void> {
+    await this.#configure();
+  }
   /** The cache is filled. */
   start(): void {
     const { table, cacher } = this.#x;
@@ -54,11 +58,15 @@ export class FlowSchemaStatuses {
     for (const end of this.#unsubscribe) end();
   }
 
-  async #look(): Promise<boolean> {
+  async #configure() {
     const { reader } = this.#x;
     const [schemas, levels] = await Promise.all([reader.list(GROUP, SCHEMAS, ""), reader.list(GROUP, LEVELS, "")]);
     // The reader's objects are of these kinds, in their stored version.
     this.#x.fairness.configure(schemas as unknown as readonly FlowSchema[], levels as unknown as readonly PriorityLevelConfiguration[]);
+    return { schemas, levels };
+  }
+  async #look(): Promise<boolean> {
+    const { schemas, levels } = await this.#configure();
     const names = new Set(levels.map((level) => level.metadata.name ?? ""));
     const written = schemas.map((schema) => {
       const due = danglingOf(schema, names);
