@@ -1,25 +1,30 @@
 import { createHash, type X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
-import { authorityId, presentedChain, publicKeyHash, readBundle, verifyChain } from "../pki/index.js";
+import { authorityId, type Chain, PeerChains, publicKeyHash, readBundle } from "../pki/index.js";
 import type { ShownCertificate } from "./types.js";
 
 type Pems = string | readonly string[];
 
 /** Verified certificates that are cached: a chain takes longer than the handshake, and most clients connect again. */
 const CERTIFICATES_KEPT = 1_000;
-const INTERMEDIATES_KEPT = 32;
 
 const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
+const RENEWALS = new WeakMap<Socket, () => void>();
 /** The client's certificate, if it presented one. Its period must be checked with each request. */
-export const certificateOf = (socket: Socket): ShownCertificate | undefined => CERTIFICATES.get(socket);
+export function certificateOf(socket: Socket): ShownCertificate | undefined {
+  const certificate = CERTIFICATES.get(socket);
+  if (certificate === undefined || Date.now() <= certificate.untilMs) return certificate;
+  // One of its CAs may have expired while another chain holds, and clients keep their connection after a 401.
+  RENEWALS.get(socket)?.();
+  return CERTIFICATES.get(socket);
+}
 
 /** The CAs of a listener's clients. A verdict lasts as long as its connection, so the connections of a CA that is dropped are closed. */
 export class ClientAuthorities {
   readonly #sockets = new Set<TLSSocket>();
   readonly #verified = new Map<string, ShownCertificate>();
-  /** From verified chains: a resumed session has the client's own certificate alone. */
-  readonly #intermediates = new Map<string, X509Certificate>();
+  readonly #chains = new PeerChains();
   #trusted: readonly X509Certificate[] = [];
 
   constructor(pems: Pems) {
@@ -41,8 +46,17 @@ export class ClientAuthorities {
     const verified = socket.authorized ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
     CERTIFICATES.set(socket, verified ?? describeUntrusted(peer));
     if (verified === undefined) return;
+    RENEWALS.set(socket, () => this.#renew(socket));
     this.#sockets.add(socket);
     socket.once("close", () => this.#sockets.delete(socket));
+  }
+
+  #renew(socket: TLSSocket): void {
+    const peer: PeerCertificate | null = socket.getPeerCertificate();
+    const isCurrent = peer?.raw !== undefined && Date.now() <= Date.parse(peer.valid_to);
+    const verified = isCurrent ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
+    if (verified === undefined) RENEWALS.delete(socket);
+    else CERTIFICATES.set(socket, verified);
   }
 
   #cached({ fingerprint256 }: PeerCertificate): ShownCertificate | undefined {
@@ -52,24 +66,35 @@ export class ClientAuthorities {
   }
 
   #verify(socket: TLSSocket, peer: PeerCertificate): ShownCertificate | undefined {
-    const remembered = socket.isSessionReused() ? this.#intermediates.values() : [];
-    const chain = verifyChain([...presentedChain(socket), ...remembered], this.#trusted);
-    const [leaf, ...issuers] = chain;
+    const byAuthority = lastingChains(this.#chains.verify(socket, this.#trusted, { nowMs: Date.now(), usage: "client" }));
+    const chains = [...byAuthority.values()].sort((a, b) => a.length - b.length);
+    const [leaf, ...issuers] = chains.at(-1) ?? [];
     if (leaf === undefined) return undefined;
     const certificate = {
       ...describeUntrusted(peer),
       rootFingerprint: fingerprintOf(issuers.at(-1) ?? leaf),
       isTrusted: true,
       keyHash: publicKeyHash(leaf),
-      authorities: chain.filter((one) => this.#trusted.includes(one)).map(authorityId),
-      fromMs: Math.max(...chain.map(({ validFrom }) => Date.parse(validFrom))),
-      untilMs: Math.min(...chain.map(({ validTo }) => Date.parse(validTo))),
+      authorities: [...byAuthority.keys()],
+      fromMs: Math.max(...chains.flat().map(({ validFrom }) => Date.parse(validFrom))),
+      untilMs: endOf(chains.flat()),
     };
-    for (const one of issuers)
-      if (!this.#trusted.includes(one)) remember(this.#intermediates, [one.fingerprint256, one], INTERMEDIATES_KEPT);
     remember(this.#verified, [peer.fingerprint256, certificate], CERTIFICATES_KEPT);
     return certificate;
   }
+}
+
+const endOf = (chain: Chain): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)));
+
+/** For each trusted CA, the chain to it that expires last. */
+function lastingChains(chains: readonly Chain[]): ReadonlyMap<string, Chain> {
+  const byAuthority = new Map<string, Chain>();
+  for (const chain of chains) {
+    const id = authorityId(chain.at(-1) as X509Certificate);
+    const existing = byAuthority.get(id);
+    if (existing === undefined || endOf(chain) > endOf(existing)) byAuthority.set(id, chain);
+  }
+  return byAuthority;
 }
 
 function remember<T>(map: Map<string, T>, [key, value]: readonly [string, T], sizeMax: number): void {

@@ -35,7 +35,9 @@ interface At {
 export function http2Session(at: At): (events: SessionEvents, out: Http2Socket) => Session {
   const { clock, limits, errors, socket } = at;
   const facts = {
-    certificate: certificateOf(socket),
+    get certificate() {
+      return certificateOf(socket);
+    },
     remoteAddress: socket.remoteAddress ?? "",
     serverName: socket.servername || undefined,
     clock,

@@ -1,5 +1,5 @@
 import { createHash, type KeyObject, randomBytes, sign, type X509Certificate } from "node:crypto";
-import { type Bytes, equalBytes, NO_BYTES, present } from "../base/index.js";
+import { type Bytes, NO_BYTES, present } from "../base/index.js";
 import {
   bits,
   type DerElement,
@@ -7,6 +7,7 @@ import {
   explicit,
   integer,
   OBJECT_IDS,
+  objectIdText,
   oid,
   readElements,
   sequence,
@@ -76,14 +77,27 @@ export function keyIdOf(key: KeyObject): Buffer {
 
 /** The identifier that an authority's certificate gives its key. It may be made by any method, and leaves must repeat it. */
 export function authorityKeyIdOf(authority: X509Certificate): Bytes {
-  const id = oid(OBJECT_IDS.subjectKeyId);
-  const [list] = elementsIn(fieldsOf(authority).find(({ tag }) => tag === EXTENSIONS_TAG));
-  for (const extension of elementsIn(list)) {
+  const extension = extensionsOf(authority).find(({ id }) => id === OBJECT_IDS.subjectKeyId);
+  return extension === undefined ? keyIdOf(authority.publicKey) : (extension.value?.content ?? NO_BYTES);
+}
+
+export interface Extension {
+  readonly id: string;
+  readonly isCritical: boolean;
+  readonly value: DerElement | undefined;
+}
+export function extensionsOf(certificate: X509Certificate): readonly Extension[] {
+  const [list] = elementsIn(fieldsOf(certificate).find(({ tag }) => tag === EXTENSIONS_TAG));
+  return elementsIn(list).map((extension) => {
     const [name, ...rest] = elementsIn(extension);
-    const value = rest.at(-1);
-    if (name !== undefined && value !== undefined && equalBytes(id, name.whole)) return elementsIn(value)[0]?.content ?? NO_BYTES;
-  }
-  return keyIdOf(authority.publicKey);
+    // The flag is left out if it is false.
+    const isCritical = rest.length > 1 && rest[0]?.content[0] !== 0;
+    return { id: objectIdText(name?.content ?? NO_BYTES), isCritical, value: elementsIn(rest.at(-1))[0] };
+  });
+}
+export function isVersion1(certificate: X509Certificate): boolean {
+  const [first] = fieldsOf(certificate);
+  return first !== undefined && first.tag !== VERSION_TAG;
 }
 
 /** A certificate's subject, byte for byte: a leaf whose issuer differs in one string type is not a child of its authority. */

@@ -1,7 +1,8 @@
-import { createHash, X509Certificate } from "node:crypto";
-import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
+// Builds certificate chains by the decisions of `Certificate.Verify` in Go's crypto/x509, which kube-apiserver, the kubelet and etcd use.
+import { createHash, type X509Certificate } from "node:crypto";
 import { findIssuer, publicKeyHash, readBundle } from "./bundle.js";
-import { CHAIN_LENGTH_MAX } from "./limits.js";
+import { readConstraints } from "./constraints.js";
+import { CHAIN_LENGTH_MAX, SIGNATURE_CHECKS_MAX } from "./limits.js";
 
 /** Identifies a CA by its name and key, which a renewal of its certificate keeps. */
 export const authorityId = (authority: X509Certificate): string =>
@@ -10,43 +11,75 @@ export const authorityId = (authority: X509Certificate): string =>
     .digest("hex");
 export const authorityIds = (bundle: string): ReadonlySet<string> => new Set(readBundle(bundle).map(authorityId));
 
-/**
- * The peer's certificate and its alleged issuers. Node links them by their names and checks no signature, so this is not the chain that the
- * handshake verified: pass it to `verifyChain`. getPeerX509Certificate would be faster, but removes the chain from the socket (Node 20).
- */
-export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
-  const chain = new Set<DetailedPeerCertificate>();
-  let at: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);
-  // A root is its own issuer.
-  for (; at?.raw !== undefined && !chain.has(at) && chain.size < CHAIN_LENGTH_MAX; at = at.issuerCertificate) chain.add(at);
-  return [...chain].map(({ raw }) => new X509Certificate(raw));
+/** It begins with the leaf and ends with a trusted certificate. Its trusted certificates are the caller's own objects. */
+export type Chain = readonly X509Certificate[];
+export interface ChainTerms {
+  /** Absent: periods are not checked. */
+  readonly nowMs?: number;
+  /** Absent: purposes are not checked. */
+  readonly usage?: keyof typeof PURPOSES;
 }
+const PURPOSES = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1" } as const;
+const ANY_PURPOSE = "2.5.29.37.0";
 
 /**
- * The path from the first certificate to the last one of `trusted` above it, with each signature checked. Empty if there is none. Trusted
- * certificates in it are the objects of `trusted`. Periods, purposes and constraints are left to the handshake and the caller.
+ * All chains from the first of `presented` to one of `trusted`; the others may come in any order. Unlike Go, this also goes on above a trusted
+ * certificate, because one bundle here holds the CAs of both users and front proxies. Name constraints, policies and the strength of keys
+ * are left to the handshake.
  */
-export function verifyChain(presented: readonly X509Certificate[], trusted: readonly X509Certificate[]): readonly X509Certificate[] {
+export function verifyChains(
+  presented: readonly X509Certificate[],
+  trusted: readonly X509Certificate[],
+  terms: ChainTerms,
+): readonly Chain[] {
   const [leaf, ...others] = presented;
-  if (leaf === undefined) return [];
-  // A bundle may have an expired and a renewed certificate of one CA.
-  let issuers = [...trusted.toSorted(byLaterEnd), ...others.filter(canSign).sort(byLaterEnd)];
-  const path: X509Certificate[] = [];
-  let next: X509Certificate | undefined = trusted.find(({ raw }) => raw.equals(leaf.raw)) ?? leaf;
-  while (next !== undefined && path.length < CHAIN_LENGTH_MAX) {
-    const at: X509Certificate = next;
-    path.push(at);
-    issuers = issuers.filter((one) => one.subject !== at.subject || !one.publicKey.equals(at.publicKey));
-    next = findIssuer(at, issuers);
-  }
-  return path.slice(0, path.findLastIndex((one) => trusted.includes(one)) + 1);
+  if (leaf === undefined || !meetsTerms(leaf, terms)) return [];
+  const distinct = new Map([...others, ...trusted].map((one) => [one.fingerprint256, one]));
+  const candidates = [...new Set([...trusted, ...distinct.values()])];
+  const chains: Chain[] = [];
+  let checks = 0;
+  const extend = (below: Chain, last: X509Certificate): void => {
+    const chain = [...below, last];
+    if (trusted.includes(last)) chains.push(chain);
+    if (chain.length >= CHAIN_LENGTH_MAX || (below.length > 0 && readConstraints(last).role !== "CA")) return;
+    for (const issuer of candidates) {
+      if (!last.checkIssued(issuer)) continue;
+      if (++checks > SIGNATURE_CHECKS_MAX) return;
+      if (meetsTerms(issuer, terms) && maySign(issuer, chain) && isNextLink(issuer, chain, last)) extend(chain, issuer);
+    }
+  };
+  extend([], trusted.find(({ raw }) => raw.equals(leaf.raw)) ?? leaf);
+  return chains;
 }
-const byLaterEnd = (a: X509Certificate, b: X509Certificate): number => Date.parse(b.validTo) - Date.parse(a.validTo);
-/** A peer may send a key that OpenSSL cannot decode, and reading it throws. */
-function canSign(certificate: X509Certificate): boolean {
+/** The longest of them, by signatures and constraints alone. Empty if there is none. */
+export const verifyChain = (presented: readonly X509Certificate[], trusted: readonly X509Certificate[]): Chain =>
+  verifyChains(presented, trusted, {}).toSorted((a, b) => b.length - a.length)[0] ?? [];
+
+/** A CA's purposes limit those of all certificates below it. */
+function meetsTerms(certificate: X509Certificate, { nowMs, usage }: ChainTerms): boolean {
+  // Do not invert the condition: an invalid date is NaN, and must be refused.
+  const isCurrent = nowMs === undefined || (Date.parse(certificate.validFrom) <= nowMs && nowMs <= Date.parse(certificate.validTo));
+  // Despite its name, this is the extended key usage.
+  const purposes: readonly string[] = certificate.keyUsage ?? [];
+  const hasPurpose = usage === undefined || purposes.length === 0 || purposes.some((id) => id === PURPOSES[usage] || id === ANY_PURPOSE);
+  return isCurrent && hasPurpose && !readConstraints(certificate).hasUnknownCritical;
+}
+
+/** `checkIssued` has checked the key usage. As in RFC 5280 and OpenSSL, but not in Go, a CA's link to its own new key adds no length. */
+function maySign(issuer: X509Certificate, below: Chain): boolean {
+  const { role, pathLengthMax } = readConstraints(issuer);
+  const intermediates = below.slice(1).filter((one) => one.subject !== one.issuer);
+  return role !== "leaf" && intermediates.length <= pathLengthMax;
+}
+
+/** False also for a CA that the chain has already, since cross-certificates can form a loop. */
+function isNextLink(issuer: X509Certificate, chain: Chain, last: X509Certificate): boolean {
   try {
-    return certificate.ca && certificate.publicKey.type === "public";
+    const isSame = (one: X509Certificate): boolean =>
+      one.subject === issuer.subject && one.subjectAltName === issuer.subjectAltName && one.publicKey.equals(issuer.publicKey);
+    return !chain.some(isSame) && findIssuer(last, [issuer]) !== undefined;
   } catch {
+    // A peer may send a key that OpenSSL cannot decode, and reading it throws.
     return false;
   }
 }

@@ -9,3 +9,9 @@ export const LEAF_DAYS = 365;
 export const SERIAL_BYTES = 16;
 /** Certificates in a peer's chain. Real ones have up to four; each link costs a signature check. */
 export const CHAIN_LENGTH_MAX = 10;
+/** Possible issuers that are tried for one peer. Source: Go's crypto/x509. */
+export const SIGNATURE_CHECKS_MAX = 100;
+/** Intermediates of verified chains that a port remembers. */
+export const INTERMEDIATES_KEPT = 32;
+/** Certificates that a port reads in the way that leaks them, about 9 KB each. A chain that verifies is remembered, and is not read so again. */
+export const UNLINKED_READS_MAX = 2_000;

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { tlsOf } from "../../../src/kube/client/https-options.js";
 import type { Log } from "../../../src/lib/host/index.js";
 import { Credentials, secureAcceptor } from "../../../src/lib/host/node/tls/index.js";
@@ -14,7 +14,8 @@ import { subjectOf, writeCertificate, writeName } from "../../../src/lib/pki/cer
 import { basicConstraints, subjectKeyId, usageExtensions } from "../../../src/lib/pki/extensions.js";
 import { authorityIds, type Issued, issue, keyPemOf, type LeafRequest, newKeyPair, selfSigned } from "../../../src/lib/pki/index.js";
 import { clientOf } from "../../../src/store/etcd/rpc/client/channel.js";
-import { ask, client } from "./clients.js";
+import { CHAIN_CASES, make, user } from "../pki/chain-cases.js";
+import { ask, client, PROTOCOLS } from "./clients.js";
 import { Field, textResponse } from "./field.js";
 
 const DAY_MS = 86_400_000;
@@ -42,6 +43,7 @@ const chain = (first: Issued, ...more: readonly Issued[]): Issued => ({
   certPem: [first, ...more].map((c) => c.certPem).join(""),
 });
 const leaf = leafOf(middle);
+const joined = (all: readonly Issued[]): Issued => chain(...(all as [Issued]));
 
 interface Case {
   readonly name: string;
@@ -158,6 +160,16 @@ describe("the store's ports", () => {
     expect(await admits(port, shown)).toBe(isTrusted);
   });
 
+  test.each(CHAIN_CASES)("with a CRL, $name: trusted by $trustedBy", async ({ sent, bundle, trustedBy }) => {
+    const { port } = await openPort(joined(bundle), middle);
+    expect(await admits(port, joined(sent))).toBe(trustedBy.length > 0);
+  });
+
+  test("a revoked intermediate cannot hide out of order", async () => {
+    const lower = authority("lower", middle);
+    expect(await admits((await openPort(root, middle)).port, chain(leafOf(lower), root, middle, lower))).toBe(false);
+  });
+
   test("a revoked intermediate cannot hide behind a forged one", async () => {
     const { port } = await openPort(root, middle);
     const other = authority("other", root);
@@ -201,6 +213,30 @@ describe("the ports of the API and of nodes", () => {
     expect(await identify(shown)).toMatchObject({ isTrusted, authorities: isTrusted ? [...authorityIds(bundle.certPem)] : [] });
   });
 
+  test.each(CHAIN_CASES)("$name: trusted by $trustedBy", async ({ sent, bundle, trustedBy }) => {
+    trust(...bundle);
+    const { isTrusted, fromMs, untilMs } = await identify(joined(sent));
+    expect(isTrusted && fromMs <= Date.now() && Date.now() <= untilMs).toBe(trustedBy.length > 0);
+  });
+
+  test.each(PROTOCOLS)("over %s, a connection outlasts a root that has a renewal, but not the renewal", async (protocol) => {
+    const ending = make("ending", { days: [-5, 2] });
+    trust(ending, make("ending", { of: ending, days: [1, 4] }));
+    const { keyPem: key, certPem: cert } = user(ending);
+    const alice = client(protocol, { ...field.trust, ca: undefined, rejectUnauthorized: false, key, cert });
+    onTestFinished(() => alice.close());
+    const startMs = Date.now();
+    const now = vi.spyOn(Date, "now");
+    onTestFinished(() => now.mockRestore());
+    const validOn: boolean[] = [];
+    for (const day of [0, 3, 5]) {
+      now.mockReturnValue(startMs + day * DAY_MS);
+      const { fromMs, untilMs } = JSON.parse((await ask(alice, { path: "/who" })).body.toString());
+      validOn.push(fromMs <= Date.now() && Date.now() <= untilMs);
+    }
+    expect(validOn).toEqual([true, true, false]);
+  });
+
   const proxies = authority("proxies");
   test.each([
     { name: "a user's CA under the proxies'", shown: chain(leafOf(root), forge(root, proxies)), of: [root] },
@@ -208,7 +244,7 @@ describe("the ports of the API and of nodes", () => {
     { name: "the proxies' CA under the users'", shown: chain(leafOf(proxies), forge(proxies, root)), of: [proxies] },
     { name: "a copy of the proxies' CA", shown: chain(leafOf(proxies), forge(proxies, proxies)), of: [proxies] },
     { name: "a link above a real intermediate", shown: chain(leaf, middle, forge(root, proxies)), of: [root] },
-    { name: "an intermediate before the real one", shown: chain(leaf, forge(middle, proxies, -DAY_MS), middle), of: [] },
+    { name: "an intermediate before the real one", shown: chain(leaf, forge(middle, proxies, -DAY_MS), middle), of: [root] },
   ])("a forged certificate leads to no other CA: $name", async ({ shown, of }) => {
     trust(root, proxies);
     expect((await identify(shown)).authorities).toEqual(of.flatMap(({ certPem }) => [...authorityIds(certPem)]));

@@ -1,4 +1,4 @@
-export { type DerElement, DerError, elementsIn, readDer, readElements, readFields, SEQUENCE } from "./der-read.js";
+export { type DerElement, DerError, elementsIn, objectIdText, readDer, readElements, readFields, SEQUENCE } from "./der-read.js";
 export { bits, boolean, explicit, implicit, integer, octets, oid, sequence, set, TAG, time, utf8Text } from "./der-write.js";
 export { type JwtPart, jwtText, type ReadJwt, readJwt, signedJwt } from "./jwt.js";
 export { OBJECT_IDS } from "./object-ids.js";

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { lookup, reverse } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
-import { presentedChain, verifyChain } from "../../../pki/index.js";
+import { PeerChains, presentedChain } from "../../../pki/index.js";
 import type { TlsFiles } from "../../index.js";
 import type { Loaded } from "./credentials.js";
 import { NAME_LOOKUP_TIMEOUT_MS } from "./limits.js";
@@ -24,13 +24,17 @@ export function certificateOf(socket: TLSSocket): X509Certificate | undefined {
 export function refuseCertificate(socket: TLSSocket, files: TlsFiles, loaded: Loaded): string | undefined {
   const certificate = certificateOf(socket);
   if (certificate === undefined) return undefined;
-  return (loaded.revoked.size === 0 ? undefined : refuseRevoked(socket, loaded)) ?? refuseOthers(socket, certificate, files);
+  // This comes first, because the search for a chain may take the certificate out of the socket.
+  const notAllowed = refuseOthers(socket, certificate, files);
+  return (loaded.revoked.size === 0 ? undefined : refuseRevoked(socket, loaded)) ?? notAllowed;
 }
+
+const CHAINS = new PeerChains();
 
 function refuseRevoked(socket: TLSSocket, { revoked, authorities }: Loaded): string | undefined {
   const presented = presentedChain(socket);
   // A forged certificate with the name of a revoked intermediate would hide it.
-  const verified = authorities === undefined ? presented : verifyChain(presented, authorities);
+  const verified = authorities === undefined ? presented : CHAINS.verify(socket, authorities, { nowMs: Date.now() }).flat();
   if (verified.length === 0) return "tls: failed to verify certificate: a certificate of the chain is not signed by the next one";
   const serials = [...presented, ...verified].map(({ serialNumber }) => serialNumber.toUpperCase().replace(/^0+(?=.)/, ""));
   const serial = serials.find((one) => revoked.has(one));

@@ -1,0 +1,42 @@
+import type { X509Certificate } from "node:crypto";
+import { type Extension, extensionsOf, isVersion1 } from "./certificate.js";
+import { elementsIn, OBJECT_IDS, TAG } from "./codec/index.js";
+
+/** What a certificate's extensions allow it to sign. node:crypto shows none of this. */
+export interface Constraints {
+  /** An "old root" has no basic constraints. It may end a chain, but not continue one. */
+  readonly role: "CA" | "old root" | "leaf";
+  /** How many intermediates may be below it. */
+  readonly pathLengthMax: number;
+  readonly hasUnknownCritical: boolean;
+}
+
+/** These may be critical: those that Go's parser handles, and one more that OpenSSL, and so earlier releases, accept. */
+const KNOWN_EXTENSIONS: ReadonlySet<string> = new Set([
+  OBJECT_IDS.keyUsage,
+  OBJECT_IDS.alternativeNames,
+  OBJECT_IDS.basicConstraints,
+  OBJECT_IDS.extendedUsage,
+  OBJECT_IDS.nameConstraints,
+  OBJECT_IDS.crlDistributionPoints,
+  OBJECT_IDS.policies,
+  OBJECT_IDS.policyMappings,
+  OBJECT_IDS.policyConstraints,
+  OBJECT_IDS.inhibitAnyPolicy,
+  OBJECT_IDS.netscapeType,
+]);
+
+export function readConstraints(certificate: X509Certificate): Constraints {
+  const extensions = extensionsOf(certificate);
+  const find = (wanted: string): Extension | undefined => extensions.find(({ id }) => id === wanted);
+  const hasUnknownCritical = extensions.some(({ id, isCritical }) => isCritical && !KNOWN_EXTENSIONS.has(id));
+  const basic = find(OBJECT_IDS.basicConstraints);
+  if (basic === undefined) {
+    // Go takes version 1 alone. OpenSSL, and so earlier releases, also take a root whose key usage lets it sign certificates.
+    const isOldRoot = isVersion1(certificate) || find(OBJECT_IDS.keyUsage) !== undefined;
+    return { role: isOldRoot ? "old root" : "leaf", pathLengthMax: Number.POSITIVE_INFINITY, hasUnknownCritical };
+  }
+  const length = elementsIn(basic.value).find(({ tag }) => tag === TAG.integer);
+  const pathLengthMax = length?.content.reduce((sum, digit) => sum * 256 + digit, 0) ?? Number.POSITIVE_INFINITY;
+  return { role: certificate.ca ? "CA" : "leaf", pathLengthMax, hasUnknownCritical };
+}

@@ -1,0 +1,52 @@
+import { X509Certificate } from "node:crypto";
+import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
+import { type Chain, type ChainTerms, verifyChains } from "./chain.js";
+import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, UNLINKED_READS_MAX } from "./limits.js";
+
+/**
+ * The peer's certificate and its alleged issuers. Node links them by their names and checks no signature, so this is not the chain that the
+ * handshake verified. The list ends early if the peer sent them out of order.
+ */
+export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
+  const chain = new Set<DetailedPeerCertificate>();
+  let at: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);
+  // A root is its own issuer.
+  for (; at?.raw !== undefined && !chain.has(at) && chain.size < CHAIN_LENGTH_MAX; at = at.issuerCertificate) chain.add(at);
+  return [...chain].map(({ raw }) => new X509Certificate(raw));
+}
+
+/** Finds the chains of peers whose handshake has accepted their certificate. */
+export class PeerChains {
+  /** From verified chains. A resumed session has the peer's own certificate alone. */
+  readonly #intermediates = new Map<string, X509Certificate>();
+  #unlinkedReads = 0;
+
+  /** On a client's socket, read the server's certificate before this call: it may be gone afterwards. */
+  verify(socket: TLSSocket, trusted: readonly X509Certificate[], terms: ChainTerms): readonly Chain[] {
+    const presented = presentedChain(socket);
+    if (presented.length === 0) return [];
+    let chains = verifyChains(presented, trusted, terms);
+    if (chains.length === 0) chains = verifyChains([...presented, ...this.#intermediates.values()], trusted, terms);
+    if (chains.length === 0) chains = verifyChains(this.#readUnlinked(socket), trusted, terms);
+    for (const one of chains.flatMap((chain) => chain.slice(1))) if (!trusted.includes(one)) this.#remember(one);
+    return chains;
+  }
+
+  /**
+   * All that the peer sent. Node.js 20 and 24 take these certificates out of the socket and never free them, so this is the last resort,
+   * and it has a limit.
+   */
+  #readUnlinked(socket: TLSSocket): readonly X509Certificate[] {
+    if (this.#unlinkedReads >= UNLINKED_READS_MAX) return [];
+    const sent: X509Certificate[] = [];
+    for (let at = socket.getPeerX509Certificate(); at !== undefined; at = at.issuerCertificate) sent.push(at);
+    this.#unlinkedReads += sent.slice(1).length;
+    return sent;
+  }
+  #remember(intermediate: X509Certificate): void {
+    this.#intermediates.delete(intermediate.fingerprint256);
+    this.#intermediates.set(intermediate.fingerprint256, intermediate);
+    const [oldest] = this.#intermediates.keys();
+    if (this.#intermediates.size > INTERMEDIATES_KEPT && oldest !== undefined) this.#intermediates.delete(oldest);
+  }
+}
