@@ -520,7 +520,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: [
       "lib/http",
       "lib/base",
-      "lib/wire",
       "kube/meta",
       "control-plane/apiserver/resources",
       "control-plane/apiserver/chain",

@@ -45,6 +45,7 @@ export interface WebSocketClient {
   /** Of all messages of a channel, in one text. */
   text(channel: number): string;
   send(bytes: Bytes): void;
+  readonly socket: Duplex;
   close(): void;
 }
 export async function webSocket(
@@ -69,6 +70,7 @@ export async function webSocket(
   return {
     protocol: answer.headers["sec-websocket-protocol"] as string | undefined,
     events,
+    socket: answer.socket,
     text: (channel) =>
       events.map((e) => (e.kind === "message" && e.bytes[0] === channel ? Buffer.from(e.bytes.subarray(1)).toString("utf8") : "")).join(""),
     send: (bytes) => void answer.socket.write(binaryMessage(bytes, new Uint8Array([7, 1, 9, 3]))),

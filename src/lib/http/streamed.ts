@@ -7,7 +7,7 @@ export function streamed(
   code: number,
   headers: Headers,
   from: Readable,
-  each: { readonly first?: Bytes; readonly last?: Bytes; piece(bytes: Bytes): Bytes } = { piece: (bytes) => bytes },
+  each: { readonly first?: Bytes; piece(bytes: Bytes): Bytes } = { piece: (bytes) => bytes },
 ): StreamResponse {
   return {
     kind: "stream",
@@ -18,7 +18,6 @@ export function streamed(
       const end = (): void => {
         if (isOver) return;
         isOver = true;
-        if (each.last !== undefined) sink.write(each.last);
         sink.end();
       };
       if (each.first !== undefined) sink.write(each.first);

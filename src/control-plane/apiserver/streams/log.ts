@@ -1,10 +1,8 @@
-import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { badRequest, internalError } from "../../../kube/meta/index.js";
 import { type Bytes, concatBytes, utf8, utf8Text } from "../../../lib/base/index.js";
-import { dialText, hostPort, streamed } from "../../../lib/http/index.js";
-import { binaryMessage, CLOSE, closeFrame, textMessage, WEBSOCKET_GUID } from "../../../lib/wire/websocket/index.js";
-import { type ApiRequest, type ApiResponse, textResponse } from "../chain/index.js";
+import { acceptance, dialText, hostPort, isWebSocket, protocolOf, streamed, WebSocketStream } from "../../../lib/http/index.js";
+import { type ApiRequest, type ApiResponse, type StreamHandlers, textResponse, type Upgrade } from "../chain/index.js";
 import type { Exchange } from "../verbs/index.js";
 import { refusedBy, unnamed } from "./errors.js";
 import { REFUSAL_BYTES_MAX } from "./limits.js";
@@ -34,8 +32,9 @@ export async function logAction(x: Exchange, { reader, outgoings }: StreamParts)
   }
   const code = sent.response.statusCode ?? 0;
   if (code < 200 || code > 206) await refuse(code, sent.response, name);
-  const messages = isWebSocket(x.request) ? asMessages(x.request, sent.response) : undefined;
-  return messages ?? streamed(200, new Map([["content-type", "text/plain"]]), sent.response);
+  const upgrade = isWebSocket(x.request) ? x.request.raw?.upgrade : undefined;
+  if (upgrade !== undefined) return asMessages(x.request, upgrade, sent.response);
+  return streamed(200, new Map([["content-type", "text/plain"]]), sent.response);
 }
 
 async function refuse(code: number, response: IncomingMessage, name: string): Promise<never> {
@@ -62,32 +61,37 @@ export async function beginningOf(response: IncomingMessage): Promise<string> {
 
 // ---------------------------------------------------------------- WebSocket
 
-const isWebSocket = (request: ApiRequest): boolean =>
-  request.raw?.upgrade !== undefined && request.header("upgrade")?.toLowerCase() === "websocket";
+const BASE64 = "base64.binary.k8s.io";
+const PROTOCOLS = ["binary.k8s.io", BASE64];
 
-const PROTOCOLS = ["binary.k8s.io", "base64.binary.k8s.io"];
-
-/** undefined: the client speaks none of the protocols. */
-function asMessages(request: ApiRequest, response: IncomingMessage): ApiResponse | undefined {
-  const asked = (request.header("sec-websocket-protocol") ?? "").split(",").map((p) => p.trim());
-  const chosen = asked.find((p) => PROTOCOLS.includes(p));
-  const key = request.header("sec-websocket-key");
-  if (key === undefined || (chosen === undefined && asked.some((p) => p !== ""))) {
-    response.destroy();
-    return textResponse(403, "");
+function asMessages(request: ApiRequest, upgrade: Upgrade, log: IncomingMessage): ApiResponse {
+  const protocol = protocolOf(request, PROTOCOLS);
+  const accepted = acceptance(request, protocol ?? "");
+  if (accepted === undefined || protocol === undefined) {
+    log.destroy();
+    return accepted === undefined ? textResponse(400, "", new Map([["sec-websocket-version", "13"]])) : textResponse(403, "");
   }
-  const accept = createHash("sha1").update(`${key}${WEBSOCKET_GUID}`).digest("base64");
-  const headers = new Map([
-    ["upgrade", "websocket"],
-    ["connection", "Upgrade"],
-    ["sec-websocket-accept", accept],
-  ]);
-  if (chosen !== undefined) headers.set("sec-websocket-protocol", chosen);
-  const isText = chosen === "base64.binary.k8s.io";
-  const piece = (bytes: Bytes): Bytes => (isText ? textMessage(Buffer.from(bytes).toString("base64")) : binaryMessage(bytes));
+  const headers = new Map(Object.entries({ Connection: "Upgrade", ...accepted }));
+  return { kind: "stream", code: 101, headers, start: () => forwardLog(log, upgrade, protocol === BASE64) };
+}
+
+function forwardLog(log: IncomingMessage, { socket, head }: Upgrade, isText: boolean): StreamHandlers {
+  const messages = new WebSocketStream(socket, head, { text: isText });
+  const piece = (bytes: Bytes): Bytes => (isText ? utf8(Buffer.from(bytes).toString("base64")) : bytes);
   // The first message is empty: clients take it as the sign that the connection works.
-  const answer = streamed(101, headers, response, { first: piece(utf8("")), last: closeFrame(CLOSE.normal), piece });
-  // Discard the client's data, but keep reading, to notice when it disconnects.
-  request.raw?.upgrade?.socket.resume();
-  return answer;
+  const source = streamed(101, new Map(), log, { first: utf8(""), piece }).start({
+    write: (bytes) => messages.write(bytes),
+    end: () => void messages.end(),
+    get queuedBytes() {
+      return messages.writableLength;
+    },
+  });
+  const closed = (): void => {
+    source.closed();
+    messages.destroy();
+  };
+  messages.on("drain", () => source.drained());
+  // The client's messages mean nothing, but its close frame ends the log.
+  messages.resume().once("end", closed);
+  return { drained: () => {}, closed };
 }

@@ -28,6 +28,33 @@ afterAll(async () => {
   await at.stop();
 });
 
+// These frames have a mask of zeros, so their payload is plain.
+const PING = Buffer.from([0x89, 0x82, 0, 0, 0, 0, ...Buffer.from("hi")]);
+const CLOSE = Buffer.from([0x88, 0x80, 0, 0, 0, 0]);
+
+test.each([
+  ["binary.k8s.io", "utf8"],
+  ["base64.binary.k8s.io", "base64"],
+] as const)("a followed log of %s answers a ping, and ends at a close frame", async (protocol, encoding) => {
+  const { certPem: cert, keyPem: key } = at.ca.issue("long", { organizations: ["system:masters"] });
+  const url = `https://localhost:${at.trust.port}/api/v1/namespaces/default/pods/web/log?follow=true`;
+  const log = await webSocket(url, { cert, key }, [protocol]);
+  isOpen(log);
+  const received: Buffer[] = [];
+  log.socket.on("data", (bytes: Buffer) => received.push(bytes));
+  const texts = () =>
+    log.events.flatMap((e) => (e.kind === "message" ? Buffer.from(Buffer.from(e.bytes).toString(), encoding).toString() : []));
+  await until("lines come", () => texts().length > 1);
+  node.say(protocol);
+  await until("it follows", () => texts().join("").includes(protocol));
+  expect(texts()[0]).toBe("");
+  log.socket.write(PING);
+  await until("the pong comes", () => Buffer.concat(received).includes(Buffer.from([0x8a, 2, ...Buffer.from("hi")])));
+  log.socket.write(CLOSE);
+  await until("the server closes", () => log.socket.readableEnded);
+  expect(log.events.at(-1)).toMatchObject({ kind: "close" });
+});
+
 test("a command and a log that is followed", async () => {
   const notBefore = new Date(clock.wallMs() - HOUR_MS);
   const { certPem: cert, keyPem: key } = at.ca.issue("short", { organizations: ["system:masters"], notBefore, days: 0.125 });
