@@ -9,6 +9,7 @@ import {
   Deadlines,
   decide,
   endAt,
+  endWhen,
   type Headers,
   NO_PAGE,
   type RequestInfo,
@@ -127,13 +128,18 @@ export class ApiServer {
         if (isNeeded !== undefined && !isNeeded(passage.request)) continue;
         const outcome = run(passage, this.#parts);
         const response = outcome instanceof Promise ? await outcome : (outcome as ApiResponse | undefined);
-        if (response !== undefined) return this.#counted(passage, endAt(response, passage.untilMs, this.#options.clock));
+        if (response !== undefined) return this.#counted(passage, this.#endingWithCredential(passage, response));
         if (outcome instanceof Promise) passage.work.check();
       }
       return NO_PAGE;
     } finally {
       passage.leave?.();
     }
+  }
+
+  #endingWithCredential({ untilMs, onRevoked }: Passage, response: ApiResponse): ApiResponse {
+    const expiring = endAt(response, untilMs, this.#options.clock);
+    return onRevoked === undefined ? expiring : endWhen(expiring, onRevoked);
   }
 
   /** Counts open watches: the cost of a write depends on their number. */

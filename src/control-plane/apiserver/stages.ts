@@ -11,6 +11,7 @@ import {
   authenticate,
   type CredentialNotes,
   decide,
+  type Ending,
   impersonate,
   isImpersonating,
   NO_PAGE,
@@ -60,6 +61,8 @@ export class Passage {
   notes: CredentialNotes | undefined;
   /** When its credential expires, which ends its streams. */
   untilMs: number | undefined;
+  /** Reports that its credential was revoked, which also ends them. */
+  onRevoked: Ending | undefined;
   /** Its flow schema, whether it was let in or not. */
   flows: SchemaFlows | undefined;
   /** Gives back its seats among the requests that are answered at the same time. */
@@ -90,6 +93,7 @@ const authenticateCaller: Stage = (passage, { authenticators, anonymous, audit }
     }
     passage.user = found.user;
     passage.untilMs = found.untilMs;
+    passage.onRevoked = found.onRevoked;
     return undefined;
   };
   const found = authenticate(authenticators, passage.request);

@@ -22,6 +22,7 @@ export type {
   ClientCertificate,
   CredentialNotes,
   Decision,
+  Ending,
   Headers,
   NonResourceRule,
   RawRequest,

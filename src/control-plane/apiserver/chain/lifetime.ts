@@ -1,11 +1,8 @@
 import type { Clock, Timer } from "../../../lib/host/index.js";
-import type { ApiResponse, ByteSink, StreamHandlers } from "./types.js";
+import type { ApiResponse, ByteSink, Ending, StreamHandlers } from "./types.js";
 
 /** Longest delay of one timer. Ours: Node's timers are limited to 24 days, and the wall clock may be changed meanwhile. */
 const WAIT_MS_MAX = 3_600_000;
-
-/** Calls `end` once, perhaps at once. Returns what cancels that. */
-type Ending = (end: () => void) => () => void;
 
 /** Ends a streamed response when its credential expires: a watch must not outlive a certificate by hours. */
 export function endAt(response: ApiResponse, untilMs: number | undefined, clock: Pick<Clock, "wallMs" | "after">): ApiResponse {

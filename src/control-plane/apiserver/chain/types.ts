@@ -93,9 +93,11 @@ export interface CredentialNotes {
   /** For the audit log: key and value. */
   readonly annotation: readonly [key: string, value: string];
 }
+/** Calls `end` once, perhaps at once. Returns what cancels that. */
+export type Ending = (end: () => void) => () => void;
 export type Authenticated =
-  /** `untilMs`: when the credential expires (milliseconds since 1970), which also ends its streams. */
-  | { readonly kind: "user"; readonly user: User; readonly untilMs?: number; readonly notes?: CredentialNotes }
+  /** `untilMs`: when the credential expires (milliseconds since 1970), which also ends its streams. So does `onRevoked`. */
+  | { readonly kind: "user"; readonly user: User; readonly untilMs?: number; readonly onRevoked?: Ending; readonly notes?: CredentialNotes }
   /** The request has no credential for this authenticator: the next one is asked. */
   | { readonly kind: "none" }
   | { readonly kind: "refused"; readonly why: string; readonly notes?: CredentialNotes };

@@ -1,24 +1,61 @@
 import { bindingName, NODE_BINDINGS, readBinding } from "../../../kube/meta/index.js";
 import { onceThere, type Soon } from "../../../lib/host/index.js";
-import type { Authenticated, Authenticator } from "../chain/index.js";
+import type { Authenticated, Authenticator, Ending } from "../chain/index.js";
 import type { ObjectReader } from "../resources/index.js";
 import type { Cacher } from "../storage/index.js";
 import { nodeOf } from "./identity.js";
 
-/** Refuses the certificates of a node after `trimast remove`, also when another machine has taken its name. */
+const CONFIG_MAPS = `/registry/configmaps/${NODE_BINDINGS.namespace}/`;
+const keyOf = (node: string): string => `${CONFIG_MAPS}${bindingName(node)}`;
+
+/** Returns a function that follows one node's binding. One subscription serves all, so a change does not visit the streams of other nodes. */
+function followBindings(cacher: Cacher): (node: string, changed: () => void) => () => void {
+  const byKey = new Map<string, Set<() => void>>();
+  const notify = (key: string): void => {
+    for (const changed of [...(byKey.get(key) ?? [])]) changed();
+  };
+  cacher.subscribe(CONFIG_MAPS, { change: ({ key }) => notify(key), broken: () => [...byKey.keys()].forEach(notify) });
+  return (node, changed) => {
+    const key = keyOf(node);
+    const all = byKey.get(key) ?? new Set();
+    byKey.set(key, all.add(changed));
+    return () => void (all.delete(changed) && all.size === 0 && byKey.delete(key));
+  };
+}
+
+/** Refuses the certificates of a node after `trimast remove`, also when another machine has taken its name, and ends their open streams. */
 export function withoutRemovedNodes(certificates: Authenticator, reader: ObjectReader, cacher: Cacher): Authenticator {
   const isRevoked = (node: string, keyHash: string): Soon<boolean> => {
     const [{ namespace }, name] = [NODE_BINDINGS, bindingName(node)];
     // On a miss the reader would go to the store, for each request of a node without a binding.
-    if (cacher.get(`/registry/configmaps/${namespace}/${name}`) === undefined) return false;
+    if (cacher.get(keyOf(node)) === undefined) return false;
     return onceThere(reader.get("", "configmaps", namespace, name), (object) => {
       const { wasRemoved, keys } = readBinding(object);
       return wasRemoved && !keys.includes(keyHash);
     });
   };
-  const check = (outcome: Authenticated, keyHash: string): Soon<Authenticated> => {
-    const node = outcome.kind === "user" ? nodeOf(outcome.user) : undefined;
-    if (node === undefined) return outcome;
+  const follow = followBindings(cacher);
+  const onRevoked =
+    (node: string, keyHash: string): Ending =>
+    (end) => {
+      // A binding that cannot be read ends the stream too: the node's next request is judged again.
+      const look = (): void => {
+        try {
+          const ended = onceThere(isRevoked(node, keyHash), (is) => (is ? end() : undefined));
+          if (ended instanceof Promise) ended.catch(end);
+        } catch {
+          end();
+        }
+      };
+      const unfollow = follow(node, look);
+      // The node may have been removed since its request was authenticated.
+      queueMicrotask(look);
+      return unfollow;
+    };
+  const check = (authenticated: Authenticated, keyHash: string): Soon<Authenticated> => {
+    const node = authenticated.kind === "user" ? nodeOf(authenticated.user) : undefined;
+    if (authenticated.kind !== "user" || node === undefined) return authenticated;
+    const outcome = { ...authenticated, onRevoked: onRevoked(node, keyHash) };
     // Another master may have bound this key a moment ago.
     const checkAgain = async (): Promise<Authenticated> => {
       await cacher.current();
