@@ -53,7 +53,9 @@ const said = (user: string, name: string, sub: string, status: object): Promise<
 const refused = (name: string, verb: string, signer: string): string =>
   `certificatesigningrequests.certificates.k8s.io "${name}" is forbidden: user not permitted to ${verb} requests with signerName "${signer}"`;
 const approved = { conditions: [{ type: "Approved", status: "True", reason: "Test" }] };
-const failed = { conditions: [{ type: "Failed", status: "True", reason: "Test" }] };
+// Without these the server fills in the current second, and the same patch is a change a second later.
+const times = { lastUpdateTime: "2026-01-01T00:00:00Z", lastTransitionTime: "2026-01-01T00:00:00Z" };
+const failed = { conditions: [{ type: "Failed", status: "True", reason: "Test", ...times }] };
 
 describe("a right to write is none to decide", () => {
   test.each([
