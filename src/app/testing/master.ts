@@ -18,6 +18,8 @@ export interface Shared {
   readonly dial: Dial;
   /** The name of the master that serves now. */
   readonly serving: () => string | undefined;
+  /** Whether an API that starts now takes over from another master's. A real master would have started its API with the cluster. */
+  readonly isFailover: () => boolean;
 }
 
 /** For a master whose API is starting. Without a quorum that never ends. */
@@ -114,7 +116,7 @@ export class MasterLife {
     return api;
   }
   #apiOptions(): Omit<ApiServerOptions, "audit"> {
-    const { world, loops, injector, dial } = this.#shared;
+    const { world, loops, injector, dial, isFailover } = this.#shared;
     const { keys, ids } = world;
     return {
       etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
@@ -131,6 +133,7 @@ export class MasterLife {
       ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
       caPem: keys.ca,
       advertise: ADVERTISED,
+      keepsRoles: isFailover(),
       tls: tlsOf(keys),
       listen: [],
     };

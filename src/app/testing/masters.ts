@@ -27,11 +27,12 @@ export class Masters {
   readonly #net: SimNet;
   readonly #partitions = new Map<string, Timer | undefined>();
   #serving: MasterLife | undefined;
+  #hasStarted = false;
   #isStopped = false;
 
-  private constructor(count: number, image: MemoryStore | undefined, shared: Omit<Shared, "serving">) {
+  private constructor(count: number, image: MemoryStore | undefined, shared: Omit<Shared, "serving" | "isFailover">) {
     const { clock, random } = shared.world;
-    this.#shared = { ...shared, serving: () => this.#serving?.name };
+    this.#shared = { ...shared, serving: () => this.#serving?.name, isFailover: () => count > 1 && this.#hasStarted };
     this.#seats = Array.from({ length: count }, (_, i) => ({
       name: `m${i + 1}`,
       number: i + 1,
@@ -43,11 +44,12 @@ export class Masters {
     const soon = (_ms: number, run: () => void): void => clock.soon(run);
     this.#net = new SimNet({ schedule: { nowMs: 0, at: soon, after: soon }, random: random.fork("net"), latencyMs: { min: 0, max: 0 } });
   }
-  static async start(count: number, image: MemoryStore | undefined, shared: Omit<Shared, "serving">): Promise<Masters> {
+  static async start(count: number, image: MemoryStore | undefined, shared: Omit<Shared, "serving" | "isFailover">): Promise<Masters> {
     const masters = new Masters(count, image, shared);
     try {
       await Promise.all(masters.#seats.map((seat) => masters.#open(seat)));
       await masters.#settle();
+      masters.#hasStarted = true;
     } catch (error) {
       await masters.stop();
       throw error;

@@ -135,6 +135,16 @@ test("a plain cluster takes a pod", async () => {
   expect(pod.spec.serviceAccountName).toBe("default");
 });
 
+test("a failover does not repair built-in roles, since no master has restarted", async () => {
+  await using cluster = await startCluster({ time: "virtual", masters: 3 });
+  const roles = cluster.client.resource(RESOURCES.clusterRoles);
+  await roles.delete("system:public-info-viewer");
+  await roles.patch("system:aggregate-to-edit", "merge", { rules: [] });
+  await cluster.kill("leader");
+  await expect(roles.get("system:public-info-viewer")).rejects.toThrow("not found");
+  expect((await roles.get("system:aggregate-to-edit")).rules ?? []).toEqual([]);
+});
+
 test("env and https name a user, keep their address across a kill, and end with the cluster", async () => {
   await using cluster = await startCluster({ masters: 3 });
   const { KUBECONFIG = "", ETCD_ENDPOINTS } = await cluster.env({ user: "app" });

@@ -34,6 +34,8 @@ export interface BootstrapFacts {
   readonly dualStack?: boolean;
   /** The ranges of a new cluster's services, IPv4 first. Absent: 10.96.0.0/16. */
   readonly serviceCidrs?: readonly string[] | undefined;
+  /** Leaves the built-in roles and bindings as they are. It is for an API that starts at a failover, which clients must not see as a start. */
+  readonly keepsRoles?: boolean;
   /** Never loopback: Endpoints refuse that. */
   readonly advertise: Advertised;
   /** Data of the ConfigMap that tells aggregated servers which authorities and headers to trust. */
@@ -42,7 +44,7 @@ export interface BootstrapFacts {
 
 /** Creates the initial objects of a cluster. Masters do so concurrently; existing objects are left unchanged. */
 export async function bootstrap(api: Api, facts: BootstrapFacts): Promise<void> {
-  const ofRelease = [...namespaces(), ...builtIn(facts.serviceCidrs)];
+  const ofRelease = [...namespaces(), ...builtIn(facts.serviceCidrs)].filter((object) => !(facts.keepsRoles && isRbac(object)));
   for (let i = 0; i < ofRelease.length; i += CREATED_TOGETHER_MAX) await together(api, ofRelease.slice(i, i + CREATED_TOGETHER_MAX));
   await inParallel(api, [...kubernetesService(facts), authentication(facts)]);
   if (facts.dualStack) await addSecondFamily(api);
@@ -62,7 +64,8 @@ export const keptObjects = (facts: BootstrapFacts): readonly KubeObject[] => [
 ];
 export const builtInApiServices = (): readonly KubeObject[] => builtIn().filter(({ kind }) => kind === "APIService");
 /** Roles and bindings, which are put right at a start. */
-export const rightsObjects = (): readonly KubeObject[] => builtIn().filter(({ apiVersion }) => apiVersion.startsWith(RBAC));
+export const rightsObjects = (): readonly KubeObject[] => builtIn().filter(isRbac);
+const isRbac = ({ apiVersion }: KubeObject): boolean => apiVersion.startsWith(RBAC);
 /** Creates those that are missing; namespaces have to come first. */
 export async function createMissing(api: Api, objects: readonly KubeObject[], { dualStack }: BootstrapFacts): Promise<void> {
   for (const object of objects) {

@@ -43,11 +43,12 @@ export class ObjectKeeper {
   readonly #looking: DelayedTask;
   #unsubscribe: readonly (() => void)[] = [];
   /** Roles and bindings are looked at once, since an administrator may change them while the API runs. */
-  #hasRights = false;
+  #hasRights: boolean;
 
   constructor(parts: ObjectKeeperParts) {
     this.#x = parts;
     this.#objects = keptObjects(parts.facts);
+    this.#hasRights = parts.facts.keepsRoles ?? false;
     const failed = (error: Error): void => parts.log.warn("cannot reconcile built-in objects", { why: error.message });
     this.#looking = new DelayedTask({ clock: parts.clock, failed, againMs: AGAIN_MS, run: () => this.#look() });
   }
