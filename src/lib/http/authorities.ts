@@ -10,13 +10,13 @@ type Pems = string | readonly string[];
 const CERTIFICATES_KEPT = 1_000;
 
 const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
-const RENEWALS = new WeakMap<Socket, () => void>();
+const REVERIFIERS = new WeakMap<Socket, () => void>();
 /** The client's certificate, if it presented one. Its period must be checked with each request. */
 export function certificateOf(socket: Socket): ShownCertificate | undefined {
   const certificate = CERTIFICATES.get(socket);
   if (certificate === undefined || Date.now() <= certificate.untilMs) return certificate;
   // One of its CAs may have expired while another chain holds, and clients keep their connection after a 401.
-  RENEWALS.get(socket)?.();
+  REVERIFIERS.get(socket)?.();
   return CERTIFICATES.get(socket);
 }
 
@@ -46,16 +46,16 @@ export class ClientAuthorities {
     const verified = socket.authorized ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
     CERTIFICATES.set(socket, verified ?? describeUntrusted(peer));
     if (verified === undefined) return;
-    RENEWALS.set(socket, () => this.#renew(socket));
+    REVERIFIERS.set(socket, () => this.#verifyAgain(socket));
     this.#sockets.add(socket);
     socket.once("close", () => this.#sockets.delete(socket));
   }
 
-  #renew(socket: TLSSocket): void {
+  #verifyAgain(socket: TLSSocket): void {
     const peer: PeerCertificate | null = socket.getPeerCertificate();
     const isCurrent = peer?.raw !== undefined && Date.now() <= Date.parse(peer.valid_to);
     const verified = isCurrent ? (this.#cached(peer) ?? this.#verify(socket, peer)) : undefined;
-    if (verified === undefined) RENEWALS.delete(socket);
+    if (verified === undefined) REVERIFIERS.delete(socket);
     else CERTIFICATES.set(socket, verified);
   }
 

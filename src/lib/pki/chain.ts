@@ -18,6 +18,8 @@ export interface ChainTerms {
   readonly nowMs?: number;
   /** Absent: purposes are not checked. */
   readonly usage?: keyof typeof PURPOSES;
+  /** No chain goes through a certificate for which this returns true. */
+  readonly isRevoked?: (certificate: X509Certificate) => boolean;
 }
 const PURPOSES = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1" } as const;
 const ANY_PURPOSE = "2.5.29.37.0";
@@ -56,7 +58,8 @@ export const verifyChain = (presented: readonly X509Certificate[], trusted: read
   verifyChains(presented, trusted, {}).toSorted((a, b) => b.length - a.length)[0] ?? [];
 
 /** A CA's purposes limit those of all certificates below it. */
-function meetsTerms(certificate: X509Certificate, { nowMs, usage }: ChainTerms): boolean {
+function meetsTerms(certificate: X509Certificate, { nowMs, usage, isRevoked }: ChainTerms): boolean {
+  if (isRevoked?.(certificate)) return false;
   // Do not invert the condition: an invalid date is NaN, and must be refused.
   const isCurrent = nowMs === undefined || (Date.parse(certificate.validFrom) <= nowMs && nowMs <= Date.parse(certificate.validTo));
   // Despite its name, this is the extended key usage.

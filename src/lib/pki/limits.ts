@@ -13,5 +13,7 @@ export const CHAIN_LENGTH_MAX = 10;
 export const SIGNATURE_CHECKS_MAX = 100;
 /** Intermediates of verified chains that a port remembers. */
 export const INTERMEDIATES_KEPT = 32;
-/** Certificates that a port reads in the way that leaks them, about 9 KB each. A chain that verifies is remembered, and is not read so again. */
-export const UNLINKED_READS_MAX = 2_000;
+/** Certificates of out-of-order chains that a port reads in its lifetime. Node.js leaks about 9 KB for each. */
+export const OUT_OF_ORDER_READS_MAX = 2_000;
+/** A peer is not read again after it has used so many of them, which keeps one client from using up the limit of all. */
+export const OUT_OF_ORDER_READS_PER_PEER_MAX = 50;

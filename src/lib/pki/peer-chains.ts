@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { type Chain, type ChainTerms, verifyChains } from "./chain.js";
-import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, UNLINKED_READS_MAX } from "./limits.js";
+import { CHAIN_LENGTH_MAX, INTERMEDIATES_KEPT, OUT_OF_ORDER_READS_MAX, OUT_OF_ORDER_READS_PER_PEER_MAX } from "./limits.js";
 
 /**
  * The peer's certificate and its alleged issuers. Node links them by their names and checks no signature, so this is not the chain that the
@@ -19,15 +19,18 @@ export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
 export class PeerChains {
   /** From verified chains. A resumed session has the peer's own certificate alone. */
   readonly #intermediates = new Map<string, X509Certificate>();
-  #unlinkedReads = 0;
+  #outOfOrderReads = 0;
+  /** By the fingerprint of the peer's certificate. Each entry stands for at least one read, so the total limit bounds this too. */
+  readonly #readsByPeer = new Map<string, number>();
 
   /** On a client's socket, read the server's certificate before this call: it may be gone afterwards. */
   verify(socket: TLSSocket, trusted: readonly X509Certificate[], terms: ChainTerms): readonly Chain[] {
     const presented = presentedChain(socket);
-    if (presented.length === 0) return [];
+    const [leaf] = presented;
+    if (leaf === undefined) return [];
     let chains = verifyChains(presented, trusted, terms);
     if (chains.length === 0) chains = verifyChains([...presented, ...this.#intermediates.values()], trusted, terms);
-    if (chains.length === 0) chains = verifyChains(this.#readUnlinked(socket), trusted, terms);
+    if (chains.length === 0) chains = verifyChains(this.#readAllSent(socket, leaf), trusted, terms);
     for (const one of chains.flatMap((chain) => chain.slice(1))) if (!trusted.includes(one)) this.#remember(one);
     return chains;
   }
@@ -36,11 +39,14 @@ export class PeerChains {
    * All that the peer sent. Node.js 20 and 24 take these certificates out of the socket and never free them, so this is the last resort,
    * and it has a limit.
    */
-  #readUnlinked(socket: TLSSocket): readonly X509Certificate[] {
-    if (this.#unlinkedReads >= UNLINKED_READS_MAX) return [];
+  #readAllSent(socket: TLSSocket, { fingerprint256 }: X509Certificate): readonly X509Certificate[] {
+    const peerReads = this.#readsByPeer.get(fingerprint256) ?? 0;
+    if (this.#outOfOrderReads >= OUT_OF_ORDER_READS_MAX || peerReads >= OUT_OF_ORDER_READS_PER_PEER_MAX) return [];
     const sent: X509Certificate[] = [];
     for (let at = socket.getPeerX509Certificate(); at !== undefined; at = at.issuerCertificate) sent.push(at);
-    this.#unlinkedReads += sent.slice(1).length;
+    const reads = sent.slice(1).length;
+    this.#outOfOrderReads += reads;
+    if (reads > 0) this.#readsByPeer.set(fingerprint256, peerReads + reads);
     return sent;
   }
   #remember(intermediate: X509Certificate): void {

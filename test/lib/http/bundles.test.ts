@@ -170,6 +170,17 @@ describe("the store's ports", () => {
     expect(await admits((await openPort(root, middle)).port, chain(leafOf(lower), root, middle, lower))).toBe(false);
   });
 
+  test("the reissue of a revoked intermediate counts, whatever the CA file holds or other clients have sent", async () => {
+    const top = make("top");
+    const revoked = make("issuer", { by: top });
+    const reissued = make("issuer", { of: revoked, by: top });
+    expect(await admits((await openPort(chain(top, revoked, reissued), revoked)).port, chain(user(reissued), reissued))).toBe(true);
+    const lower = make("lower", { by: reissued });
+    const { port } = await openPort(top, revoked);
+    expect(await admits(port, chain(user(lower), lower, revoked))).toBe(false);
+    expect(await admits(port, chain(user(lower), top, reissued, lower))).toBe(true);
+  });
+
   test("a revoked intermediate cannot hide behind a forged one", async () => {
     const { port } = await openPort(root, middle);
     const other = authority("other", root);

@@ -31,14 +31,18 @@ export function refuseCertificate(socket: TLSSocket, files: TlsFiles, loaded: Lo
 
 const CHAINS = new PeerChains();
 
+/** A peer needs a chain without a revoked certificate, and Node.js must not have linked a revoked one to its own. */
 function refuseRevoked(socket: TLSSocket, { revoked, authorities }: Loaded): string | undefined {
-  const presented = presentedChain(socket);
+  let refusal: string | undefined;
+  const isRevoked = ({ serialNumber }: X509Certificate): boolean => {
+    const serial = serialNumber.toUpperCase().replace(/^0+(?=.)/, "");
+    if (revoked.has(serial)) refusal = `certificate serial ${serial.toLowerCase()} revoked`;
+    return revoked.has(serial);
+  };
+  if (presentedChain(socket).some(isRevoked)) return refusal;
   // A forged certificate with the name of a revoked intermediate would hide it.
-  const verified = authorities === undefined ? presented : CHAINS.verify(socket, authorities, { nowMs: Date.now() }).flat();
-  if (verified.length === 0) return "tls: failed to verify certificate: a certificate of the chain is not signed by the next one";
-  const serials = [...presented, ...verified].map(({ serialNumber }) => serialNumber.toUpperCase().replace(/^0+(?=.)/, ""));
-  const serial = serials.find((one) => revoked.has(one));
-  return serial === undefined ? undefined : `certificate serial ${serial.toLowerCase()} revoked`;
+  if (authorities === undefined || CHAINS.verify(socket, authorities, { nowMs: Date.now(), isRevoked }).length > 0) return undefined;
+  return refusal ?? "tls: failed to verify certificate: a certificate of the chain is not signed by the next one";
 }
 
 function refuseOthers(socket: TLSSocket, certificate: X509Certificate, files: TlsFiles): string | undefined {
