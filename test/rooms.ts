@@ -705,6 +705,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
   },
   "app/cluster": {
     may: [
+      "node/containers",
       "lib/base/yaml",
       "dashboard/server/seal",
       "lib/pki",

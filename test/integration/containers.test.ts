@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync,
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { cgroups } from "../../src/lib/host/cgroups/index.js";
 import { TestApi } from "../kit/api.js";
 import { folderFor } from "../kit/folder.js";
 import { lacks } from "../kit/needs.js";
@@ -11,7 +12,7 @@ import { NO_ORDINARY_USER } from "../kit/node-cluster.js";
 import { until } from "../kit/until.js";
 import { missingForContainers, testImage } from "../node/containers/machine.js";
 import { ordinaryUser, trimastOf } from "../node/containers/ordinary-user.js";
-import { cutPower, outcomesOf } from "./node-faults.js";
+import { crashNodes, cutPower, outcomesOf } from "./node-faults.js";
 
 const missing = missingForContainers();
 if (missing !== undefined) console.warn(`skipped: ${missing}`);
@@ -77,6 +78,47 @@ describe.skipIf(lacks(missing))("a cluster whose node runs containers", () => {
       await api.trimast("up", "--detach");
     });
     expect(stopped, "after down and up").toEqual(real);
+  });
+
+  test("`kill` and `down` end the pods of a dead node; a pod keeps its limits, and no record keeps its Secret", async () => {
+    const node = hostname().toLowerCase();
+    const records = (kind: string, file: string): readonly string[] => {
+      const folder = join(api.directory, "node", node, "runtime", kind);
+      const paths = readdirSync(folder).map((id) => join(folder, id, file));
+      return paths.filter((path) => existsSync(path)).map((path) => readFileSync(path, "utf8"));
+    };
+    const sandboxes = () =>
+      records("pods", "pod.json")
+        .map((text) => JSON.parse(text))
+        .filter(({ config }) => config.identity.name === "limited");
+    const env = [{ name: "WORD", valueFrom: { secretKeyRef: { name: "late", key: "word" } } }];
+    const container = { name: "c", image: "test:1", env, command: ["sh", "-c", "sleep 1000; : $(WORD)"], args: ["$(WORD)"] };
+    const spec = { terminationGracePeriodSeconds: 0, resources: { limits: { cpu: "500m", memory: "64Mi" } }, containers: [container] };
+    await until("the pod is accepted", async () => (await api.request("POST", PODS, { metadata: { name: "limited" }, spec })).code === 201);
+    // The pod waits for its Secret, so this sandbox stays empty and is removed when the next one is made.
+    await until("it has a sandbox", () => sandboxes().length === 1);
+
+    await crashNodes(api.directory);
+    await api.trimast("kill", node);
+    expect(sandboxes()).toMatchObject([{ isStopped: true }]);
+    await expect(api.trimast("kill", node)).rejects.toThrow("is down already");
+    const word = `secret-of-${basename(directory)}`;
+    await api.request("POST", "/api/v1/namespaces/default/secrets", { metadata: { name: "late" }, stringData: { word } });
+    await api.trimast("start", node);
+    await until("it runs", async () => (await phase("limited")) === "Running");
+    const limits = sandboxes().map(({ config }) => cgroups.limits(config.cgroupParent));
+    expect(limits).toMatchObject([{ cpuQuotaMicros: 50_000, memoryBytes: 64 * 2 ** 20 }]);
+
+    await crashNodes(api.directory);
+    expect(processes()).toContain(word);
+    await api.trimast("down");
+    expect(processes()).not.toContain(word);
+    expect(readFileSync("/proc/mounts", "utf8")).not.toContain(api.directory);
+    const kept = records("containers", "container.json").join();
+    expect([kept.includes("limited"), kept.includes(word), records("containers", "config.json")]).toEqual([true, false, []]);
+    await api.trimast("up", "--detach");
+    await api.request("DELETE", `${PODS}/limited`);
+    await until("its records are gone", () => sandboxes().length === 0);
   });
 
   test("ends pods that others need after all others", async () => {

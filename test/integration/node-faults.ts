@@ -1,6 +1,6 @@
 // What a fault of a node does to pods, so that a simulated one can be compared with a real one.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ContainerState, Pod } from "../../src/kube/api/index.js";
 import { isAlive, type ProcessRef, reviveRef, signal } from "../../src/lib/host/process/index.js";
@@ -72,6 +72,15 @@ function podOf({ name, restartPolicy, script }: { name: string; restartPolicy: s
     volumes: [{ name: "runs", hostPath: { path: runs } }],
   };
   return { metadata: { name }, spec };
+}
+
+/** Kills only the nodes' processes, and drops them from `cluster.json`, as the start of any other process does with dead ones. */
+export async function crashNodes(dataDir: string): Promise<void> {
+  const path = join(dataDir, "cluster.json");
+  const nodes: readonly ProcessRef[] = JSON.parse(readFileSync(path, "utf8"), reviveRef).nodes;
+  for (const one of nodes) signal(one, "SIGKILL");
+  await until("the processes are gone", () => !nodes.some((one) => isAlive(one)));
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), nodes: [] }));
 }
 
 /** Kills a node's process, the supervisors and their containers, and takes its mounts away, without any help from the node's code. */

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { chown, mkdir, rm } from "node:fs/promises";
+import { chown, mkdir, rm, writeFile } from "node:fs/promises";
 import { constants } from "node:os";
 import { join } from "node:path";
 import { cgroups } from "../../lib/host/cgroups/index.js";
+import { ignoreFullDisk } from "../../lib/host/folders/index.js";
 import type { Clock } from "../../lib/host/index.js";
 import { isAlive, signal } from "../../lib/host/process/index.js";
 import { type ContainerConfig, type ContainerState, CriError, type LinuxResources } from "../cri/api/index.js";
@@ -38,6 +39,10 @@ const START_ERROR_CODE = 128;
 const UNKNOWN_CODE = 255;
 /** From SIGKILL to the end: a process that waits for a broken disk ends later than this, or never. */
 const KILL_MS = 10_000;
+/** conmon creates this file in the directory of a container that ran out of memory. */
+const OOM_MARK = "oom";
+/** This file marks a container that its node's shutdown ends. It is empty, so that a disk without free blocks still takes it. */
+const INTERRUPTED_MARK = "interrupted";
 
 /** Containers from their configuration to their removal. */
 export class Containers {
@@ -86,7 +91,8 @@ export class Containers {
     // In this order: the exit code is there before the supervisor ends.
     const exit = this.#parts.exits.read(record.id);
     if (exit !== undefined) {
-      const wasOutOfMemory = existsSync(join(this.directory(record.id), "oom"));
+      if (existsSync(join(this.directory(record.id), INTERRUPTED_MARK))) return unseenEnd(record);
+      const wasOutOfMemory = existsSync(join(this.directory(record.id), OOM_MARK));
       return { ...exit, reason: wasOutOfMemory ? "OOMKilled" : exit.exitCode === 0 ? "Completed" : "Error", message: "" };
     }
     if (mayStillReport) return undefined;
@@ -108,7 +114,7 @@ export class Containers {
       await this.#records.save({
         id,
         podSandboxId,
-        config,
+        config: withoutSecrets(config),
         createdMs: this.#parts.clock.wallMs(),
         image: { name: image.tags[0] ?? image.id, ref: image.digests[0] ?? image.id, id: image.id },
         layers: image.layers,
@@ -203,11 +209,14 @@ export class Containers {
     if (this.stateOf(record) === "created") return this.remove(id);
     // An earlier call has left only the record. Releasing again would start several programs for nothing.
     if (record.end !== undefined && !existsSync(join(this.directory(id), "config.json"))) return;
-    const end = this.endOf(record) ?? unseenEnd(record);
+    const ownEnd = this.endOf(record);
+    // The mark precedes the signal: if this process dies before it saves the record, the exit code must not decide.
+    if (ownEnd === undefined) await writeFile(join(this.directory(id), INTERRUPTED_MARK), "").catch(ignoreFullDisk);
     await this.stop(id, timeoutSeconds);
-    await this.#records.saveIfRoom({ ...record, end });
+    // Releasing the writable layer first may make room for the record.
     await this.#release(id);
-    await this.#records.removeOtherFiles(id);
+    const isSaved = await this.#records.saveIfRoom({ ...record, config: withoutSecrets(record.config), end: ownEnd ?? unseenEnd(record) });
+    await this.#records.removeOtherFiles(id, isSaved ? [] : [INTERRUPTED_MARK, OOM_MARK]);
   }
   async #clear(id: string): Promise<void> {
     await this.#release(id);
@@ -245,6 +254,8 @@ export class Containers {
   }
 }
 
+/** These fields may hold values of Secrets, and a record outlasts `down`. Only `config.json` needs them. */
+const withoutSecrets = (config: ContainerConfig): ContainerConfig => ({ ...config, env: [], command: [], args: [] });
 const unseenEnd = ({ startedMs }: ContainerRecord): ContainerEnd => ({
   exitCode: UNKNOWN_CODE,
   finishedMs: startedMs,

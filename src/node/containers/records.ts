@@ -22,6 +22,7 @@ export interface PodRecord {
 export interface ContainerRecord {
   readonly id: string;
   readonly podSandboxId: string;
+  /** The environment, command and arguments are empty, except in records of earlier releases. */
   readonly config: ContainerConfig;
   readonly createdMs: TimeMs;
   /** `id`: absent in records of earlier releases. */
@@ -80,10 +81,11 @@ export class Records<T extends { readonly id: string }> {
     await rename(`${path}.new`, path);
     this.#records.set(record.id, record);
   }
-  /** For what another process can find out or do again. On a full disk it is kept in memory alone: pods must end there to free it. */
-  async saveIfRoom(record: T): Promise<void> {
-    await this.save(record).catch(ignoreFullDisk);
+  /** For what another process can find out or do again. On a full disk it is kept in memory alone: pods must end there to free it. Returns false then. */
+  async saveIfRoom(record: T): Promise<boolean> {
+    const isSaved = await this.save(record).then(() => true, ignoreFullDisk);
     this.#records.set(record.id, record);
+    return isSaved === true;
   }
   /** The record goes first: what is left of the directory is then removed by the next process, if this one dies. */
   async remove(id: string): Promise<void> {
@@ -91,8 +93,8 @@ export class Records<T extends { readonly id: string }> {
     await rm(join(this.directory(id), this.#name), { force: true });
     await rm(this.directory(id), { recursive: true, force: true });
   }
-  async removeOtherFiles(id: string): Promise<void> {
-    const others = (await readdir(this.directory(id))).filter((name) => name !== this.#name);
+  async removeOtherFiles(id: string, kept: readonly string[]): Promise<void> {
+    const others = (await readdir(this.directory(id))).filter((name) => name !== this.#name && !kept.includes(name));
     for (const name of others) await rm(join(this.directory(id), name), { recursive: true, force: true });
   }
 

@@ -6,6 +6,7 @@ import { runProgram, tryProgram } from "../../lib/host/programs/index.js";
 import { unmountAll } from "../images/index.js";
 import { isServed } from "../images/service/index.js";
 import { removeLogFolders } from "../kubelet/log-folders/index.js";
+import { hasLivePods } from "./held/index.js";
 import { imageSocket } from "./node-images.js";
 
 /** Arguments of `unshare` that make an ordinary user root over all of its own ids, as in a node's namespace. */
@@ -18,6 +19,15 @@ export async function ownUserNamespace(): Promise<readonly string[]> {
 /** The runtime's directory of a node of ours; undefined if it is another folder. */
 export const runtimeDirectory = (node: string): string | undefined =>
   existsSync(join(node, "runtime/images")) ? join(node, "runtime") : undefined;
+
+/** Whether the node in this folder has pods that were not shut down, while no process has its runtime open. */
+export async function hasAbandonedPods(node: string): Promise<boolean> {
+  const runtime = runtimeDirectory(node);
+  if (runtime === undefined || (await isServed(imageSocket(runtime)))) return false;
+  // A container that has ended keeps its mounts and its configuration until it is shut down, also in a stopped sandbox.
+  const containers = await readdir(join(runtime, "containers")).catch(() => []);
+  return containers.some((id) => existsSync(join(runtime, "containers", id, "config.json"))) || hasLivePods(runtime);
+}
 
 /** A restored one has volumes alone until it starts, and one that could not start has its mark. A runtime's own folder has that too. */
 const isNode = (node: string): boolean =>

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod } from "node:fs/promises";
 import { release } from "node:os";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { cgroups } from "../../lib/host/cgroups/index.js";
 import { requireExecution, requireFileOwners, takeFolder } from "../../lib/host/folders/index.js";
@@ -239,11 +239,13 @@ export class ContainerRuntime implements CriApi {
   async removePodSandbox(id: string): Promise<void> {
     if (!this.#pods.has(id)) return;
     // Read first: a second call may remove the pod while this one waits.
-    const supervisors = supervisorsPathOf(this.#pods.get(id));
+    const pod = this.#pods.get(id);
+    const supervisors = supervisorsPathOf(pod);
     await this.stopPodSandbox(id);
     for (const container of this.#containers.inPod(id)) await this.#containers.remove(container.id);
     await this.#pods.remove(id);
-    await this.#removeSupervisorGroup(supervisors);
+    // The kubelet's cgroup holds the pod's limits, which its next sandbox needs even while that has no process yet.
+    await this.#removeSupervisorGroup(supervisors, pod.config.cgroupParent === "" ? undefined : dirname(supervisors));
   }
   /**
    * Ends a pod as the end of its machine would. No process or mount is left, but the records stay: from them the next kubelet learns which containers
@@ -257,12 +259,12 @@ export class ContainerRuntime implements CriApi {
     await this.#removeSupervisorGroup(supervisors);
     for (const end of ends) if (end.status === "rejected") throw end.reason;
   }
-  async #removeSupervisorGroup(supervisors: string): Promise<void> {
+  async #removeSupervisorGroup(supervisors: string, keptParent?: string): Promise<void> {
     // Also a group that a node of ours made. Any other is removed by the program that made it.
     if (!this.#surroundings.hasCgroups || !isOwnCgroup(supervisors)) return;
     // A supervisor ends a moment after its container.
     await this.#wait(() => cgroups.processes(supervisors).length === 0, SUPERVISOR_MS_MAX);
-    await cgroups.remove(supervisors);
+    await cgroups.remove(supervisors, keptParent);
   }
   async podSandboxStatus(id: string): Promise<PodSandboxStatus> {
     return podStatusOf(this.#pods.get(id));

@@ -9,12 +9,14 @@ import {
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { ContainerRuntime } from "../../../src/node/containers/index.js";
 import type { ContainerConfig, ContainerStatus, PodSandboxConfig, ProcessStreams } from "../../../src/node/cri/api/index.js";
 import { lacks } from "../../kit/needs.js";
 import { until } from "../../kit/until.js";
@@ -395,6 +397,22 @@ describe.skipIf(lacks(missing)).each(places)("containers %s", (_, overSocket) =>
     await expect(status(id)).rejects.toMatchObject({ code: "notFound" });
     await expect(create("true", { image: { requested: "none", ref: "none" } })).rejects.toMatchObject({ code: "notFound" });
   });
+
+  // A shutdown is no call of CRI.
+  if (!overSocket)
+    test.each([
+      ["the disk is full", (path: string) => symlinkSync("/dev/full", path), "fulfilled"],
+      ["the shutdown breaks off", (path: string) => mkdirSync(path), "rejected"],
+    ])("a container that exits with 0 at a shutdown has not succeeded, even if %s before that is saved", async (_, obstruct, outcome) => {
+      const own = await run({});
+      const id = await start("trap 'exit 0' TERM; touch /ready; sleep 1000 & wait", {}, own);
+      await until("it handles the signal", async () => (await output(id, "ls", "/ready")) === "/ready");
+      obstruct(join(machine.base, "state/containers", id, "container.json.new"));
+      const [shutdown] = await Promise.allSettled([(machine.runtime as ContainerRuntime).shutDownPodSandbox(own, 60)]);
+      expect([shutdown.status, readFileSync(join(machine.base, "state/exits", id), "utf8")]).toEqual([outcome, "0"]);
+      await machine.open();
+      expect(await status(id)).toMatchObject({ state: "exited", exitCode: 255, reason: "Unknown" });
+    });
 
   test("nothing remains of removed pods", async () => {
     for (const { id } of await machine.runtime.listPodSandboxes()) await machine.runtime.removePodSandbox(id);

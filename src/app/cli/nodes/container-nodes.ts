@@ -38,11 +38,11 @@ export async function killOne(dataDir: string, node: ContainerNode, flags: { rea
   const { pid } = viewOfNode(file, node);
   const result = await killNode(dataDir, file, node);
   if (result === "down") throw new CliError("TE0203", `${name} is down already`, { fix: `trimast start ${name}` });
-  if (flags.output === "json") out.print(JSON.stringify({ name, pid }));
-  else if (result === "restarts")
-    out.print(bad(out.style, `${name} killed (pid ${pid}, SIGKILL); it is started again by itself, and its pods go on`));
+  const what = pid === undefined ? `${name} killed (its process was dead already)` : `${name} killed (pid ${pid}, SIGKILL)`;
+  if (flags.output === "json") out.print(JSON.stringify({ name, pid: pid ?? null }));
+  else if (result === "restarts") out.print(bad(out.style, `${what}; it is started again by itself, and its pods go on`));
   else {
-    out.print(bad(out.style, `${name} killed (pid ${pid}, SIGKILL), and its pods with it`));
+    out.print(bad(out.style, `${what}, and its pods with it`));
     out.print(warn(out.style, `it becomes NotReady within a minute   ${inDirectory(`heal: trimast start ${name}`, dataDir)}`));
   }
   return EXIT.done;
@@ -94,7 +94,7 @@ export async function changeNumber(dataDir: string, file: ClusterFile, count: nu
   });
   if (changed === undefined) return;
   if (left.length === 0) return void (await startThese(dataDir, containerNodes(dataDir, changed.spec).slice(nodes.length), out));
-  await Promise.all(left.map((node) => stopNode(file, node)));
+  await Promise.all(left.map((node) => during(node, stopNode(dataDir, file, node))));
   const { deleteFormerNodes } = await import("../../node-process/index.js");
   const machineNodes = nodes.slice(0, count).map(({ name }) => name);
   await deleteFormerNodes({ kubeconfig: kubeconfigPath(dataDir), root: join(dataDir, "node"), machineNodes });

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { processName } from "../config/components.js";
 import { localVolumes } from "../directory/volumes.js";
 import type { ClusterSpec } from "../spec.js";
@@ -34,6 +34,12 @@ export function containerNodes(
 export function containerNodeNames(dataDir: string, count: number): readonly string[] {
   const first = firstName(dataDir, hostname().toLowerCase());
   return Array.from({ length: count }, (_, i) => nameOf(first, i + 1));
+}
+/** Containers outlive their node's process, and `cluster.json` forgets dead processes, so only the runtime's records show what is left. */
+export async function hasLeftPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
+  // The runtime's code is loaded only for clusters that have such nodes.
+  const { hasAbandonedPods } = await import("../../../node/containers/index.js");
+  return hasAbandonedPods(resolve(dataDir, NODES_FOLDER, name));
 }
 function nameOf(first: string, number: number): string {
   if (number === 1) return first;

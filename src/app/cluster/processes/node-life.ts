@@ -1,6 +1,6 @@
 import { livingProcesses, livingSupervisor } from "../directory/cluster-file.js";
 import type { ClusterFile } from "../directory/formats.js";
-import type { ContainerNode } from "./container-nodes.js";
+import { type ContainerNode, hasLeftPods } from "./container-nodes.js";
 import { endForSuccessors, endPods, endProcesses, processPlans, startProcess } from "./own-processes.js";
 import type { ProcessPlan } from "./process-plan.js";
 
@@ -28,12 +28,12 @@ export async function startNode(dataDir: string, file: ClusterFile, node: Contai
   await process.ready.finally(() => process.release());
 }
 
-/** `down`: it was down before. `restarts`: `up` starts its process again, which finds its containers running. */
+/** `down`: it was down before, and had left no pods. `restarts`: `up` starts its process again, which finds its containers running. */
 export type KillResult = "killed" | "restarts" | "down";
 /** Ends a node as when a machine loses power: its process is killed, and so are its containers, which would outlive that. */
 export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
   const running = livingProcesses(file).filter(({ name }) => name === node.processName);
-  if (running.length === 0) return "down";
+  if (running.length === 0 && !(await hasLeftPods(dataDir, node))) return "down";
   await endForSuccessors({ nodes: running });
   if (livingSupervisor(file)?.restart === true) return "restarts";
   await endPods(dataDir, planOf(file, node));
@@ -41,8 +41,9 @@ export async function killNode(dataDir: string, file: ClusterFile, node: Contain
 }
 
 /** Its pods end in order, as when a machine is shut down. */
-export async function stopNode(file: ClusterFile, { processName }: ContainerNode): Promise<void> {
-  await endProcesses(livingProcesses(file).filter(({ name }) => name === processName));
+export async function stopNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
+  const killed = await endProcesses(livingProcesses(file).filter(({ name }) => name === node.processName));
+  if (killed.length > 0 || (await hasLeftPods(dataDir, node))) await endPods(dataDir, planOf(file, node));
 }
 
 /** Its containers go on. */

@@ -8,7 +8,7 @@ import type { ClusterFile, ComponentProcess } from "../directory/formats.js";
 import { argumentsPath, controlSocketPath, logPath } from "../directory/paths.js";
 import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits.js";
 import { kubeconfigPath } from "../pki/kubeconfig.js";
-import { containerNodeProcess } from "./container-nodes.js";
+import { containerNodeProcess, containerNodes, hasLeftPods } from "./container-nodes.js";
 import { nodeGroupsOf, nodesPlan } from "./nodes.js";
 import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
 import { isAlive, killGroup, signal } from "./process-state.js";
@@ -121,11 +121,13 @@ export async function stopProcesses(dataDir: string): Promise<void> {
   const ending = livingProcesses(before);
   const hadDied = nodes.filter((one) => !ending.includes(one));
   const killed = await endProcesses(ending);
-  // Containers outlive their node's process, whatever ended it.
-  const left = processPlans(before).filter(
-    ({ component, name }) => component === "container node" && [...hadDied, ...killed].some((one) => one.name === name),
-  );
-  for (const plan of left) await endPods(dataDir, plan).catch(() => {});
+  const plans = processPlans(before);
+  for (const node of containerNodes(dataDir, before.spec)) {
+    const plan = plans.find(({ name }) => name === node.processName);
+    // A process that did not end in order leaves packet filter rules even if it had no pods.
+    const hasCrashed = [...hadDied, ...killed].some(({ name }) => name === node.processName);
+    if (plan !== undefined && (hasCrashed || (await hasLeftPods(dataDir, node)))) await endPods(dataDir, plan).catch(() => {});
+  }
 }
 /** Returns those that did not end by themselves. */
 export async function endProcesses(ending: readonly ComponentProcess[]): Promise<readonly ComponentProcess[]> {

@@ -182,10 +182,10 @@ export class Cgroups {
     }
   }
 
-  /** Removes an empty group, and its parents as far as they are empty then. */
-  async remove(path: string): Promise<void> {
+  /** Removes an empty group, and its parents as far as they are empty then. It stops below `keptParent`. */
+  async remove(path: string, keptParent = this.base): Promise<void> {
     const hierarchies = this.isVersion2 ? [this.#root] : readdirSync(this.#root).map((name) => join(this.#root, name));
-    const top = normalize(`/${this.base}`);
+    const top = normalize(`/${keptParent}`);
     for (const hierarchy of hierarchies) {
       for (let group = normalize(`/${path}`); group !== top && group !== "/"; group = dirname(group)) {
         const isRemoved = await rmdir(join(hierarchy, group)).then(

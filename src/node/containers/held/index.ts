@@ -1,2 +1,2 @@
-export { type HeldNamespaces, holdNamespaces, releaseNamespaces } from "./namespaces.js";
+export { type HeldNamespaces, hasLivePods, holdNamespaces, releaseNamespaces } from "./namespaces.js";
 export { pauseProgram } from "./pause-program.js";

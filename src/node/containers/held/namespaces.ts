@@ -77,10 +77,13 @@ export async function releaseNamespaces(directory: string): Promise<void> {
 
 /** Each node has a folder there, and each pod of it one below. A stopped pod keeps its folder, but has nothing in the namespaces. */
 async function hasPods(directory: string): Promise<boolean> {
-  for (const node of await readdir(directory)) {
-    const pods = join(directory, node, "runtime/pods");
-    for (const id of await readdir(pods).catch(() => [])) if (!(await isStopped(join(pods, id, "pod.json")))) return true;
-  }
+  for (const node of await readdir(directory)) if (await hasLivePods(join(directory, node, "runtime"))) return true;
+  return false;
+}
+/** Whether the runtime in this directory has a sandbox that is not stopped. */
+export async function hasLivePods(runtime: string): Promise<boolean> {
+  const pods = join(runtime, "pods");
+  for (const id of await readdir(pods).catch(() => [])) if (!(await isStopped(join(pods, id, "pod.json")))) return true;
   return false;
 }
 /** A pod without a readable record may be half made, and counts as running. */
