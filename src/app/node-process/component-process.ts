@@ -43,7 +43,7 @@ async function run(file: string): Promise<void> {
   keepOwnLogShort(file);
   const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
   if (args.socket !== undefined) await serveControl(args.socket, { "GET /ping": () => ({ pid: process.pid }) });
-  // As at `down`: a node removes its pods before it ends.
+  // As at `down`: a node shuts its pods down before it ends.
   whenDirectoryIsGone(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
   const ready = (): void => tell({ kind: "ready" });
   await STARTS[args.component](args as never, ready);

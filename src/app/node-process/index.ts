@@ -130,7 +130,7 @@ export { answeringAddresses, type ServiceAddress } from "./service-address.js";
 export { withClient } from "./with-client.js";
 
 /**
- * Removes the pods, mounts, links, routes, packet filter rules and cgroups of the nodes below a root directory, as root, after their processes have
- * ended. Rejects while one runs. Their files stay: `removeNodes` deletes those.
+ * Shuts down the pods of the nodes below a root directory, and removes their mounts, links, routes, packet filter rules and cgroups. It runs as root,
+ * after their processes have ended. Rejects while one runs. Their files stay: `removeNodes` deletes those.
  */
 export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.js")).clearNodes(root);

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Random, seededRandom } from "../../../src/lib/base/index.js";
+import { ENDED_RUNS_MAX } from "../../../src/node/kubelet/pods/limits.js";
 import { NodeCluster } from "../../kit/node-cluster.js";
 import { until } from "../../kit/until.js";
 import { violation, withFindings } from "../../kit/violation.js";
@@ -31,6 +32,8 @@ export const isGoodNodes = ({ broken }: NodesChaosReport): boolean => broken.len
 const MASTERS = 3;
 const REPLICAS_MAX = 8;
 const LOOK_MS = 100;
+/** A pod keeps its latest run and the ended ones, and one more if the node was killed before it could remove the oldest. */
+const RECORDS_OF_POD_MAX = ENDED_RUNS_MAX + 2;
 
 /** Containers run while their node's process, their supervisors, they themselves and the masters are killed, and the workload changes. */
 export async function runNodesChaos(options: NodesChaosOptions): Promise<NodesChaosReport> {
@@ -45,8 +48,9 @@ export async function runNodesChaos(options: NodesChaosOptions): Promise<NodesCh
     const from = performance.now();
     broken.push(...(await unsettled(cluster, options)));
     settledMs = performance.now() - from;
+    const uids = await podUids(cluster);
     await cluster.trimast("down");
-    broken.push(...[...watch.doubles].map(violation), ...leftBehind(cluster));
+    broken.push(...[...watch.doubles].map(violation), ...leftBehind(cluster), ...leakedRecords(cluster, uids));
   } catch (error) {
     // The cluster's stop may fail too, and must not replace this error.
     watch.stop();
@@ -167,12 +171,31 @@ async function differences(cluster: NodeCluster): Promise<readonly string[]> {
       : [`${spec.replicas} pods were asked for: ${JSON.stringify(status)}, ${items.length} are there`]),
     ...items.flatMap(({ metadata }) => (running.has(metadata.uid) ? [] : [`pod ${metadata.name} has no process`])),
     ...[...running.keys()].flatMap((uid) => (uids.has(uid) ? [] : [`a container of pod ${uid} runs, which is gone`])),
+    // The node removes a pod's records a moment after the API has forgotten the pod.
+    ...leakedRecords(cluster, await podUids(cluster)),
   ];
+}
+const podUids = async (cluster: NodeCluster): Promise<readonly string[]> =>
+  (await cluster.kubectl("get", "pods", "--all-namespaces", "-o", "jsonpath={.items[*].metadata.uid}")).trim().split(" ");
+
+const recordOf = (path: string) => (existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {});
+/** Each record must belong to one of the pods in `uids`, and each pod, which has one container here, may have only a few. */
+function leakedRecords(cluster: NodeCluster, uids: readonly string[]): readonly string[] {
+  const root = join(cluster.directory, "data/node");
+  return ["pod", "container"].flatMap((kind) => {
+    const folders = readdirSync(root).map((node) => join(root, node, "runtime", `${kind}s`));
+    const records = folders.flatMap((folder) => readdirSync(folder).map((id) => recordOf(join(folder, id, `${kind}.json`))));
+    const owners: readonly string[] = records.map(({ config }) => config?.labels["io.kubernetes.pod.uid"] ?? "unknown");
+    return [...new Set(owners)].flatMap((uid) => {
+      const count = owners.filter((owner) => owner === uid).length;
+      if (!uids.includes(uid)) return [`${count} ${kind} records belong to pod ${uid}, which is gone`];
+      return count > RECORDS_OF_POD_MAX ? [`pod ${uid} has ${count} ${kind} records`] : [];
+    });
+  });
 }
 
 /** Only the records of stopped pods and ended containers may stay: the next kubelet learns from them what has run. */
 function leftInRuntime(runtime: string): readonly string[] {
-  const recordOf = (path: string) => (existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {});
   const foldersOf = (kind: string) => readdirSync(join(runtime, kind)).map((id) => join(runtime, kind, id));
   return [
     ...foldersOf("pods").filter((folder) => recordOf(join(folder, "pod.json")).isStopped !== true),

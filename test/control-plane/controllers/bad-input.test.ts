@@ -39,7 +39,7 @@ describe("clocks that jump", () => {
     await world.create(R.deployments, workload("web", 3), ns);
     const job = { template: { spec: { template: podTemplate("cron", { restartPolicy: "Never" }) } } };
     // Due often in any hour, but not in the minutes that this takes: by the real time no job is made.
-    // As in Kubernetes, only a time within the last gap of ten minutes is made up for, so one lies at 55.
+    // As in Kubernetes, only a time within the last gap of ten minutes is made up for, so one is due 55 minutes from now.
     const minutes = [10, 20, 30, 40, 50, 55].map((later) => (new Date().getUTCMinutes() + later) % 60);
     const cron = { metadata: { name: "cron" }, spec: { schedule: `${minutes} * * * *`, jobTemplate: { spec: job.template.spec } } };
     await world.create(R.cronJobs, cron, ns);

@@ -107,7 +107,7 @@ export function startProcess({ dataDir, plan, attached, masters = Promise.resolv
 }
 
 /**
- * Ends all processes of the cluster that are not masters, and resolves when they are gone: a node removes its pods before. They start with the
+ * Ends all processes of the cluster that are not masters, and resolves when they are gone: a node shuts its pods down first. They start with the
  * cluster again.
  */
 export async function stopProcesses(dataDir: string): Promise<void> {
@@ -151,7 +151,7 @@ export async function endPods(dataDir: string, plan: ProcessPlan): Promise<void>
 }
 
 /**
- * Ends these processes so that others can go on with what they carried. They are killed, because a node that is told to end removes its pods;
+ * Ends these processes so that others can go on with what they carried. They are killed, because a node that is told to end shuts its pods down;
  * containers have groups of their own, and the next process finds them.
  */
 export async function endForSuccessors({ nodes = [] }: Pick<ClusterFile, "nodes">): Promise<void> {

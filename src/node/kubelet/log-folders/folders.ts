@@ -111,15 +111,15 @@ export class LogFolders {
     if (this.#places.containers !== undefined) await rm(join(this.#places.containers, linkName(run)), { force: true });
   }
   /**
-   * After a time without this node: containers came and went, or an earlier release ran them. Existing links of `kept` stay. Runs of stopped pods belong
-   * only there, because their logs may be about to move, and a new link would then lead nowhere.
+   * Updates the links when the node starts: it creates those of `toLink`, and removes all that are not in `toKeep`. Pass the runs of stopped pods in
+   * `toKeep` only, because their logs may be about to move, and a new link would then lead nowhere.
    */
-  async relink(runs: readonly LoggedRun[], kept: readonly LoggedRun[] = runs): Promise<void> {
+  async relink(toLink: readonly LoggedRun[], toKeep: readonly LoggedRun[] = toLink): Promise<void> {
     const { containers } = this.#places;
     if (containers === undefined) return;
-    const names = new Set(kept.map(linkName));
+    const names = new Set(toKeep.map(linkName));
     await removeLinks(containers, await foldersOf(this.#root), (name) => !names.has(name));
-    for (const run of runs) await this.link(run);
+    for (const run of toLink) await this.link(run);
   }
 
   /** When nothing of the pod is left. */

@@ -194,6 +194,33 @@ describe("a node on a runtime that remembers what it is told", () => {
     expect(sandboxes().map(({ identity }) => identity.attempt)).toEqual([3, 4, 5]);
   });
 
+  test("a termination message comes from the log where it is now, not from the path that the runtime remembers", async () => {
+    const containers = [{ name: "words", image: "i", terminationMessagePolicy: "FallbackToLogsOnError" }];
+    const { uid } = (await node.create("words", { restartPolicy: "Never", containers })).metadata;
+    await node.untilPod("words", "runs", isReady);
+    writeFileSync(join(node.root, "logs", `default_words_${uid}`, "words/0.log"), "2026-01-01T00:00:00Z stderr F it broke\n");
+    cri.exit("words", 1);
+    const { status } = await node.untilPod("words", "has failed", (pod) => pod.status.phase === "Failed");
+    expect(status.containerStatuses?.[0]?.state.terminated?.message).toBe("it broke\n");
+  });
+
+  test("a restarted kubelet links the logs of running pods, but not those of stopped ones, which may be about to move", async () => {
+    const logs: string[] = [];
+    // Links are made in this order, so the second pod's link shows that the first pod had its turn.
+    for (const name of ["unlinked", "relinked"]) {
+      const { uid } = (await node.create(name, { restartPolicy: "Never" })).metadata;
+      await node.untilPod(name, "runs", isReady);
+      logs.push(join(node.root, "logs", `default_${name}_${uid}`, name, "0.log"));
+    }
+    await node.kubelet.stop();
+    await cri.stopPodSandbox(cri.runs("unlinked")[0]?.podSandboxId ?? "");
+    for (const log of logs) writeFileSync(log, "");
+    await node.start();
+    const isLinked = (pod: string): boolean => readdirSync(join(node.root, "logs/containers")).some((link) => link.startsWith(`${pod}_`));
+    await until("the running pod has its link", () => isLinked("relinked"));
+    expect(isLinked("unlinked")).toBe(false);
+  });
+
   test("the log of a container that ended is there after the runtime has forgotten it, and no other one", async () => {
     const { uid } = (await node.create("ended", { restartPolicy: "Never" })).metadata;
     await node.untilPod("ended", "runs", isReady);
