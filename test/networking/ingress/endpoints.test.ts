@@ -25,7 +25,7 @@ function webService(spec: object = {}, appProtocol?: string) {
   const clock = new ManualClock();
   const [serviceCache, sliceCache] = [new Indexer<Service>(), new Indexer<EndpointSlice>()];
   const ports = [{ port: 80, protocol: "TCP", appProtocol }];
-  serviceCache.set({ metadata: { namespace: "ns", name: "web" }, spec: { clusterIP: "None", ports, ...spec } } as Service);
+  serviceCache.set({ metadata: { namespace: "ns", name: "web" }, spec: { clusterIP: "None", ports, ...spec } } as unknown as Service);
   let changed = (_old: EndpointSlice, _now: EndpointSlice): void => {};
   const slices = {
     lister: sliceCache,
@@ -39,7 +39,12 @@ function webService(spec: object = {}, appProtocol?: string) {
   });
   const setEndpoint = (port: number, more: object = {}): void => {
     const metadata = { namespace: "ns", name: `web-${port}`, labels: { "kubernetes.io/service-name": "web" } };
-    const slice = { metadata, addressType: "IPv4", ports: [{ port }], endpoints: [{ addresses: [address], ...more }] } as EndpointSlice;
+    const slice = {
+      metadata,
+      addressType: "IPv4",
+      ports: [{ port }],
+      endpoints: [{ addresses: [address], ...more }],
+    } as unknown as EndpointSlice;
     const old = sliceCache.set(slice);
     if (old !== undefined) changed(old, slice);
   };
