@@ -17,7 +17,7 @@ export { withPasswords } from "./registry-clients.js";
 export { builtinRows } from "./resources/index.js";
 export type { PathHandler } from "./server.js";
 export { apiAddressIn } from "./services/index.js";
-export { type ApiServerOptions, type RunningApiServer, startApiServer } from "./start.js";
+export { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer, startApiServer } from "./start.js";
 export { encryptedBy, prefixedStore } from "./storage/index.js";
 export { type StaticToken, type TokenTerms, tokenAlgorithmOf } from "./tokens/index.js";
 export { parseTracing } from "./tracing/index.js";

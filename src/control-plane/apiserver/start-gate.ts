@@ -1,24 +1,30 @@
 import { failure } from "../../kube/meta/index.js";
 import type { Clock, Timer } from "../../lib/host/index.js";
-import { type ApiRequest, type ApiResponse, isImpersonating, isOpenProbe, MASTERS, type RequestInfo } from "./chain/index.js";
+import { type ApiRequest, type ApiResponse, allowedMs, isImpersonating, isOpenProbe, MASTERS, type RequestInfo } from "./chain/index.js";
 import { isHealthPath } from "./health.js";
 import { refusedResponse } from "./refused.js";
 
 /** How often a waiting request looks whether its master has become sick. */
 const SICKNESS_POLL_MS = 100;
-const NOT_LOADED = "this API has not loaded yet: the store has no quorum or no leader at the moment, or the server is stopping";
-/** These routes show and repair the quorum. They read no cached object, and admission does not apply to them. */
-const QUORUM_ROUTES = "/trimast/";
+/**
+ * A start can take any time, for example while a KMS plugin is away. This is less than the 32 s that kubectl allows for discovery, so it
+ * gets the refusal and asks again. The master's loops wait for `ready` before they send anything, and so never meet this limit.
+ */
+export const GATE_WAIT_MS_MAX = 30_000;
+const NOT_LOADED =
+  "this API has not loaded yet: the store has no quorum or no leader at the moment, or the server is still starting or is stopping";
+/** Trimast's own routes, among them those that show and repair the quorum. They read no cached object, and admission does not apply to them. */
+const TRIMAST_ROUTES = "/trimast/";
 
 export interface StartGateOptions {
   readonly clock: Clock;
-  /** Absent: requests wait however long the start takes. */
+  /** Absent: the store is elsewhere, and the server is never sick. */
   readonly isSick?: (() => boolean) | undefined;
 }
 
 /**
  * Holds requests, from any port and from this process, until authentication, authorization, admission and routing have their data. A sick
- * master refuses them instead, because its cache may never fill.
+ * master refuses them instead, because its cache may never fill. A request that has waited too long is refused too.
  */
 export class StartGate {
   readonly #options: StartGateOptions;
@@ -47,17 +53,30 @@ export class StartGate {
   async wait(request: ApiRequest, info: RequestInfo): Promise<ApiResponse | undefined> {
     if (needsNoData(request, info)) return undefined;
     if (this.#state === "loading" && !this.#options.isSick?.())
-      await new Promise<void>((resolve) => {
-        this.#waiting.add(resolve);
-        this.#pollSickness();
-      });
+      await this.#hold(request.signal, Math.min(allowedMs(info.query) ?? GATE_WAIT_MS_MAX, GATE_WAIT_MS_MAX));
     if (this.isOpen) return undefined;
     return refusedResponse(request, info, failure("ServiceUnavailable", NOT_LOADED, { details: { retryAfterSeconds: 1 } }));
   }
 
+  /** Resolves when all requests are released, when the time is over, or when the client has gone. */
+  #hold(gone: AbortSignal, forMs: number): Promise<void> {
+    if (gone.aborted) return Promise.resolve();
+    return new Promise((resolve) => {
+      const leave = (): void => {
+        late.cancel();
+        gone.removeEventListener("abort", leave);
+        this.#waiting.delete(leave);
+        resolve();
+      };
+      const late = this.#options.clock.after(forMs, leave);
+      gone.addEventListener("abort", leave);
+      this.#waiting.add(leave);
+      this.#pollSickness();
+    });
+  }
   #pollSickness(): void {
     const { clock, isSick } = this.#options;
-    if (isSick === undefined) return;
+    if (isSick === undefined || this.#waiting.size === 0) return;
     this.#poll ??= clock.after(SICKNESS_POLL_MS, () => {
       this.#poll = undefined;
       if (isSick()) this.#release();
@@ -67,8 +86,7 @@ export class StartGate {
   #release(): void {
     this.#poll?.cancel();
     this.#poll = undefined;
-    for (const resolve of this.#waiting) resolve();
-    this.#waiting.clear();
+    for (const leave of this.#waiting) leave();
   }
 }
 
@@ -77,5 +95,5 @@ function needsNoData(request: ApiRequest, { path }: RequestInfo): boolean {
   if (isOpenProbe(path)) return true;
   const { identity, certificate } = request;
   const groups = identity?.groups ?? (certificate?.isTrusted ? certificate.organizations : []);
-  return groups.includes(MASTERS) && !isImpersonating(request) && (isHealthPath(path) || path.startsWith(QUORUM_ROUTES));
+  return groups.includes(MASTERS) && !isImpersonating(request) && (isHealthPath(path) || path.startsWith(TRIMAST_ROUTES));
 }

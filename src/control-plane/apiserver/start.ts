@@ -132,8 +132,11 @@ export interface RunningApiServer extends SteppingAside {
   serve(paths: PathHandler): void;
   /** Serves an API group from now on, while no APIService has it. Undefined: no longer. */
   serveGroup(group: LocalGroup | undefined): void;
-  /** Runs `decide`, which must not reject, once requests are answered. Discovery and requests for metrics wait for it, so that it can call `serveGroup`. */
-  expectGroup(decide: () => Promise<void>): void;
+  /**
+   * Runs `task`, which must not reject, once requests are answered. Discovery and requests for metrics wait for it for a limited time, so
+   * that it can call `serveGroup` first.
+   */
+  beforeDiscovery(task: () => Promise<void>): void;
   /** Other settings than it began with, from now on. */
   readonly use: {
     /** Throws if others may come without credentials than before. */
@@ -183,7 +186,7 @@ interface Life {
   isFilled: boolean;
   isReady: boolean;
   isStopping: boolean;
-  readonly gate: StartGate;
+  readonly startGate: StartGate;
 }
 
 const RBAC = ["roles", "rolebindings", "clusterroles", "clusterrolebindings"];
@@ -389,7 +392,7 @@ function assemble(options: ApiServerOptions, life: Life, more: More) {
     api,
     clock,
     log,
-    gate: life.gate,
+    gate: life.startGate,
     elsewhere: (request, info, user, work) => aggregator.answer(request, info, user, work),
     audit: options.audit,
     authenticators,
@@ -424,7 +427,7 @@ function reportedTo(interceptor: Api["interceptor"], request: ApiRequest, pendin
 }
 
 /** A repair may wait for a webhook whose pods need this master's controllers. After this time it goes on beside a ready server. */
-const REPAIR_MS_MAX = 10_000;
+export const REPAIR_MS_MAX = 10_000;
 
 type Parts = ReturnType<typeof assemble>;
 
@@ -436,10 +439,10 @@ async function load({ api, cacher, definitions, followers }: Parts, options: Api
   life.isFilled = true;
   definitions.start();
   // If some of the cluster's initial objects cannot be created, the master serves nevertheless. The error is logged, and the next start
-  // tries again. Those that this or another master has just created must reach the cache first.
-  await bootstrap(api, factsOf(options))
-    .then(() => cacher.current())
-    .catch(logged("cannot create the built-in objects"));
+  // tries again.
+  await bootstrap(api, factsOf(options)).catch(logged("cannot create the built-in objects"));
+  // The objects that this or another master has just created must reach the cache before requests are judged by it.
+  await cacher.current().catch(logged("cannot bring the cache up to date"));
   // An object that cannot be decoded must not close the API, through which it would be deleted.
   for (const follower of followers) await follower.load?.().catch(logged("cannot read APIServices or flow schemas"));
 }
@@ -451,7 +454,7 @@ async function becomeReady(parts: Parts, options: ApiServerOptions, life: Life):
   await encryption?.start();
   await load(parts, options, life);
   if (life.isStopping) return;
-  life.gate.open();
+  life.startGate.open();
   await resolvesWithin(Promise.all(followers.map((follower) => follower.start())), REPAIR_MS_MAX, options.clock);
   for (const resource of LATE) await cacher.loading(resource);
   life.isReady = true;
@@ -459,23 +462,23 @@ async function becomeReady(parts: Parts, options: ApiServerOptions, life: Life):
   if (!life.isStopping) addresses.start();
 }
 
-/** Listens at once and answers for each kind as soon as the cache has it; probes are answered before. */
+/** Resolves when the server listens. It answers probes from then on; other requests wait at the start gate until it has loaded. */
 export async function startApiServer(options: ApiServerOptions): Promise<RunningApiServer> {
-  const life: Life = { isFilled: false, isReady: false, isStopping: false, gate: new StartGate(options) };
+  const life: Life = { isFilled: false, isReady: false, isStopping: false, startGate: new StartGate(options) };
   const more: More = { paths: [], families: [] };
   const parts = assemble(options, life, more);
   const { addresses, aggregator, exposed, api, followers, cacher, compactor, definitions, encryption, elsewhere, tracer } = parts;
   const handle = withPasswords((request) => exposed.server.handle(request));
-  const gate = new AsideGate();
+  const asideGate = new AsideGate();
   const serving: ListenerOptions = {
     clock: options.clock,
     tls: options.tls,
     ...(options.pages === undefined ? {} : { pages: options.pages }),
-    handle: (request) => reportedTo(api.interceptor, request, gate.pass(request, handle)),
+    handle: (request) => reportedTo(api.interceptor, request, asideGate.pass(request, handle)),
   };
   const listening = listen(serving, options.listen);
   // Nothing runs before the ports are open, so a taken port leaves nothing to stop.
-  const ready = listening.then(() => becomeReady(parts, options, life).finally(() => life.gate.abandon()));
+  const ready = listening.then(() => becomeReady(parts, options, life).finally(() => life.startGate.abandon()));
   listening.catch(() => ready.catch(() => {}));
   const listeners = [...(await listening)];
   return {
@@ -485,19 +488,19 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     requestsElsewhere: elsewhere,
     serve: (paths) => void more.paths.push(paths),
     serveGroup: (group) => aggregator.serveGroup(group),
-    expectGroup: (decide) => aggregator.expectGroup(decide),
-    isAnswering: () => life.gate.isOpen,
+    beforeDiscovery: (task) => aggregator.beforeDiscovery(task),
+    isAnswering: () => life.startGate.isOpen,
     measure: (families) => void more.families.push(families),
     listeners,
     ready,
     listen: async (at) => {
       const [more] = await listen(serving, [at]);
-      return adopt(more as Listener, listeners, gate);
+      return adopt(more as Listener, listeners, asideGate);
     },
-    ...steppingAside(gate, listeners, addresses),
+    ...steppingAside(asideGate, listeners, addresses),
     stop: async () => {
       life.isStopping = true;
-      life.gate.abandon();
+      life.startGate.abandon();
       compactor.stop();
       definitions.stop();
       await Promise.all([addresses, ...followers].map((follower) => follower.stop()));

@@ -1,12 +1,17 @@
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+// Discovery waits a limited time for this code, which a busy machine may need longer to compile.
+import "../../../src/app/master/addons/index.js";
 import { startLoops } from "../../../src/app/master/loops/index.js";
 import { openInMemory, SILENT } from "../../../src/app/master/memory/index.js";
+import { CHECK_MS_MAX } from "../../../src/control-plane/apiserver/aggregation/limits.js";
 import { systemRequest, textResponse, userOf } from "../../../src/control-plane/apiserver/chain/index.js";
+import { GATE_WAIT_MS_MAX } from "../../../src/control-plane/apiserver/start-gate.js";
 import { ADDONS_KEY } from "../../../src/kube/meta/index.js";
 import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
+import { MovableClock } from "../../kit/movable-clock.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";
 
@@ -21,11 +26,11 @@ const THING = "/apis/example.test/v1/things/a";
 const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /** Enters as the dashboard's port and the master's own clients do. */
-async function send({ api }: SecureApi, line: string, { body = {}, identity = OWNER, accept = "application/json" } = {}) {
+async function send({ api }: SecureApi, line: string, { body = {}, identity = OWNER, accept = "application/json", more = {} } = {}) {
   const [method, url] = line.split(" ") as ["POST", string];
   const request = systemRequest({ method, url, type: "application/json", body });
   const header = (name: string) => (name === "accept" ? accept : request.header(name));
-  const response = await api.server.handle({ ...request, header, identity });
+  const response = await api.server.handle({ ...request, header, identity, ...more });
   return { ...response, text: response.kind === "bytes" ? Buffer.concat(response.body).toString() : "" };
 }
 
@@ -76,12 +81,12 @@ afterAll(async () => {
 });
 
 /** A server whose store answers no read before `release`. */
-async function loading(isSick = () => false) {
+async function loading(isSick = () => false, clock = createNodeClock()) {
   let release = (): void => {};
   const released = new Promise<void>((resolve) => (release = resolve));
   const range = store.api.range.bind(store.api);
   const spy = vi.spyOn(store.api, "range").mockImplementation((context, asked) => released.then(() => range(context, asked)));
-  const at = await openSecureApi({ etcd: store.api, isSick }, { waits: false });
+  const at = await openSecureApi({ etcd: store.api, isSick, clock }, { waits: false });
   const open = (): void => {
     spy.mockRestore();
     release();
@@ -156,6 +161,53 @@ test("a sick server that has not loaded answers probes and the owner's quorum, a
   release();
   await at.api.ready;
   expect((await send(at, `GET ${CONFIG_MAPS}?resourceVersion=0`)).code).toBe(200);
+});
+
+test("only a trusted administrator who impersonates nobody passes early", async () => {
+  const { at, release } = await loading(() => true);
+  onTestFinished(() => at.stop());
+  onTestFinished(release);
+  at.api.serve((_request, { path }) => (path === "/trimast/quorum" ? textResponse(200, "none") : undefined));
+  const certified = (isTrusted: boolean) => ({
+    identity: undefined,
+    certificate: { isTrusted, commonName: "owner", organizations: ["system:masters"], fromMs: 0, untilMs: Number.MAX_SAFE_INTEGER },
+  });
+  const asAlice = { headerNames: () => ["impersonate-user"], header: (name) => (name === "impersonate-user" ? "alice" : undefined) };
+  expect((await send(at, "GET /trimast/quorum", { more: certified(true) })).code).toBe(200);
+  expect(await send(at, "GET /trimast/quorum", { more: certified(false) })).toMatchObject(REFUSAL);
+  expect(await send(at, "GET /trimast/quorum", { more: asAlice })).toMatchObject(REFUSAL);
+});
+
+test("a request waits until its client leaves, its timeout or the gate's limit, and a later one gets through", async () => {
+  const clock = new MovableClock();
+  const { at, release } = await loading(() => false, clock);
+  onTestFinished(() => at.stop());
+  onTestFinished(release);
+  const client = new AbortController();
+  const longest = send(at, `GET ${CONFIG_MAPS}?timeout=1h`);
+  const first = (other) => Promise.race([longest.then(() => "the longest"), other]);
+  const leaving = send(at, `GET ${CONFIG_MAPS}`, { more: { signal: client.signal } });
+  client.abort();
+  expect(await first(leaving)).toMatchObject(REFUSAL);
+  expect(await first(send(at, `GET ${CONFIG_MAPS}`, { more: { signal: client.signal } }))).toMatchObject(REFUSAL);
+  expect(await first(send(at, `GET ${CONFIG_MAPS}?timeout=1ms`))).toMatchObject(REFUSAL);
+  clock.advance(GATE_WAIT_MS_MAX);
+  expect(await longest).toMatchObject(REFUSAL);
+  const later = [send(at, `GET ${CONFIG_MAPS}`), send(at, `GET ${CONFIG_MAPS}?timeout=soon`)];
+  release();
+  expect(await Promise.all(later)).toMatchObject([{ code: 200 }, { code: 400 }]);
+});
+
+test("discovery is answered although what it waits for never ends", async () => {
+  const clock = new MovableClock();
+  const { at, release } = await loading(() => false, clock);
+  onTestFinished(() => at.stop());
+  at.api.beforeDiscovery(() => new Promise(() => {}));
+  release();
+  await at.api.ready;
+  const answer = send(at, "GET /apis");
+  clock.advance(CHECK_MS_MAX);
+  expect((await answer).code).toBe(200);
 });
 
 test("a server that stops while it loads refuses what waited", async () => {

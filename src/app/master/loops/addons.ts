@@ -7,7 +7,7 @@ import { DelayedTask } from "../../../lib/host/index.js";
 import { ADDONS_LEASE } from "./handover.js";
 
 export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
-  readonly api: Pick<RunningApiServer, "serveGroup" | "expectGroup">;
+  readonly api: Pick<RunningApiServer, "serveGroup" | "beforeDiscovery">;
   readonly client: RestClient;
   /** Reads nodes before the API is ready, because discovery waits for them. */
   readonly nodesClient: RestClient;
@@ -38,7 +38,7 @@ export function startAddons({ api, client, nodesClient, ...options }: AddonsOpti
     delete: changed,
     update: (old, now) => hasAddon(old, "metrics") !== hasAddon(now, "metrics") && changed(),
   });
-  api.expectGroup(async () => {
+  api.beforeDiscovery(async () => {
     if (isStopped) return;
     informers.start();
     await nodes.synced();

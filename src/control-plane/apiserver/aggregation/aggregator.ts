@@ -65,7 +65,7 @@ const byPriority = ({ remote: a }: Known, { remote: b }: Known): number =>
 const routeOf = ({ object, remote }: Known): string => JSON.stringify([object?.metadata.uid, remote.service]);
 const OPENAPI = "/openapi/v3/apis/";
 const GROUP = "apiregistration.k8s.io";
-/** These documents list other servers' resources, and whether the nodes serve metrics is in no APIService. */
+/** Discovery and OpenAPI list other servers' resources. The metrics group waits too, because nodes can serve it without an APIService. */
 const dependsOnChecks = ({ path }: RequestInfo): boolean => {
   const [root, group] = pathSegments(path);
   return root === "openapi" || (root === "apis" && (group === undefined || group === METRICS_GROUP));
@@ -82,8 +82,8 @@ export class Aggregator {
   readonly #losses = new CounterVec(LOSSES_MAX);
   #generation = 0;
   #shownGroups = "[]";
-  readonly #expected: (() => Promise<void>)[] = [];
-  /** Pending from the start until each server has been checked once. */
+  readonly #beforeDiscovery: (() => Promise<void>)[] = [];
+  /** Pending until each server has been checked once and the tasks of `beforeDiscovery` are done, for at most `CHECK_MS_MAX`. */
   #firstChecks: Promise<void> | undefined;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #unsubscribe: (() => void) | undefined;
@@ -97,16 +97,16 @@ export class Aggregator {
   async load(): Promise<void> {
     this.#show(await this.#read());
   }
-  expectGroup(decide: () => Promise<void>): void {
-    if (this.#unsubscribe === undefined) this.#expected.push(decide);
-    else void decide();
+  beforeDiscovery(task: () => Promise<void>): void {
+    if (this.#unsubscribe === undefined) this.#beforeDiscovery.push(task);
+    else void task();
   }
   start(): void {
     this.#unsubscribe = this.#x.subscribe((resource, at) => {
       if (resource === "apiservices" || this.#concerns(at)) this.#later(SETTLE_MS);
     });
-    const checks = resolvesWithin(this.#turn(), CHECK_MS_MAX, this.#x.clock);
-    this.#firstChecks = Promise.all([checks, ...this.#expected.map((decide) => decide())]).then(() => {
+    const done = Promise.all([this.#turn(), ...this.#beforeDiscovery.map((task) => task())]);
+    this.#firstChecks = resolvesWithin(done, CHECK_MS_MAX, this.#x.clock).then(() => {
       this.#firstChecks = undefined;
     });
   }

@@ -32,7 +32,7 @@ export class Deadlines {
   async within(info: RequestInfo, work: RequestWork, answer: () => Promise<ApiResponse>): Promise<ApiResponse> {
     if (isLongRunning(info)) return answer();
     const nowMs = this.#clock.monotonicMs();
-    const dueMs = nowMs + allowedMs(info.query);
+    const dueMs = nowMs + (allowedMs(info.query) ?? refuseTimeout(info.query));
     work.endAt(dueMs, this.#clock);
     return new Promise((resolve, reject) => {
       const giveUp = (): void => {
@@ -77,13 +77,15 @@ export class Deadlines {
   }
 }
 
-/** A client may ask for less, not for more. Zero means that it has no limit of its own. */
-function allowedMs(query: URLSearchParams): number {
+/** A client may ask for less, not for more. Zero means that it has no limit of its own. Returns undefined for an invalid duration. */
+export function allowedMs(query: URLSearchParams): number | undefined {
   const asked = query.get("timeout");
   if (asked === null || asked === "") return REQUEST_MS_MAX;
   const nanoseconds = parseDuration(asked);
-  if (nanoseconds === undefined)
-    throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(asked)}`);
+  if (nanoseconds === undefined) return undefined;
   const ms = Number(nanoseconds / NANOSECONDS);
   return ms > 0 ? Math.min(ms, REQUEST_MS_MAX) : REQUEST_MS_MAX;
+}
+function refuseTimeout(query: URLSearchParams): never {
+  throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(query.get("timeout"))}`);
 }

@@ -1,5 +1,5 @@
 export { attributesOf, decide, healthPaths, isOpenProbe, masters, refusal } from "./authorize.js";
-export { Deadlines } from "./deadline.js";
+export { allowedMs, Deadlines } from "./deadline.js";
 export { forwardedFor, TOKEN_PROTOCOL, withoutToken } from "./forwarded.js";
 export { headerLines, keyInHeader } from "./header-lines.js";
 export { accountOf, impersonate } from "./impersonation.js";
