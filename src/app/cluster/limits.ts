@@ -32,6 +32,8 @@ export const PROCESS_STOP_MS_MAX = 25_000;
 export const EXIT_POLL_MS = 5;
 /** `up` gives up when no leader is there by then. A second does on a machine of its own, half a minute did not on one that was shared. */
 export const READY_TIMEOUT_MS = 120_000;
+/** Once most masters serve, `up` waits this long for the APIs of the others. It is twice the time that the repairs of a start may take. */
+export const LAST_APIS_MS_MAX = 20_000;
 /** A node that starts beside the masters waits for the API: as long as these may take, and once more for the one that it reaches. */
 export const API_READY_MS_MAX = 2 * READY_TIMEOUT_MS;
 /** Hollow nodes of one process. */

@@ -20,17 +20,24 @@ export class MastersEnded extends Error {
     super(`masters ended while they started; ${left} are left`);
   }
 }
+interface Unready {
+  readonly hasLeader: boolean;
+  /** Masters that do not serve. */
+  readonly unready: readonly string[];
+  readonly waiting: readonly string[];
+}
+function whyNotReady(ms: number, { hasLeader, unready, waiting }: Unready): string {
+  if (waiting.length > 0) return `${waiting.join(", ")}: no stored state, and none came from another master within ${ms} ms`;
+  if (hasLeader) return `${unready.join(", ")}: not ready within ${ms} ms, although there is a leader`;
+  return `no leader within ${ms} ms${unready.length === 0 ? "" : `; not ready: ${unready.join(", ")}`}`;
+}
 export class NotReadyInTime extends Error {
   override readonly name = "NotReadyInTime";
   /** Masters that started without a state, and got none. */
   readonly waiting: readonly string[];
-  constructor(ms: number, waiting: readonly string[] = []) {
-    super(
-      waiting.length === 0
-        ? `no leader within ${ms} ms`
-        : `${waiting.join(", ")}: no stored state, and none came from another master within ${ms} ms`,
-    );
-    this.waiting = waiting;
+  constructor(ms: number, masters: Unready) {
+    super(whyNotReady(ms, masters));
+    this.waiting = masters.waiting;
   }
 }
 

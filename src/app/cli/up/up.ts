@@ -156,7 +156,10 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   const listening = ended && supervisor.listen(() => ended.stop("down"));
   try {
     beside.start("early");
-    const ready = masters.then(async () => (await reach).reachApi(plan.dataDir, plan.spec, isOver));
+    const ready = masters.then(async (unready) => {
+      if (!isOver()) for (const name of unready) out.complain(warn(out.errorStyle, notLoaded(plan, name)));
+      await (await reach).reachApi(plan.dataDir, plan.spec, isOver);
+    });
     if (ended) await Promise.race([ready, ended.done]);
     else await ready;
   } catch (error) {
@@ -189,6 +192,9 @@ async function run(plan: Plan, flags: UpFlags, out: Out, owner: UpOwner | undefi
   if (!flags.json) bindKeys({ supervisor, plan, out, report, quit: () => ended.stop("quit") });
   return ended.done;
 }
+
+const notLoaded = ({ dataDir }: Plan, name: string): string =>
+  `the API of ${name} is not ready; the other masters serve without it\n    log:  ${resolve(dataDir, "logs", `${name}.log`)}`;
 
 /** Where kubectl finds the cluster without further ado. The name of its context; undefined where it got none. */
 async function contextFor({ dataDir, spec }: Pick<Plan, "dataDir" | "spec">, flags: UpFlags, out: Out): Promise<Context | undefined> {

@@ -11,7 +11,16 @@ import {
 import type { ClusterFile, MasterProcess } from "../directory/formats.js";
 import { logDirectory, logPath, supervisorSocketPath } from "../directory/paths.js";
 import { isRemovedMaster } from "../directory/started.js";
-import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, LOG_TAIL_LINES, RESTART_MS_MAX, RESTART_MS_MIN, STOP_MS_MAX } from "../limits.js";
+import {
+  DIRECTORY_MODE,
+  EXIT_POLL_MS,
+  FILE_MODE,
+  LAST_APIS_MS_MAX,
+  LOG_TAIL_LINES,
+  RESTART_MS_MAX,
+  RESTART_MS_MIN,
+  STOP_MS_MAX,
+} from "../limits.js";
 import { prepareCertificates } from "../pki/machine-pki.js";
 import type { ClusterSpec } from "../spec.js";
 import { MasterFailed, MastersEnded, NotReadyInTime } from "../start-failures.js";
@@ -90,6 +99,7 @@ export class Supervisor {
   #control: ControlServer | undefined;
   #front: FrontSocket | undefined;
   #dashboard: DashboardAt | undefined;
+  #sharesFront = false;
   #stopping = false;
   #started = 0;
 
@@ -139,6 +149,7 @@ export class Supervisor {
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {
       const shared = { front: front?.fd ?? this.#options.lent?.frontFd, page };
+      this.#sharesFront ||= shared.front !== undefined;
       for (const name of missing) this.#spawn(name, shared);
       this.#started = Math.max(this.#started, missing.length);
       this.#record([...this.#runs.values()].map(({ entry }) => entry));
@@ -171,29 +182,55 @@ export class Supervisor {
     );
   }
 
-  /** Resolves when all that were started serve and most know a leader; rejects with why the first one could not start. */
-  ready(timeoutMs: number): Promise<void> {
+  /**
+   * Resolves when all that were started serve and most know a leader; rejects with why the first one could not start. Once the cluster is
+   * usable, it waits only `lastApisMs` for the remaining APIs, and then resolves with the names of their masters.
+   */
+  ready(timeoutMs: number, lastApisMs = LAST_APIS_MS_MAX): Promise<readonly string[]> {
     const majority = Math.floor(this.#members(this.#options.cluster.masters.map((m) => m.name)).length / 2) + 1;
+    const hasLeader = (): boolean => this.#named((r) => r.leader !== "").length >= majority;
+    const unready = () => this.#named((r) => r.state !== "serving");
+    const isUsable = (): boolean => hasLeader() && this.#servesClients(majority);
     return new Promise((resolve, reject) => {
+      let lastApis: NodeJS.Timeout | undefined;
       const done = (settle: () => void): void => {
         clearTimeout(timer);
+        clearTimeout(lastApis);
         this.#waiting.delete(look);
         settle();
       };
+      const goOn = (): void => done(() => resolve(unready()));
       const look = (): void => {
         const failed = [...this.#runs.values()].find((r) => r.failure !== undefined);
         if (failed?.failure) return done(() => reject(new MasterFailed(failed.process.name, failed.failure as MasterFailure)));
-        const runs = [...this.#runs.values()];
-        if (runs.length < majority && !this.#stopping && this.#started >= majority)
-          return done(() => reject(new MastersEnded(runs.length)));
-        const led = runs.filter((r) => r.leader !== "").length;
-        if (runs.every((r) => r.state === "serving") && led >= majority) done(resolve);
+        const left = this.#runs.size;
+        if (left < majority && !this.#stopping && this.#started >= majority) return done(() => reject(new MastersEnded(left)));
+        if (!isUsable()) {
+          clearTimeout(lastApis);
+          lastApis = undefined;
+        } else if (unready().length === 0) goOn();
+        else lastApis ??= setTimeout(goOn, lastApisMs);
       };
-      const waiting = () => this.running.filter((name) => this.#runs.get(name)?.state === "awaitingSnapshot");
-      const timer = setTimeout(() => done(() => reject(new NotReadyInTime(timeoutMs, waiting()))), timeoutMs);
+      const giveUp = (): void => {
+        const waiting = this.#named((r) => r.state === "awaitingSnapshot");
+        done(() => reject(new NotReadyInTime(timeoutMs, { hasLeader: hasLeader(), unready: unready(), waiting })));
+      };
+      const timer = setTimeout(() => (isUsable() ? goOn() : giveUp()), timeoutMs);
       this.#waiting.add(look);
       look();
     });
+  }
+  /**
+   * A master that does not listen yet may still fail to start, so all must listen. Any master answers at a shared socket. Without one, the
+   * kubeconfig's address may lead to the first master alone.
+   */
+  #servesClients(majority: number): boolean {
+    const first = this.#sharesFront ? undefined : this.#runs.get(this.#options.cluster.masters[0]?.name ?? "");
+    if (first !== undefined && first.state !== "serving") return false;
+    return [...this.#runs.values()].every(isListening) && this.#named((r) => r.state === "serving").length >= majority;
+  }
+  #named(matches: (run: Run) => boolean): readonly string[] {
+    return [...this.#runs].flatMap(([name, run]) => (matches(run) ? [name] : [])).sort();
   }
 
   /** All stop at once, without transferring leadership between masters that stop. After a time limit they are killed. */
