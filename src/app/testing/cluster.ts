@@ -65,7 +65,7 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
     injector,
     dial: dialNodes(() => nodes, world.dial),
   });
-  const [handle, etcd] = [apiFront(masters, world), storeFront(masters, world)];
+  const [handle, etcd] = [apiFront(masters), storeFront(masters, world)];
   const ports = new Ports({ world, masters, injector, handle, etcd });
   const clientOf = (transport: Transport, own = clock): RestClient =>
     new RestClient({ transport, clock: own, userAgent: "trimast-testing" });

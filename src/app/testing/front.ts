@@ -7,7 +7,7 @@ import {
   type WatchSink,
   type WatchStream,
 } from "../../store/etcd/api/index.js";
-import { type MasterLife, READY_MS_MAX } from "./master.js";
+import type { MasterLife } from "./master.js";
 import type { Masters } from "./masters.js";
 import type { World } from "./world.js";
 
@@ -15,7 +15,7 @@ import type { World } from "./world.js";
 const NO_ANSWER: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
 
 /** The one address of the API. A request goes to the master that serves, and is reset if that one dies or steps aside. */
-export function apiFront(masters: Masters, { clock }: World): (request: ApiRequest) => Promise<ApiResponse> {
+export function apiFront(masters: Masters): (request: ApiRequest) => Promise<ApiResponse> {
   return (request) =>
     new Promise((resolve, reject) => {
       let isBrokenOff = false;
@@ -26,7 +26,7 @@ export function apiFront(masters: Masters, { clock }: World): (request: ApiReque
         resolve(NO_ANSWER);
       };
       const life = masters.serving;
-      const late = life !== undefined && life.api === undefined ? clock.after(READY_MS_MAX, breakOff) : undefined;
+      const late = life !== undefined && life.api === undefined ? life.whenOverdue(breakOff) : undefined;
       if (life === undefined) return breakOff();
       const forget = life.track(breakOff);
       const answered = (response: ApiResponse): void => {

@@ -1,6 +1,6 @@
-import type { ApiServerOptions, RunningApiServer } from "../../control-plane/apiserver/index.js";
+import { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer } from "../../control-plane/apiserver/index.js";
 import type { Injector } from "../../faults/injector/index.js";
-import { SILENT, startOrUnwind } from "../../lib/host/index.js";
+import { SILENT, startOrUnwind, type Timer } from "../../lib/host/index.js";
 import type { Dial } from "../../lib/http/index.js";
 import { type Loop, signerOf } from "../cluster/index.js";
 import { assembleApi } from "../master/api-assembly/index.js";
@@ -22,8 +22,10 @@ export interface Shared {
   readonly isFailover: () => boolean;
 }
 
-/** For a master whose API is starting. Without a quorum that never ends. */
-export const READY_MS_MAX = 10_000;
+/** For a master's API to load. Without a quorum that never ends. */
+const LOAD_MS_MAX = 10_000;
+/** For an API that has loaded to become ready. A webhook may hold its repairs for all the time that they are allowed. */
+const FINISH_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
 /** Documentation's address (RFC 5737): endpoints must not be loopback. */
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
@@ -38,6 +40,7 @@ export class MasterLife {
   /** Each breaks off a request or a stream of a client. */
   readonly #calls = new Set<() => void>();
   #starting: Promise<RunningApiServer> | undefined;
+  #assembled: RunningApiServer | undefined;
   #loops: RunningLoops | undefined;
 
   constructor(name: string, store: MemoryMember, clock: MortalClock, shared: Shared) {
@@ -66,13 +69,21 @@ export class MasterLife {
     if (this.api !== undefined) return Promise.resolve(this.api);
     return new Promise((resolve, reject) => {
       const giveUp = (): void => reject(new Error(`the API of ${this.name} does not start: it has no quorum, or was killed`));
-      const [late, forget] = [this.#clock.after(READY_MS_MAX, giveUp), this.track(giveUp)];
+      const [late, forget] = [this.whenOverdue(giveUp), this.track(giveUp)];
       const done = (): void => {
         late.cancel();
         forget();
       };
       this.serve().then(resolve, reject).finally(done);
     });
+  }
+  /** Calls `giveUp` when a start of the API has taken too long. Cancel it when the API is ready. */
+  whenOverdue(giveUp: () => void): Timer {
+    let timer = this.#clock.after(LOAD_MS_MAX, () => {
+      if (this.#assembled?.isAnswering()) timer = this.#clock.after(FINISH_MS_MAX, giveUp);
+      else giveUp();
+    });
+    return { cancel: () => timer.cancel() };
   }
   /** Its clients come again, to another master. */
   stepAside(): void {
@@ -96,6 +107,7 @@ export class MasterLife {
     const { world, loops, serving } = this.#shared;
     const { keys, random, election } = world;
     const api = await startOrUnwind((disposers) => assembleApi(this.#apiOptions(), disposers));
+    this.#assembled = api;
     await api.ready;
     this.api = api;
     if (loops.length === 0) return api;

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -143,6 +145,41 @@ test("a failover does not repair built-in roles, since no master has restarted",
   await cluster.kill("leader");
   await expect(roles.get("system:public-info-viewer")).rejects.toThrow("not found");
   expect((await roles.get("system:aggregate-to-edit")).rules ?? []).toEqual([]);
+});
+
+test("a master whose repairs a webhook holds becomes ready without them", async () => {
+  const sockets = [];
+  const silent = createServer((socket) => sockets.push(socket.on("error", () => {}))).listen(0, "127.0.0.1");
+  onTestFinished(() => {
+    silent.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  await once(silent, "listening");
+  await using cluster = await startCluster({ time: "virtual" });
+  const roles = cluster.client.resource(RESOURCES.clusterRoles);
+  const tightened = ["system:basic-user", "system:discovery"];
+  for (const name of tightened) await roles.patch(name, "merge", { rules: [] });
+  // Each of the two repairs waits for 30 s, which together is more than a start may take.
+  const webhook = {
+    name: "silent.example.test",
+    clientConfig: { url: `https://127.0.0.1:${silent.address().port}/` },
+    rules: [{ apiGroups: ["rbac.authorization.k8s.io"], apiVersions: ["v1"], operations: ["UPDATE"], resources: ["clusterroles"] }],
+    admissionReviewVersions: ["v1"],
+    sideEffects: "None",
+    failurePolicy: "Ignore",
+    timeoutSeconds: 30,
+  };
+  const configurations = cluster.client.resource({
+    group: "admissionregistration.k8s.io",
+    version: "v1",
+    resource: "validatingwebhookconfigurations",
+    kind: "ValidatingWebhookConfiguration",
+    namespaced: false,
+  });
+  await configurations.create({ ...named("silent"), webhooks: [webhook] });
+  await cluster.kill("m1");
+  await cluster.start("m1");
+  for (const name of tightened) expect((await roles.get(name)).rules ?? []).toEqual([]);
 });
 
 test("env and https name a user, keep their address across a kill, and end with the cluster", async () => {
