@@ -83,7 +83,7 @@ export interface MasterArguments {
   readonly joinsFront?: boolean;
   /** The open socket of its own API, inherited. Absent: it binds the address itself. */
   readonly apiFd?: number;
-  /** @deprecated A master no longer delays its API, so it needs no second descriptor of that socket. */
+  /** @deprecated A second descriptor of that socket. The master does not need it, and closes it when it has started. */
   readonly spareFd?: number;
   /** Where the dashboard is; absent: none, or an older parent process. */
   readonly dashboard?: string;

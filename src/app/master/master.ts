@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { closeSync } from "node:fs";
 import { join } from "node:path";
 import { withClientFaults } from "../../faults/store/index.js";
 import { type Bytes, check, filled } from "../../lib/base/index.js";
@@ -115,11 +116,15 @@ export async function startMaster(given: MasterOptions): Promise<RunningMaster> 
   const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
   const lock = await disk.lock(".");
   if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
-  return startOrUnwind((disposers) => {
+  return startOrUnwind(async (disposers) => {
     disposers.defer(() => lock.release());
     const thread = disposers.use(apiThread(options, spec));
     faults.clients.api = thread?.injector;
-    return run(options, spec, { disk, disposers, thread, frontPlace });
+    const master = await run(options, spec, { disk, disposers, thread, frontPlace });
+    // This descriptor would keep the port accepting after the API has closed its own. A failed start leaves it, because a second
+    // attempt would close whatever has its number by then.
+    if (given.spareFd !== undefined && given.spareFd !== given.apiFd) closeSync(given.spareFd);
+    return master;
   });
 }
 

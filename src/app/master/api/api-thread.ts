@@ -103,9 +103,10 @@ function reportFaults(): void {
 async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
     return answerRequest(injector, request, openTally);
-  const api = await running;
-  await api?.ready;
-  const target = (await api?.resourceNamed(request.fault.target, request.fault.name)) ?? request.fault.target;
+  // Only the API can resolve the target, and it may not have been told to begin yet.
+  const api = await (running ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
+  await api.ready;
+  const target = await api.resourceNamed(request.fault.target, request.fault.name);
   return answerRequest(injector, { ...request, fault: { ...request.fault, target } }, openTally);
 }
 async function answerClients({ serial, request }: Extract<ApiOrder, { readonly kind: "clients" }>): Promise<void> {
@@ -116,6 +117,7 @@ async function answerClients({ serial, request }: Extract<ApiOrder, { readonly k
 
 let links: MirroredLinks | undefined;
 let running: Promise<ServedApi> | undefined;
+const waitingForBegin: ((api: Promise<ServedApi>) => void)[] = [];
 
 function begin({ paths, ...state }: Extract<ApiOrder, { readonly kind: "begin" }>): Promise<ServedApi> {
   const clock = offsetClock(createNodeClock(), args.clockOffsetMs ?? new Float64Array(1));
@@ -154,6 +156,7 @@ orders.on("message", (order: ApiOrder) => {
   switch (order.kind) {
     case "begin":
       running = begin(order);
+      for (const resolve of waitingForBegin.splice(0)) resolve(running);
       running.then((api) => {
         tell({ kind: "listening" });
         return api.ready.then(() => tell({ kind: "ready" }));
