@@ -169,13 +169,7 @@ test("a master whose repairs a webhook holds becomes ready without them", async 
     failurePolicy: "Ignore",
     timeoutSeconds: 30,
   };
-  const configurations = cluster.client.resource({
-    group: "admissionregistration.k8s.io",
-    version: "v1",
-    resource: "validatingwebhookconfigurations",
-    kind: "ValidatingWebhookConfiguration",
-    namespaced: false,
-  });
+  const configurations = cluster.client.resource(RESOURCES.validatingWebhookConfigurations);
   await configurations.create({ ...named("silent"), webhooks: [webhook] });
   await cluster.kill("m1");
   await cluster.start("m1");
