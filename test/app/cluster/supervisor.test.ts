@@ -59,9 +59,9 @@ test.each([
   const { spec, origin } = await planUp(dataDir, undefined, { masters: "3", nodes: "0", ports: "auto" });
   const file = join(dataDir, "fake-master.cjs");
   writeFileSync(file, FAKE_MASTER);
-  const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: unready } } };
+  const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: unready } } } as never;
   let reports = 0;
-  const onEvent = ({ kind }) => kind === "leader" && reports++;
+  const onEvent = ({ kind }: { readonly kind: string }) => kind === "leader" && reports++;
   const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent, lent });
   if (sharesFront && !IS_WINDOWS) await supervisor.prepareApi();
   supervisor.start(["m1", "m2", "m3"]);
@@ -74,7 +74,7 @@ test.each([
           [1, 3_600_000],
         ]
       : [[20, 1]];
-    for (const [timeoutMs, lastApisMs] of limits) {
+    for (const [timeoutMs = 0, lastApisMs] of limits) {
       const ended = supervisor.ready(timeoutMs, lastApisMs).then((names) => `goes on without ${names}`, String);
       expect(await ended).toContain(outcome);
     }

@@ -33,7 +33,14 @@ test("a master closes spareFd, and resolves the target of a fault that is set be
   const mayServe = new Promise<void>((resolve) => (serve = resolve));
   const faults = new MasterFaults();
   const place = { cluster, clusterDir, name: "m1", dataDir: join(clusterDir, "m1"), initialState: "new" };
-  const master = await startMaster({ ...place, log: SILENT, fatal: expect.unreachable, faults, mayServe, spareFd });
+  const master = await startMaster({
+    ...place,
+    log: SILENT,
+    fatal: (error) => expect.unreachable(String(error)),
+    faults,
+    mayServe,
+    spareFd,
+  });
   onTestFinished(() => master.stop());
   // Another file may have got the number since.
   expect(await (async () => fstatSync(spareFd).ino)().catch(() => "closed")).not.toBe(ino);

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -148,7 +148,7 @@ test("a failover does not repair built-in roles, since no master has restarted",
 });
 
 test("a master whose repairs a webhook holds becomes ready without them", async () => {
-  const sockets = [];
+  const sockets: Socket[] = [];
   const silent = createServer((socket) => sockets.push(socket.on("error", () => {}))).listen(0, "127.0.0.1");
   onTestFinished(() => {
     silent.close();
@@ -162,7 +162,7 @@ test("a master whose repairs a webhook holds becomes ready without them", async 
   // Each of the two repairs waits for 30 s, which together is more than a start may take.
   const webhook = {
     name: "silent.example.test",
-    clientConfig: { url: `https://127.0.0.1:${silent.address().port}/` },
+    clientConfig: { url: `https://127.0.0.1:${(silent.address() as AddressInfo).port}/` },
     rules: [{ apiGroups: ["rbac.authorization.k8s.io"], apiVersions: ["v1"], operations: ["UPDATE"], resources: ["clusterroles"] }],
     admissionReviewVersions: ["v1"],
     sideEffects: "None",

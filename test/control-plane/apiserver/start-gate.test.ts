@@ -172,7 +172,10 @@ test("only a trusted administrator who impersonates nobody passes early", async 
     identity: undefined,
     certificate: { isTrusted, commonName: "owner", organizations: ["system:masters"], fromMs: 0, untilMs: Number.MAX_SAFE_INTEGER },
   });
-  const asAlice = { headerNames: () => ["impersonate-user"], header: (name) => (name === "impersonate-user" ? "alice" : undefined) };
+  const asAlice = {
+    headerNames: () => ["impersonate-user"],
+    header: (name: string) => (name === "impersonate-user" ? "alice" : undefined),
+  };
   expect((await send(at, "GET /trimast/quorum", { more: certified(true) })).code).toBe(200);
   expect(await send(at, "GET /trimast/quorum", { more: certified(false) })).toMatchObject(REFUSAL);
   expect(await send(at, "GET /trimast/quorum", { more: asAlice })).toMatchObject(REFUSAL);
@@ -185,7 +188,7 @@ test("a request waits until its client leaves, its timeout or the gate's limit, 
   onTestFinished(release);
   const client = new AbortController();
   const longest = send(at, `GET ${CONFIG_MAPS}?timeout=1h`);
-  const first = (other) => Promise.race([longest.then(() => "the longest"), other]);
+  const first = (other: unknown) => Promise.race([longest.then(() => "the longest"), other]);
   const leaving = send(at, `GET ${CONFIG_MAPS}`, { more: { signal: client.signal } });
   client.abort();
   expect(await first(leaving)).toMatchObject(REFUSAL);
