@@ -9,7 +9,7 @@ const [INGRESS_PORT, GATEWAY_PORT] = [80, 81];
 export const POSTS_SERVICE = "posts";
 export const POSTS_PORT = 8_081;
 /** While this file exists in a pod, the pod answers POSTs with 500. */
-export const BROKEN_FILE = "/tmp/broken";
+export const BROKEN_FILE = "/dev/shm/broken";
 /** A shell script that serves one connection and keeps it open. Each request has a body of at most one line. */
 export const POSTS_SERVER = `
 while read -r method rest; do

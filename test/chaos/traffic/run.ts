@@ -48,8 +48,8 @@ export async function runTrafficChaos(options: TrafficChaosOptions): Promise<Tra
   }
 }
 
-const READY_FILE = "/tmp/ready";
-const SERVERS = `cd /tmp; hostname > index.html; touch ${READY_FILE}; nc -ll -p ${POSTS_PORT} -e sh -c "$SERVER" & exec httpd -f -p 8080`;
+const READY_FILE = "/dev/shm/ready";
+const SERVERS = `cd /dev/shm; hostname > index.html; touch ${READY_FILE}; nc -ll -p ${POSTS_PORT} -e sh -c "$SERVER" & exec httpd -f -p 8080`;
 const deployment = {
   apiVersion: "apps/v1",
   kind: "Deployment",
