@@ -32,7 +32,7 @@ test("a master closes spareFd, and resolves the target of a fault that is set be
   let serve = (): void => {};
   const mayServe = new Promise<void>((resolve) => (serve = resolve));
   const faults = new MasterFaults();
-  const place = { cluster, clusterDir, name: "m1", dataDir: join(clusterDir, "m1"), initialState: "new" };
+  const place = { cluster, clusterDir, name: "m1", dataDir: join(clusterDir, "m1"), initialState: "new" as const };
   const master = await startMaster({
     ...place,
     log: SILENT,
