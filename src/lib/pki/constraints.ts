@@ -2,7 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import { type Extension, extensionsOf, isVersion1 } from "./certificate.js";
 import { elementsIn, OBJECT_IDS, TAG } from "./codec/index.js";
 
-/** What a certificate's extensions allow it to sign. node:crypto shows none of this. */
+/** The constraints in a certificate's extensions that limit what it may sign. node:crypto does not expose them. */
 export interface Constraints {
   /** An "old root" has no basic constraints. It may end a chain, but not continue one. */
   readonly role: "CA" | "old root" | "leaf";

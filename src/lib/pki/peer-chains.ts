@@ -20,7 +20,7 @@ export class PeerChains {
   /** From verified chains. A resumed session has the peer's own certificate alone. */
   readonly #intermediates = new Map<string, X509Certificate>();
   #outOfOrderReads = 0;
-  /** By the fingerprint of the peer's certificate. Each entry stands for at least one read, so the total limit bounds this too. */
+  /** Counts the reads of each peer, by its certificate's fingerprint. Each entry stands for at least one read, so the total limit bounds this too. */
   readonly #readsByPeer = new Map<string, number>();
 
   /** On a client's socket, read the server's certificate before this call: it may be gone afterwards. */

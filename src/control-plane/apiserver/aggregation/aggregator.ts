@@ -40,7 +40,7 @@ export interface AggregatorParts {
   readonly log: Log;
   readonly client: HttpClient;
   readonly tls: FrontProxyTls | undefined;
-  /** Unlike `reader`, it never asks the store, so routes are known without a quorum too. */
+  /** Unlike `reader`, this never reads from the store, so routes are known without a quorum too. */
   cachedService(at: { readonly namespace: string; readonly name: string }): Promise<KubeObject | undefined>;
   /** Calls for every change of APIServices, services and their endpoint slices; `at`: "namespace/name". */
   subscribe(changed: (resource: "services" | "endpointslices" | "apiservices", at: string) => void): () => void;

@@ -77,7 +77,7 @@ export class Deadlines {
   }
 }
 
-/** A client may ask for less, not for more. Zero means that it has no limit of its own. Returns undefined for an invalid duration. */
+/** A client's `timeout` can only shorten the server's limit, and zero means no timeout. Returns undefined for an invalid duration. */
 export function allowedMs(query: URLSearchParams): number | undefined {
   const asked = query.get("timeout");
   if (asked === null || asked === "") return REQUEST_MS_MAX;

@@ -4,7 +4,7 @@ import type { Gateway } from "./types.js";
 const ANNOTATION = "trimast.dev/exposure";
 const CONDITION = "trimast.dev/Internal";
 
-/** Where a Gateway's annotation asks it to listen. */
+/** The exposure that a Gateway's annotation declares. */
 export type Exposure = "internal" | "machine" | "undeclared" | "invalid";
 
 export function exposureOf({ metadata }: Gateway): Exposure {

@@ -19,7 +19,7 @@ export interface GatewayPlace {
   readonly others?: readonly string[];
   /** The address is a cluster IP, and nothing listens on the machine. */
   readonly isInternal: boolean;
-  /** The machine's ports by those that listeners ask for. They differ on a rootless node. */
+  /** Maps each listener's port to the port that is open on the machine. They differ on a rootless node. */
   readonly machinePorts?: ReadonlyMap<number, number>;
   /** Why a port could not be opened, by port. */
   readonly problems: ReadonlyMap<number, string>;

@@ -45,7 +45,7 @@ export async function pullImage(blobs: BlobStore, reference: Reference, context:
 async function pullFrom(place: Mirror, from: { blobs: BlobStore; reference: Reference; context: PullContext }): Promise<NamedManifest> {
   const { blobs, reference, context } = from;
   const { isRegistry = false } = place;
-  // A mirror never gets the credentials of the registry, whose name it is told as containerd does.
+  // A mirror never gets the registry's credentials. As with containerd, it only gets the registry's name.
   const credentials = credentialsOf(place) ?? (isRegistry ? context.credentials : undefined);
   const repository: PullSource = {
     ...openRepository(place, { name: reference.repository, action: "pull", credentials }, context),

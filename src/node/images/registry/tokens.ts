@@ -4,7 +4,7 @@ import { TOKEN_BYTES_MAX } from "./limits.js";
 import { type Exchange, followRedirects, type RegistryRequest, sharesCredentials } from "./requests.js";
 import { isSuccess, parseFields, type Reply, readBody, readTokenError } from "./responses.js";
 
-/** What a token service accepts as proof. */
+/** The credentials that a client presents to a token service. */
 export type Login =
   | { readonly kind: "anonymous" }
   | { readonly kind: "password"; readonly username: string; readonly password: string }

@@ -47,7 +47,7 @@ export class RemoteEtcd extends EtcdStub {
     });
   }
   #watchTriesMax(error: Error): number {
-    // A caller that requires a leader has asked to be told when there is none.
+    // A watch with `require-leader` must end with an error when there is no leader.
     const isLeaderless = error instanceof EtcdError && error.code === "noLeader";
     return this.#keepsWatches && !isLeaderless && !this.#connection.isClosed ? Number.POSITIVE_INFINITY : this.#connection.resumesMax;
   }
