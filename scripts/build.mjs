@@ -59,11 +59,11 @@ const COMMON = {
   logLevel: "warning",
 };
 const PROGRAMS = {
-  trimast: "src/app/cli/main.ts",
-  "master-process": "src/app/master/process.ts",
-  "component-process": "src/app/node-process/component-process.ts",
-  keeper: "src/app/cli/keeper/process.ts",
-  "api-thread": "src/app/master/api/api-thread.ts",
+  trimast: "src/cli/main.ts",
+  "master-process": "src/master/process/main.ts",
+  "component-process": "src/node/process/component-process.ts",
+  keeper: "src/cli/keeper/process.ts",
+  "api-thread": "src/master/process/api/api-thread.ts",
 };
 
 /** Modules that a program of a user's imports. */
@@ -71,11 +71,11 @@ const buildLibrary = (out) =>
   build({
     ...COMMON,
     entryPoints: {
-      master: join(ROOT, "src/app/master/library.ts"),
-      kv: join(ROOT, "src/app/master/kv.ts"),
-      client: join(ROOT, "src/app/master/client.ts"),
+      master: join(ROOT, "src/library/entries/library.ts"),
+      kv: join(ROOT, "src/library/entries/kv.ts"),
+      client: join(ROOT, "src/library/entries/client.ts"),
       scheduler: join(ROOT, "src/control-plane/scheduler/index.ts"),
-      testing: join(ROOT, "src/app/testing/index.ts"),
+      testing: join(ROOT, "src/testing/cluster/index.ts"),
       raft: join(ROOT, "src/store/raft/index.ts"),
     },
     outdir: join(out, "lib"),
@@ -85,7 +85,7 @@ const buildLibrary = (out) =>
 
 /** Shares no part with the programs: it starts late, and must not replace their cached code with its own. */
 const buildBcryptThread = (out) =>
-  build({ ...COMMON, splitting: false, entryPoints: [join(ROOT, "src/app/master/auth/bcrypt-thread.ts")], outdir: out });
+  build({ ...COMMON, splitting: false, entryPoints: [join(ROOT, "src/master/process/auth/bcrypt-thread.ts")], outdir: out });
 
 /**
  * esbuild's CommonJS calls two getters for each use of another part's name, which took a twentieth of a busy master's time. What a part never assigns

@@ -151,7 +151,7 @@ async function load(file) {
   });
   return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString("base64")}`);
 }
-const { clusterSchema, referenceRows, COMPONENTS } = await load("src/app/cluster/config/schema.ts");
+const { clusterSchema, referenceRows, COMPONENTS } = await load("src/cluster/settings/schema.ts");
 const typeOf = (s) => {
   if (s.const !== undefined) return code(s.const);
   return s.enum ? [...new Set(s.enum.map(String))].map(code).join(", ") : [s.type].flat().join(" or ");
@@ -242,7 +242,7 @@ ${apiserverFlags("Accepted; what happens instead", "what happens instead", { joi
 The server does not start, unless the value is the flag's empty default or one that is listed as allowed.
 ${apiserverFlags("Refused", "reason", { joins: true })}`;
 
-const { CALLERS, LISTENERS, ROUTES } = await load("src/app/access/index.ts");
+const { CALLERS, LISTENERS, ROUTES } = await load("src/master/access/index.ts");
 function admitted(callers) {
   if (callers.length === Object.keys(CALLERS).length) return "everyone";
   return callers.includes("local user") ? "all local users" : callers.join(", ") || "none of them";

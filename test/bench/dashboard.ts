@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
-import { dashboardLink, readClusterFile } from "../../src/app/cluster/index.js";
+import { readClusterFile } from "../../src/cluster/directory/index.js";
+import { dashboardLink } from "../../src/cluster/processes/index.js";
 import { TestApi } from "../kit/api.js";
 import { hasBrowser, openBrowser } from "../kit/page.js";
 import type { BenchOptions } from "./options.js";

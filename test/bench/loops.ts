@@ -1,7 +1,7 @@
-import { startCluster } from "../../src/app/testing/index.js";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { type ApiObject, httpsTransport, type ResourceClient, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
+import { startCluster } from "../../src/testing/cluster/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 import type { BenchOptions } from "./options.js";

@@ -1,4 +1,4 @@
-import type { GrpcAdapter } from "../../src/app/cluster/index.js";
+import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
 import type { System } from "./systems.js";
 
 export interface BenchOptions {

@@ -3,7 +3,7 @@ import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import type { GrpcAdapter } from "../../src/app/cluster/index.js";
+import type { GrpcAdapter } from "../../src/cluster/settings/index.js";
 import { isSecure } from "../../src/lib/host/index.js";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";
 import { TestCa } from "../kit/certificates.js";

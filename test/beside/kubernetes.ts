@@ -3,7 +3,7 @@ import { createPublicKey } from "node:crypto";
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { temporaryPki } from "../../src/app/cluster/index.js";
+import { temporaryPki } from "../../src/cluster/pki/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
 import { KUBERNETES_VERSION } from "../../src/kube/meta/index.js";
 import type { Log } from "../../src/lib/host/index.js";

@@ -1,4 +1,4 @@
-import { isNotFound, type Resource, type RestClient, resource } from "../../src/app/testing/index.js";
+import { isNotFound, type Resource, type RestClient, resource } from "../../src/testing/cluster/index.js";
 
 /** Kinds of metrics servers, by the group's version. The external metric is called "queue". */
 export const METRICS: readonly Resource[] = [

@@ -1,6 +1,6 @@
-import { RESOURCES } from "../../src/app/testing/index.js";
 import { type ApiObject, InformerFactory } from "../../src/kube/client/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
+import { RESOURCES } from "../../src/testing/cluster/index.js";
 import type { Plane } from "./plane.js";
 import { resourceOf } from "./scenario.js";
 

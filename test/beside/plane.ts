@@ -1,5 +1,5 @@
-import { type Stage, startCluster } from "../../src/app/testing/index.js";
 import type { RestClient } from "../../src/kube/client/index.js";
+import { type Stage, startCluster } from "../../src/testing/cluster/index.js";
 
 /** A control plane that scenarios are played against, with hollow nodes. */
 export interface Plane {

@@ -1,6 +1,6 @@
-import { RESOURCES } from "../../src/app/testing/index.js";
 import { type ApiObject, isNotFound, type ResourceClient, timeText } from "../../src/kube/client/index.js";
 import { StatusError } from "../../src/kube/meta/index.js";
+import { RESOURCES } from "../../src/testing/cluster/index.js";
 import { type Look, Looker } from "./facts.js";
 import { storeMetrics } from "./metrics.js";
 import { Observer } from "./observer.js";

@@ -1,7 +1,7 @@
 import { parse } from "yaml";
-import { parseDuration } from "../../src/app/cluster/index.js";
-import { RESOURCES } from "../../src/app/testing/index.js";
+import { parseDuration } from "../../src/cluster/settings/index.js";
 import type { ObjectToSend, Resource } from "../../src/kube/client/index.js";
+import { RESOURCES } from "../../src/testing/cluster/index.js";
 import { METRICS } from "./metrics.js";
 
 /** An object by its kind and name; a name that ends with "*" stands for all that begin so, and in a scenario "$ns" for the scenario's namespace. */

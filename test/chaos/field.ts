@@ -1,7 +1,7 @@
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { closeSync, cpSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { controlGet, controlPost, type FaultRequest, type MasterStatus } from "../../src/app/cluster/index.js";
+import { controlGet, controlPost, type FaultRequest, type MasterStatus } from "../../src/cluster/control/index.js";
 import type { Masters } from "../../src/faults/chaos/index.js";
 import { NO_MEMBER, present } from "../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";

@@ -2,6 +2,7 @@ import { connect } from "node:http2";
 import { request as requestHttp1 } from "node:https";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
+import type { FaultKind } from "../../src/faults/table/index.js";
 import {
   type FaultOptions,
   fromKubeconfig,
@@ -9,8 +10,7 @@ import {
   startCluster,
   type TestCluster,
   type VirtualCluster,
-} from "../../src/app/testing/index.js";
-import type { FaultKind } from "../../src/faults/table/index.js";
+} from "../../src/testing/cluster/index.js";
 import { until } from "../kit/until.js";
 import { isOpen, webSocket } from "../kit/upgrades.js";
 import { kindsOf, outcomeOf, virtualCluster } from "./kit.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { RESOURCES, startCluster } from "../../src/app/testing/index.js";
+import { RESOURCES, startCluster } from "../../src/testing/cluster/index.js";
 import { virtualCluster } from "./kit.js";
 
 const object = (data: string, metadata = {}) => ({ metadata: { name: "a", ...metadata }, data: { value: data } });

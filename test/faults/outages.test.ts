@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { startCluster } from "../../src/app/testing/index.js";
 import type { FaultKind } from "../../src/faults/table/index.js";
+import { startCluster } from "../../src/testing/cluster/index.js";
 import { outcomeOf } from "./kit.js";
 
 const user = "app";

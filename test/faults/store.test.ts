@@ -1,5 +1,4 @@
 import { expect, onTestFinished, test } from "vitest";
-import { type FaultOptions, startCluster } from "../../src/app/testing/index.js";
 import type { FaultKind } from "../../src/faults/table/index.js";
 import { leaseId, NO_BYTES, utf8, utf8Text } from "../../src/lib/base/index.js";
 import {
@@ -11,6 +10,7 @@ import {
   type WatchCreateRequest,
 } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../src/store/etcd/rpc/client/index.js";
+import { type FaultOptions, startCluster } from "../../src/testing/cluster/index.js";
 import { until } from "../kit/until.js";
 import { kindsOf, outcomeOf } from "./kit.js";
 

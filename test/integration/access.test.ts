@@ -1,13 +1,13 @@
-// Plays the table of src/app/access: each route, and each socket that is found open on a real machine, as each kind of caller.
+// Plays the table of src/master/access: each route, and each socket that is found open on a real machine, as each kind of caller.
 import type { ChildProcess } from "node:child_process";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { CALLERS, LISTENERS, ROUTES } from "../../src/app/access/index.js";
-import { readClusterFile } from "../../src/app/cluster/index.js";
-import { serviceProcesses } from "../../src/app/machine/index.js";
+import { readClusterFile } from "../../src/cluster/directory/index.js";
 import { RESOURCES } from "../../src/kube/api/index.js";
 import { makeRequest } from "../../src/lib/pki/index.js";
+import { CALLERS, LISTENERS, ROUTES } from "../../src/master/access/index.js";
+import { serviceProcesses } from "../../src/operations/service/index.js";
 import { Fleet } from "../kit/fleet.js";
 import { MachineApi } from "../kit/machine-api.js";
 import { lacks } from "../kit/needs.js";

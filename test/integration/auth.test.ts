@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import type { StoreSettings } from "../../src/app/cluster/index.js";
+import type { StoreSettings } from "../../src/cluster/settings/index.js";
 import { fromLatin1, NO_BYTES, NO_LEASE } from "../../src/lib/base/index.js";
 import { type CallContext, type Credentials, EtcdError, type PutRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";

@@ -3,7 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmdirSync
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type ClusterFile, isAlive, refOf, signal } from "../../src/app/cluster/index.js";
+import { type ClusterFile, isAlive, signal } from "../../src/cluster/directory/index.js";
+import { refOf } from "../../src/lib/host/process/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import { doneInProcess, runInProcess } from "../kit/in-process.js";
 import { addMember, removeMember } from "../kit/masters.js";

@@ -1,5 +1,5 @@
 import { describe, test } from "vitest";
-import { COST } from "../../src/app/master/auth/index.js";
+import { COST } from "../../src/master/process/index.js";
 import { etcdConformance } from "../conformance/etcd/suite.js";
 import { connect, has, startRealEtcd } from "../kit/etcd.js";
 import { TestCluster } from "../kit/masters.js";

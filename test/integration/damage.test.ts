@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { ensurePki } from "../../src/app/cluster/index.js";
+import { ensurePki } from "../../src/cluster/pki/index.js";
 import { TestApi } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
 import { doneInProcess } from "../kit/in-process.js";

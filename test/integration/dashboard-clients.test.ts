@@ -1,6 +1,7 @@
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dashboardLink, readClusterFile } from "../../src/app/cluster/index.js";
+import { readClusterFile } from "../../src/cluster/directory/index.js";
+import { dashboardLink } from "../../src/cluster/processes/index.js";
 import { CLIENT_FAULTS_PATH, type QuorumFrame } from "../../src/dashboard/server/feed/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";

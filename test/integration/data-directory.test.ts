@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { clusterFolder, foreignFiles } from "../../src/app/cluster/index.js";
+import { clusterFolder, foreignFiles } from "../../src/cluster/directory/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { freePorts } from "../kit/ports.js";
 

@@ -4,7 +4,7 @@ import { closeSync, copyFileSync, cpSync, existsSync, openSync, readdirSync, rea
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { restoreBackup } from "../../src/app/master/index.js";
+import { restoreBackup } from "../../src/operations/member-data/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { has, startRealEtcd } from "../kit/etcd.js";
 import { TestCluster, type TestMaster } from "../kit/masters.js";

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { open } from "../../src/app/master/kv.js";
+import { open } from "../../src/library/entries/kv.js";
 import { Workshop } from "../kit/command-line.js";
 import { advised, askAt, MachineFolders, putKey, readKeys } from "../kit/machine-folders.js";
 import { until } from "../kit/until.js";

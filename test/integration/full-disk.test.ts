@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { ClusterFile } from "../../src/app/cluster/index.js";
+import type { ClusterFile } from "../../src/cluster/directory/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { lacks } from "../kit/needs.js";
 import { mountSmallDisk, NO_SMALL_DISK } from "../kit/small-disk.js";

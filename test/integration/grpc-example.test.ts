@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { connect } from "../../src/app/master/kv.js";
+import { connect } from "../../src/library/entries/kv.js";
 import { Workshop } from "../kit/command-line.js";
 
 const ROOT = resolve(import.meta.dirname, "../..");

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { open } from "../../src/app/master/kv.js";
-import { startCluster } from "../../src/app/testing/index.js";
+import { open } from "../../src/library/entries/kv.js";
+import { startCluster } from "../../src/testing/cluster/index.js";
 import { examplesOf } from "../kit/examples.js";
 import { playService } from "./example-service.js";
 
@@ -96,7 +96,7 @@ describe("the packed package", () => {
     if (!isThere) skip("no registry can be reached");
     const { stderr } = await exec(process.execPath, ["node_modules/trimast/dist/component-process.js"], { cwd: app }).catch((e) => e);
     const [, line] = /src\/app\/node-process\/component-process\.ts:(\d+):/.exec(stderr) ?? [];
-    const source = readFileSync(join(ROOT, "src/app/node-process/component-process.ts"), "utf8").split("\n");
+    const source = readFileSync(join(ROOT, "src/node/process/component-process.ts"), "utf8").split("\n");
     expect(source[Number(line) - 1], stderr).toContain("needs the file of its arguments");
   });
 

@@ -4,9 +4,9 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync 
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { refuseUnfinishedRestore } from "../../src/app/cluster/index.js";
-import { startMaster } from "../../src/app/master/index.js";
-import { open } from "../../src/app/master/kv.js";
+import { refuseUnfinishedRestore } from "../../src/cluster/directory/index.js";
+import { open } from "../../src/library/entries/kv.js";
+import { startMaster } from "../../src/master/process/index.js";
 import { putRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { connect } from "../kit/etcd.js";

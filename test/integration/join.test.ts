@@ -2,11 +2,11 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { replaceKey } from "../../src/app/node-process/identity/credentials.js";
-import { kubeconfigFor, nodeCredentials, renewIfDue } from "../../src/app/node-process/index.js";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../src/kube/client/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
 import { makeRequest } from "../../src/lib/pki/index.js";
+import { replaceKey } from "../../src/node/process/identity/credentials.js";
+import { kubeconfigFor, nodeCredentials, renewIfDue } from "../../src/node/process/index.js";
 import { TestApi } from "../kit/api.js";
 import { until } from "../kit/until.js";
 

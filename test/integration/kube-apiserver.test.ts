@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createPrivateKey, generateKeyPairSync } from "node:crypto";
 import { chmodSync, existsSync, readdirSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { FLAGS } from "../../src/app/apiserver-flags/index.js";
+import { FLAGS } from "../../src/compat/apiserver-flags/index.js";
 import { TokenKey } from "../../src/control-plane/apiserver/tokens/index.js";
 import { utf8, utf8Text } from "../../src/lib/base/index.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";

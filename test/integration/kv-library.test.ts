@@ -4,9 +4,8 @@ import { once } from "node:events";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { connect, LockLost, OutcomeUnknown, open, type RemoteStore, StartRefused, WrongDirectory } from "../../src/app/master/kv.js";
 import { present } from "../../src/lib/base/index.js";
-import { aborted, DECISIONS, queued, take } from "../app/kv/decisions.js";
+import { connect, LockLost, OutcomeUnknown, open, type RemoteStore, StartRefused, WrongDirectory } from "../../src/library/entries/kv.js";
 import { TestCa } from "../kit/certificates.js";
 import { startRealEtcd } from "../kit/etcd.js";
 import { folderFor } from "../kit/folder.js";
@@ -15,6 +14,7 @@ import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";
 import { until } from "../kit/until.js";
 import { violation } from "../kit/violation.js";
+import { aborted, DECISIONS, queued, take } from "../library/kv/decisions.js";
 
 const LOST = violation("an acknowledged write is lost");
 const TWO_HOLDERS = violation("two hold one lock");

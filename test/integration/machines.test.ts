@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { VERSION } from "../../src/app/cluster/version.js";
+import { VERSION } from "../../src/cluster/settings/version.js";
 import { has } from "../kit/etcd.js";
 import { Fleet, joinLines } from "../kit/fleet.js";
 import { missingForMachines } from "../kit/machines.js";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import tls from "node:tls";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readClusterFile } from "../../src/app/cluster/index.js";
+import { readClusterFile } from "../../src/cluster/directory/index.js";
 import { encodeHeaders, PREFACE } from "../../src/lib/wire/http2/index.js";
 import { CONNECTIONS_BYTES_MAX } from "../../src/lib/wire/socket/index.js";
 import { binaryMessage, pingFrame, textMessage } from "../../src/lib/wire/websocket/index.js";

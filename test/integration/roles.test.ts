@@ -1,6 +1,6 @@
 // What a cluster's file says of roles, and what a flag, the environment and the directory say beside it.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROLES, rolesIn } from "../../src/app/cluster/index.js";
+import { ROLES, rolesIn } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 import { freePorts } from "../kit/ports.js";
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { whenDirectoryIsGone } from "../../src/app/cluster/index.js";
+import { whenDirectoryIsGone } from "../../src/cluster/directory/index.js";
 import { PROGRAM } from "../kit/api.js";
 import { clientProgram } from "../kit/clients.js";
 import { Workshop } from "../kit/command-line.js";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { CLUSTER_LIMITS } from "../../src/app/cluster/index.js";
+import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";

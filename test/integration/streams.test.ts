@@ -11,7 +11,7 @@ import type { Duplex } from "node:stream";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { startCluster, type TestCluster } from "../../src/app/testing/index.js";
+import { startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
 import { TestApi } from "../kit/api.js";
 import { type ClientVersion, clientProgram } from "../kit/clients.js";
 import { type FakeNode, registerFakeNode, startFakeNode } from "../kit/fake-node.js";

@@ -1,11 +1,11 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { open } from "../../src/app/master/kv.js";
-import { SILENT } from "../../src/app/master/memory/index.js";
-import type { VerifyReport } from "../../src/app/master/verify/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
+import { SILENT } from "../../src/lib/host/index.js";
 import { createNodeDisk } from "../../src/lib/host/node/index.js";
+import { open } from "../../src/library/entries/kv.js";
+import type { VerifyReport } from "../../src/operations/verify/index.js";
 import { openLevelBackend } from "../../src/store/backend/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";

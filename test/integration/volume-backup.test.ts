@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { checksumOf } from "../../src/app/backups/index.js";
+import { checksumOf } from "../../src/master/backups/index.js";
 import { Workshop } from "../kit/command-line.js";
 
 const CLAIMS = "node/here/claims";

@@ -2,7 +2,8 @@ import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { type ClusterFile, isAlive, type ProcessRef } from "../../src/app/cluster/index.js";
+import { type ClusterFile, isAlive } from "../../src/cluster/directory/index.js";
+import type { ProcessRef } from "../../src/lib/host/process/index.js";
 
 /** TRIMAST_CLI: another build of the same. */
 const PROGRAM = resolve(process.env["TRIMAST_CLI"] ?? resolve(import.meta.dirname, "../../dist/trimast.js"));

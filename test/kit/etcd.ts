@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { COST } from "../../src/app/master/auth/index.js";
+import { COST } from "../../src/master/process/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
 import type { Store } from "../conformance/etcd/subject.js";
 import { freePorts } from "./ports.js";

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { serviceProcesses } from "../../src/app/machine/processes.js";
+import { serviceProcesses } from "../../src/operations/service/processes.js";
 import { cleanEnvironment, Lan } from "./machines.js";
 import { until } from "./until.js";
 

@@ -1,6 +1,6 @@
-import { toCliError } from "../../src/app/cli/errors.js";
-import { errorText, processOut } from "../../src/app/cli/out.js";
-import { runProgram } from "../../src/app/cli/program/program.js";
+import { toCliError } from "../../src/cli/errors.js";
+import { errorText, processOut } from "../../src/cli/out.js";
+import { runProgram } from "../../src/cli/program/program.js";
 import type { Ended } from "./command-line.js";
 
 /**

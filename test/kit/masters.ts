@@ -3,7 +3,7 @@ import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { type ClusterSpec, DEFAULT_STORE, type GrpcAdapter, type StoreSettings } from "../../src/app/cluster/index.js";
+import { type ClusterSpec, DEFAULT_STORE, type GrpcAdapter, type StoreSettings } from "../../src/cluster/settings/index.js";
 import type { TlsSettings } from "../../src/lib/host/index.js";
 import type { EtcdApi } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteTls } from "../../src/store/etcd/rpc/client/index.js";

@@ -1,11 +1,11 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SILENT } from "../../src/app/master/memory/index.js";
 import { type Pod, RESOURCES } from "../../src/kube/api/index.js";
 import { isAlreadyExists, isNotFound, type RestClient } from "../../src/kube/client/index.js";
 import { seededRandom } from "../../src/lib/base/index.js";
 import type { Clock } from "../../src/lib/host/index.js";
+import { SILENT } from "../../src/lib/host/index.js";
 import type { CriApi } from "../../src/node/cri/api/index.js";
 import { type Kubelet, type KubeletOptions, startKubelet } from "../../src/node/kubelet/index.js";
 import { removePodFolder } from "../../src/node/kubelet/volumes/index.js";

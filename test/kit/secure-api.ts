@@ -1,10 +1,11 @@
 import type { ConnectionOptions } from "node:tls";
-import { temporaryPki } from "../../src/app/cluster/index.js";
-import { openInMemory, SILENT } from "../../src/app/master/memory/index.js";
+import { temporaryPki } from "../../src/cluster/pki/index.js";
 import { type ApiServerOptions, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
 import { loopbackTransport, loopbackUser, RestClient } from "../../src/kube/client/index.js";
 import type { Clock } from "../../src/lib/host/index.js";
+import { SILENT } from "../../src/lib/host/index.js";
 import { createNodeClock } from "../../src/lib/host/node/index.js";
+import { openInMemory } from "../../src/master/memory/index.js";
 import type { EtcdApi } from "../../src/store/etcd/api/index.js";
 import { TestCa } from "./certificates.js";
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterFile } from "../../src/app/cluster/index.js";
+import type { ClusterFile } from "../../src/cluster/directory/index.js";
 import { compareWithHistory, lastRevision, parseReceipt, type Receipt, type Side, type WatcherRecord } from "./record.js";
 import { ApiWriter, storeWriter, type Writer } from "./writers.js";
 

@@ -1,4 +1,4 @@
-import { table } from "../../src/app/cli/style.js";
+import { table } from "../../src/cli/style.js";
 import { durationText } from "../../src/faults/table/index.js";
 import { type Calibration, calibrate, conductFindings, type Outcome } from "./calibrate.js";
 import { installClient } from "./install.js";

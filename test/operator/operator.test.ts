@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, isNotFound, RESOURCES, resource, startCluster, type TestCluster } from "../../src/app/testing/index.js";
+import { type ApiObject, isNotFound, RESOURCES, resource, startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
 import { until } from "../kit/until.js";
 import { DEFINITION, RULES, WEB_SITES, type WebSite } from "./definition.js";
 import { type RunningOperator, startOperator } from "./operator.js";

@@ -11,7 +11,7 @@ import {
   type RestClient,
   runWorkers,
   WorkQueue,
-} from "../../src/app/master/client.js";
+} from "../../src/library/entries/client.js";
 import { GROUP, WEB_SITES, type WebSite, type WebSiteStatus } from "./definition.js";
 
 const FINALIZER = `${GROUP}/names`;

@@ -9,8 +9,8 @@ import {
   type RestClient,
   runWorkers,
   WorkQueue,
-} from "../../src/app/master/client.js";
-import { startCluster, type TestCluster } from "../../src/app/testing/index.js";
+} from "../../src/library/entries/client.js";
+import { startCluster, type TestCluster } from "../../src/testing/cluster/index.js";
 import { until } from "../kit/until.js";
 
 // The operator of docs/client.md.

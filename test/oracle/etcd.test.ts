@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { COST } from "../../src/app/master/auth/index.js";
+import { COST } from "../../src/master/process/index.js";
 import { underOneLeader } from "../kit/leaders.js";
 import { TestCluster } from "../kit/masters.js";
 import { missingNewEtcdctl } from "../kit/missing.js";

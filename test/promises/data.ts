@@ -132,7 +132,7 @@ export async function readObjects(dataDir: string, paths: readonly string[]): Pr
   return kept;
 }
 
-export type EmbeddedKv = typeof import("../../src/app/master/kv.js");
+export type EmbeddedKv = typeof import("../../src/library/entries/kv.js");
 export const embeddedKv = async (root: string): Promise<EmbeddedKv> =>
   (await import(pathToFileURL(join(root, "dist/lib/kv.js")).href)) as EmbeddedKv;
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { DEFAULT_BACKUPS } from "../../src/app/cluster/index.js";
+import { DEFAULT_BACKUPS } from "../../src/cluster/settings/index.js";
 import { utf8 } from "../../src/lib/base/index.js";
 import { putRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";

@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readClusterFile, readMachineFile } from "../../src/app/cluster/index.js";
-import { statusOf } from "../../src/app/cluster/members/index.js";
-import { parsePlanFile } from "../../src/app/try/index.js";
+import { readClusterFile, readMachineFile } from "../../src/cluster/directory/index.js";
+import { statusOf } from "../../src/cluster/members/index.js";
 import { volumesIn } from "../../src/node/kubelet/claims/folder/index.js";
 import { rangeRequest } from "../../src/store/etcd/api/index.js";
+import { parsePlanFile } from "../../src/testing/try/index.js";
 import { missingForMachines } from "../kit/machines.js";
 import { lacks } from "../kit/needs.js";
 import { freePorts } from "../kit/ports.js";

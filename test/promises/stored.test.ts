@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readSchedulerConfig } from "../../src/app/master/loops/index.js";
+import { readSchedulerConfig } from "../../src/master/loops/index.js";
 import { ImageStore } from "../../src/node/images/index.js";
 import { parseStages, parseStoredStages } from "../../src/node/kubelet/index.js";
 import { Workshop } from "../kit/command-line.js";

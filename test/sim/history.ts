@@ -1,4 +1,4 @@
-import { DEFAULT_STORE } from "../../src/app/cluster/index.js";
+import { DEFAULT_STORE } from "../../src/cluster/settings/index.js";
 import { clusterId, type LeaseId, latin1 } from "../../src/lib/base/index.js";
 import { createMemoryBackend } from "../../src/store/backend/index.js";
 import type { Member, WatchEvent } from "../../src/store/etcd/api/index.js";

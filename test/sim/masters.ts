@@ -1,7 +1,6 @@
-import { LOOPS, linksOf, signerOf, temporaryPki } from "../../src/app/cluster/index.js";
-import { StepAside } from "../../src/app/master/api/step-aside.js";
-import { type RunningLoops, releaseLeases, startLoops } from "../../src/app/master/loops/index.js";
-import { identifiersOf } from "../../src/app/testing/virtual.js";
+import { signerOf, temporaryPki } from "../../src/cluster/pki/index.js";
+import { linksOf } from "../../src/cluster/processes/index.js";
+import { LOOPS } from "../../src/cluster/settings/index.js";
 import { AsideGate } from "../../src/control-plane/apiserver/aside-gate.js";
 import { type ApiRequest, type ApiResponse, type RunningApiServer, startApiServer } from "../../src/control-plane/apiserver/index.js";
 import type { Webhooks } from "../../src/control-plane/apiserver/webhooks/index.js";
@@ -17,6 +16,9 @@ import {
 import { LOOK_MS, READY_MS_MAX, SILENT_AFTER_LOOKS } from "../../src/kube/client/limits.js";
 import { present } from "../../src/lib/base/index.js";
 import type { SimClock } from "../../src/lib/host/sim/index.js";
+import { type RunningLoops, releaseLeases, startLoops } from "../../src/master/loops/index.js";
+import { StepAside } from "../../src/master/process/api/step-aside.js";
+import { identifiersOf } from "../../src/testing/cluster/virtual.js";
 import { delegate } from "./bug-hooks.js";
 import type { Stage } from "./stage.js";
 import type { Node } from "./world.js";

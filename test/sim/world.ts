@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { DEFAULT_STORE } from "../../src/app/cluster/index.js";
+import { DEFAULT_STORE } from "../../src/cluster/settings/index.js";
 import { type Bytes, type MemberId, type Random, seededRandom } from "../../src/lib/base/index.js";
 import type { Disk, Log } from "../../src/lib/host/index.js";
 import { Schedule, SimClock, SimDisk, SimNet } from "../../src/lib/host/sim/index.js";

@@ -18,7 +18,7 @@ const BUILT_LATER: Readonly<Record<string, string>> = {
   "control-plane/apiserver/streams/html.ts": "</NAME and one character, where NAME is a tag's",
   "control-plane/apiserver/custom/values/formats.ts": "hexadecimal digits and dashes, of fixed length",
   "kube/cel/parse/lexer.ts": "made from a list when the module is loaded",
-  "app/cluster/directory/owned.ts": "names of masters, one beside the other",
+  "cluster/directory/owned.ts": "names of masters, one beside the other",
 };
 
 interface Expression {

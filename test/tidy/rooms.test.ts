@@ -48,7 +48,7 @@ describe("rooms", () => {
 
   test("src/ holds the groups, and a group imports only groups before it", () => {
     expect(readdirSync(SRC).filter((name) => name !== "README.md")).toEqual([...GROUPS].sort());
-    const rank = (room: string): number => GROUPS.findIndex((group) => room.startsWith(`${group}/`));
+    const rank = (room: string): number => GROUPS.findIndex((group) => `${room}/`.startsWith(`${group}/`));
     const upward = Object.entries(ROOMS).flatMap(([room, { may }]) =>
       may.filter((other) => rank(other) > rank(room)).map((other) => `${room} -> ${other}`),
     );
@@ -96,9 +96,10 @@ describe("rooms", () => {
     expect(findCycle(graph)).toEqual([]);
   });
 
-  test("no import cycle in app, not even of types", () => {
+  test("no import cycle in the groups that compose programs, not even of types", () => {
     const filesOf = (file: string): string[] => importsOf(file).flatMap((spec) => (spec.startsWith(".") ? [target(file, spec)] : []));
-    expect(findCycle(new Map(FILES.filter((f) => f.startsWith("app/")).map((f) => [f, filesOf(f)])))).toEqual([]);
+    const composing = /^(cluster|master|operations|testing|compat|library|cli|node\/(process|lifecycle|registry))\//;
+    expect(findCycle(new Map(FILES.filter((f) => composing.test(f)).map((f) => [f, filesOf(f)])))).toEqual([]);
   });
 
   test("every room has a README of under 40 lines", () => {

@@ -1,7 +1,8 @@
 // `operator` or `loops`: programs of this project that reach their cluster as any other does, and must survive every plan.
-import { connectCluster, createNodeClock, createNodeLog, createNodeRandom } from "../../../src/app/master/client.js";
+
 import { startControllers } from "../../../src/control-plane/controllers/index.js";
 import { startScheduler } from "../../../src/control-plane/scheduler/index.js";
+import { connectCluster, createNodeClock, createNodeLog, createNodeRandom } from "../../../src/library/entries/client.js";
 import { startOperator } from "../../operator/operator.js";
 
 const client = await connectCluster();

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
-import { readClusterFile, updateClusterFile } from "../../../src/app/cluster/directory/cluster-file.js";
-import type { ComponentProcess } from "../../../src/app/cluster/directory/formats.js";
+import { readClusterFile, updateClusterFile } from "../../../src/cluster/directory/cluster-file.js";
+import type { ComponentProcess } from "../../../src/cluster/directory/formats.js";
 import { isAlive, type ProcessRef, refOf } from "../../../src/lib/host/process/index.js";
 import { PROGRAM, type TestApi } from "../../kit/api.js";
 import { until } from "../../kit/until.js";

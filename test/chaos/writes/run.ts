@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { controlGet, controlSocketPath, logPath, type MasterStatus } from "../../../src/app/cluster/index.js";
+import { controlGet, type MasterStatus } from "../../../src/cluster/control/index.js";
+import { controlSocketPath, logPath } from "../../../src/cluster/directory/index.js";
 import { present, type Random, seededRandom } from "../../../src/lib/base/index.js";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
 import { PROGRAM, TestApi } from "../../kit/api.js";

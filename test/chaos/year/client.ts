@@ -2,8 +2,9 @@
 // as an administrator hands out new ones. Prints `TIME NUMBER REVISION` for each request that was served.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { tlsFor } from "../../../src/app/cli/client-tls.js";
-import { kubeconfigPath, readClusterFile } from "../../../src/app/cluster/index.js";
+import { tlsFor } from "../../../src/cli/client-tls.js";
+import { readClusterFile } from "../../../src/cluster/directory/index.js";
+import { kubeconfigPath } from "../../../src/cluster/pki/index.js";
 import { ApiServers, httpsTransport, isAlreadyExists, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
 import { present, utf8 } from "../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";

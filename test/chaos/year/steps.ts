@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CLUSTER_LIMITS } from "../../../src/app/cluster/index.js";
+import * as CLUSTER_LIMITS from "../../../src/cluster/limits/index.js";
 import { type Fleet, joinLines } from "../../kit/fleet.js";
 import { until } from "../../kit/until.js";
 import type { Recovery } from "./clients.js";

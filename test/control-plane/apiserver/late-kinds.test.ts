@@ -1,8 +1,8 @@
 import { request } from "node:https";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { openInMemory } from "../../../src/app/master/memory/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { utf8Text } from "../../../src/lib/base/index.js";
+import { openInMemory } from "../../../src/master/memory/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 
 function get({ trust, ca }: SecureApi, path: string): Promise<{ code: number | undefined; text: string }> {

@@ -1,10 +1,10 @@
 // One request has one outcome, and its end ends its work. The store and the webhooks fail here exactly where a test says.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { type MemoryMember, openInMemory } from "../../../src/app/master/memory/index.js";
 import { AsideGate } from "../../../src/control-plane/apiserver/aside-gate.js";
 import { type LoopbackHandle, loopbackTransport, loopbackUser } from "../../../src/kube/client/index.js";
 import type { Json, KubeObject } from "../../../src/kube/meta/index.js";
 import { utf8, utf8Text } from "../../../src/lib/base/index.js";
+import { type MemoryMember, openInMemory } from "../../../src/master/memory/index.js";
 import { asUnsent, type EtcdApi, EtcdError } from "../../../src/store/etcd/api/index.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openInMemory } from "../../../src/app/master/memory/index.js";
+import { openInMemory } from "../../../src/master/memory/index.js";
 import { type EtcdApi, EtcdError } from "../../../src/store/etcd/api/index.js";
 import { openSecureApi } from "../../kit/secure-api.js";
 

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import { addressFor } from "../../../src/control-plane/cloud/hollow/addresses.js";
 import { startHollowAddresses } from "../../../src/control-plane/cloud/hollow/index.js";
 import { type Ingress, RESOURCES, type Service } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";

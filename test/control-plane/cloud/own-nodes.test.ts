@@ -1,10 +1,10 @@
 // A node of ours that starts for a cloud, and the manager of that cloud.
 // Needs Linux: a node that runs containers serves its plugins on Unix sockets.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import { startCloudControllers } from "../../../src/control-plane/cloud/index.js";
 import { isLocalNode } from "../../../src/control-plane/cloud/local/instances.js";
 import { type Node, RESOURCES } from "../../../src/kube/api/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
 import { MemoryCri } from "../../kit/memory-cri.js";
 import { NodeApi } from "../../kit/node-api.js";

@@ -1,11 +1,11 @@
 // All four loops over a provider that is not the local one: what they need of a cloud is in the port alone.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
-import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { startCloudControllers } from "../../../src/control-plane/cloud/index.js";
 import type { InstanceFacts } from "../../../src/control-plane/cloud/types.js";
 import type { Node, Service } from "../../../src/kube/api/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
+import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { MemoryCloud } from "./memory-cloud.js";
 

@@ -1,11 +1,11 @@
 // The loop beside the real API, with a clock that the test sets forward. The test is the driver's attacher.
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { UNMOUNT_MS_MAX } from "../../../src/control-plane/controllers/attachdetach/plan.js";
 import { attachDetachRow } from "../../../src/control-plane/controllers/attachdetach/reconcile.js";
 import type { Node, PersistentVolumeClaim, VolumeAttachment } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { attachmentName } from "../../../src/kube/csi/names/index.js";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { OneLoop } from "./one-loop.js";
 

@@ -1,5 +1,4 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { deploymentRow } from "../../../src/control-plane/controllers/deployment/reconcile.js";
 import { type RunningControllers, runControllers } from "../../../src/control-plane/controllers/framework/manager.js";
 import { horizontalPodAutoscalerRow } from "../../../src/control-plane/controllers/horizontalpodautoscaler/reconcile.js";
@@ -8,6 +7,7 @@ import { replicaSetRow } from "../../../src/control-plane/controllers/replicaset
 import { serviceAccountRow } from "../../../src/control-plane/controllers/serviceaccount/reconcile.js";
 import type { HorizontalPodAutoscaler } from "../../../src/kube/api/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { type MetricsQuery, serveAdapter, type Values } from "./metrics-server.js";
 

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { deploymentRow } from "../../../src/control-plane/controllers/deployment/reconcile.js";
 import { type RunningControllers, runControllers } from "../../../src/control-plane/controllers/framework/manager.js";
 import { horizontalPodAutoscalerRow } from "../../../src/control-plane/controllers/horizontalpodautoscaler/reconcile.js";
@@ -14,6 +13,7 @@ import { InformerFactory, readKubeconfig } from "../../../src/kube/client/index.
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
 import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../../src/node/kubelet/index.js";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 const common = { clock: createNodeClock(), random: createNodeRandom(), log: createNodeLog({ level: "error" }) };

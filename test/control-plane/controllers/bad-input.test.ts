@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { RESOURCES, type Resource } from "../../../src/app/testing/index.js";
+import { RESOURCES, type Resource } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { podTemplate, type Thing, World, workload } from "./world.js";
 

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { judgeClaim } from "../../../src/control-plane/controllers/certificateapproving/binding.js";
 import { isOpen, permissionsOf, servingApproval } from "../../../src/control-plane/controllers/certificateapproving/plan.js";
 import type { CertificateSigningRequest, Draft, Node, Service } from "../../../src/kube/api/index.js";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { KUBELETS_REQUEST } from "../../kit/certificates.js";
 import { stored } from "../../kit/stored.js";
 import { until } from "../../kit/until.js";

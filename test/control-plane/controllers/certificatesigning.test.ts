@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { signerOf } from "../../../src/app/cluster/index.js";
+import { signerOf } from "../../../src/cluster/pki/index.js";
 import { leftMs, plan, waits } from "../../../src/control-plane/controllers/certificatesigning/plan.js";
 import type { CertificateSigningRequest, Draft } from "../../../src/kube/api/index.js";
 import { makeCa, publicKeyHash } from "../../../src/lib/pki/index.js";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { cronJobRow } from "../../../src/control-plane/controllers/cronjob/reconcile.js";
 import type { CronJob } from "../../../src/kube/api/index.js";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { OneLoop } from "./one-loop.js";
 

@@ -1,6 +1,13 @@
 // A finalizer that is set here needs a loop here that takes it off: one object of every kind is made and deleted.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, type Resource, resource, startCluster, type VirtualCluster } from "../../../src/app/testing/index.js";
+import {
+  type ApiObject,
+  RESOURCES,
+  type Resource,
+  resource,
+  startCluster,
+  type VirtualCluster,
+} from "../../../src/testing/cluster/index.js";
 import { MINIMAL_OBJECTS, minimalName } from "../../kit/minimal-objects.js";
 
 /** Of the cluster's own time: a range of services stays for ten seconds, an empty namespace for five. */

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, resource } from "../../../src/app/testing/index.js";
+import { RESOURCES, resource } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { podTemplate, type Thing, World, workload } from "./world.js";
 

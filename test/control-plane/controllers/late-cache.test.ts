@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { endpointsRow } from "../../../src/control-plane/controllers/endpoints/reconcile.js";
 import { resourceClaimRow } from "../../../src/control-plane/controllers/resourceclaim/reconcile.js";
 import { claimProtectionRow } from "../../../src/control-plane/controllers/volumeprotection/claims.js";
 import type { PersistentVolumeClaim, ResourceClaim } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { OneLoop } from "./one-loop.js";
 

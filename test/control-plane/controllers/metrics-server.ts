@@ -1,7 +1,7 @@
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { type ApiObject, RESOURCES, type RestClient, resource } from "../../../src/app/testing/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
+import { type ApiObject, RESOURCES, type RestClient, resource } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 const API_SERVICES = resource("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { PodRanges, rangeOf, secondRangeOf } from "../../../src/control-plane/controllers/nodeipam/plan.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject } from "../../../src/kube/client/index.js";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 describe("ranges of addresses", () => {

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { staleInMs } from "../../../src/control-plane/controllers/disruption/stale.js";
 import { evictionRate, zoneOf } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
 import { nodeLifecycleRow } from "../../../src/control-plane/controllers/nodelifecycle/reconcile.js";
 import type { Node, Pod } from "../../../src/kube/api/index.js";
+import { RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { stored } from "../../kit/stored.js";
 import { OneLoop } from "./one-loop.js";
 

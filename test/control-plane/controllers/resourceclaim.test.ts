@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/app/testing/index.js";
 import type { ResourceClaim } from "../../../src/kube/api/index.js";
+import { RESOURCES } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { World } from "./world.js";
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RESOURCES } from "../../../src/app/testing/index.js";
 import { isAlone, isCovered } from "../../../src/control-plane/controllers/servicecidr/plan.js";
 import type { Service, ServiceCIDR } from "../../../src/kube/api/index.js";
+import { RESOURCES } from "../../../src/testing/cluster/index.js";
 import { stored } from "../../kit/stored.js";
 import { until } from "../../kit/until.js";
 import { World } from "./world.js";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/app/testing/index.js";
 import { taintPlan } from "../../../src/control-plane/controllers/nodelifecycle/plan.js";
 import type { Node } from "../../../src/kube/api/index.js";
 import { timeText } from "../../../src/kube/client/index.js";
+import { RESOURCES, startCluster, type VirtualCluster } from "../../../src/testing/cluster/index.js";
 import type { Thing } from "./world.js";
 
 const UNREACHABLE = "node.kubernetes.io/unreachable";

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { startControllers } from "../../../src/control-plane/controllers/index.js";
 import { startScheduler } from "../../../src/control-plane/scheduler/index.js";
 import { fromKubeconfig, httpsTransport, RestClient, type Transport, type TransportRequest } from "../../../src/kube/client/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 let cluster: TestCluster;

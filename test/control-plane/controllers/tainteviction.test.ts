@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
-import { RESOURCES, startCluster } from "../../../src/app/testing/index.js";
 import { leaving, staysMs } from "../../../src/control-plane/controllers/tainteviction/plan.js";
 import type { Node, Toleration } from "../../../src/kube/api/index.js";
+import { RESOURCES, startCluster } from "../../../src/testing/cluster/index.js";
 import { stored } from "../../kit/stored.js";
 
 const node = (...keys: readonly string[]): Node =>

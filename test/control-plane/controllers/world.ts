@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { type RunningControllers, startControllers } from "../../../src/control-plane/controllers/index.js";
 import { httpsTransport, RestClient, readKubeconfig, type Transport } from "../../../src/kube/client/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
 import { createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
+import { type ApiObject, RESOURCES, type Resource, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { MovableClock } from "../../kit/movable-clock.js";
 import { until } from "../../kit/until.js";
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster } from "../../../src/app/testing/index.js";
 import { parseSchedulerConfig } from "../../../src/control-plane/scheduler/config.js";
 import { type Candidate, podInfo, preemptionCandidates, schedule } from "../../../src/control-plane/scheduler/cycle/index.js";
 import { preemptWith } from "../../../src/control-plane/scheduler/extended-cycle.js";
@@ -8,6 +7,7 @@ import { startScheduler } from "../../../src/control-plane/scheduler/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { Json, JsonObject } from "../../../src/kube/meta/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
+import { startCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 import { serveWebhook, type TestWebhook } from "../../kit/webhook.js";
 import { clusterOf, node, OPTIONS, pod } from "./cycle/kit.js";

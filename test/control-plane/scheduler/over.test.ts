@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import type { ApiObject } from "../../../src/kube/client/index.js";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string } };

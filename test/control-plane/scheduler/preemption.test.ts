@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { type RunningScheduler, startScheduler } from "../../../src/control-plane/scheduler/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { type ApiObject, fromKubeconfig, httpsTransport, RestClient, type Transport } from "../../../src/kube/client/index.js";
 import { createNodeClock, createNodeLog, createNodeRandom } from "../../../src/lib/host/node/index.js";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string }; readonly status?: { readonly nominatedNodeName?: string } };

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { WRITES_MAX } from "../../../src/control-plane/scheduler/limits.js";
+import { type ApiObject, RESOURCES, startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 type Pod = ApiObject & { readonly spec: { readonly nodeName?: string }; readonly status?: { readonly nominatedNodeName?: string } };

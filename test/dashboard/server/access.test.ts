@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { dashboardLink } from "../../../src/app/cluster/index.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { TestApi } from "../../kit/api.js";
 import { TestDashboard } from "../../kit/dashboard.js";
 

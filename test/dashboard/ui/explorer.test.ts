@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dashboardLink } from "../../../src/app/cluster/index.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../../src/kube/client/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { barriersIn } from "../../kit/accessibility.js";

@@ -1,6 +1,6 @@
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dashboardLink } from "../../../src/app/cluster/index.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { barriersIn } from "../../kit/accessibility.js";
 import { TestApi } from "../../kit/api.js";
 import { missingUnless } from "../../kit/missing.js";

@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dashboardLink } from "../../../src/app/cluster/index.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { CLIENT_FAULTS_PATH } from "../../../src/dashboard/server/feed/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { open } from "../../../src/app/master/kv.js";
+import { open } from "../../../src/library/entries/kv.js";
 import { Workshop } from "../../kit/command-line.js";
 import { Fleet } from "../../kit/fleet.js";
 import { MachineFolders } from "../../kit/machine-folders.js";

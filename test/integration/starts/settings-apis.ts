@@ -1,10 +1,11 @@
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { DEFAULT_STORE, updateClusterFile } from "../../../src/app/cluster/index.js";
-import { connect, open } from "../../../src/app/master/kv.js";
-import { startCluster } from "../../../src/app/testing/index.js";
+import { updateClusterFile } from "../../../src/cluster/directory/index.js";
+import { DEFAULT_STORE } from "../../../src/cluster/settings/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
+import { connect, open } from "../../../src/library/entries/kv.js";
+import { startCluster } from "../../../src/testing/cluster/index.js";
 import { Workshop } from "../../kit/command-line.js";
 import { type Caller, call, Launched } from "../../kit/envtest.js";
 import { freePorts } from "../../kit/ports.js";

@@ -20,8 +20,8 @@ import {
   type RestClient,
   type Sendable,
   StatusError,
-} from "../../../src/app/master/client.js";
-import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
+} from "../../../src/library/entries/client.js";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { folderFor } from "../../kit/folder.js";
 
 const folder = folderFor("trimast-library-");

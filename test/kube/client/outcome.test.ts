@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { freeName } from "../../../src/app/machine/join/node-names.js";
-import { setCordon } from "../../../src/app/node-process/drain.js";
-import { requestCertificate } from "../../../src/app/node-process/identity/certificates.js";
-import { applyRbac } from "../../../src/app/node-process/identity/token.js";
 import { createNamed } from "../../../src/control-plane/controllers/shared/create.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { deleteByName, NotSentError, outcomeOf, RestClient, repeatIfUnknown, TransportError } from "../../../src/kube/client/index.js";
 import { utf8Text } from "../../../src/lib/base/index.js";
+import { freeName } from "../../../src/master/machine/join/node-names.js";
+import { setCordon } from "../../../src/node/process/drain.js";
+import { requestCertificate } from "../../../src/node/process/identity/certificates.js";
+import { applyRbac } from "../../../src/node/process/identity/token.js";
 import { ManualClock } from "./manual-clock.js";
 import { type Answer, configMap, ScriptedTransport, status } from "./scripted.js";
 

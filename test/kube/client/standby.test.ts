@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import { RESOURCES } from "../../../src/kube/api/index.js";
 import { type ApiObject, InformerFactory, type RestClient } from "../../../src/kube/client/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock, createNodeRandom } from "../../../src/lib/host/node/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";

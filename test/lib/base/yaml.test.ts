@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseClusterConfig } from "../../../src/app/cluster/config/parse.js";
+import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
 import { parseStrictYaml } from "../../../src/kube/schema/index.js";
 import { readYaml, YAML_NESTING_MAX } from "../../../src/lib/base/yaml/index.js";
 

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { takeNodeFolder } from "../../../src/app/node-process/node-folder.js";
 import { openStoppedImages, removeNodes } from "../../../src/node/containers/index.js";
+import { takeNodeFolder } from "../../../src/node/process/node-folder.js";
 import { missingRoot } from "../../kit/missing.js";
 import { lacks } from "../../kit/needs.js";
 

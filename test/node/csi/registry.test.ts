@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { Driver, VOLUME_DRIVERS } from "../../../src/node/csi/driver.js";
 import { PluginRegistry } from "../../../src/node/plugins/index.js";
 import { MovableClock } from "../../kit/movable-clock.js";

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import type { Pod } from "../../../src/kube/api/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { SocketCalls } from "../../../src/lib/wire/calls/index.js";
 import { PodResourcesListerService as LISTER } from "../../../src/lib/wire/gen/devices-pod-resources.js";
 import { PodResourcesServer } from "../../../src/node/devices/index.js";

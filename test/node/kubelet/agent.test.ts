@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import type { Clock } from "../../../src/lib/host/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { NodeAgent, readMachine } from "../../../src/node/kubelet/agent/index.js";
 import { MemoryCri } from "../../kit/memory-cri.js";

@@ -3,15 +3,15 @@ import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
-import { startCluster } from "../../../src/app/testing/index.js";
 import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { claimsFolder, nodesFolder } from "../../../src/node/kubelet/claims/folder/index.js";
 import { PROVISIONER, STANDARD_CLASS, volumeFor, volumeNameOf } from "../../../src/node/kubelet/claims/objects.js";
 import { nodePlaces, type Provisioner, startProvisioner, volumeFolder } from "../../../src/node/kubelet/index.js";
+import { startCluster } from "../../../src/testing/cluster/index.js";
 import { openSecureApi, type SecureApi } from "../../kit/secure-api.js";
 import { until } from "../../kit/until.js";
 

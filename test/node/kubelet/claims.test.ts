@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import { type PersistentVolume, type PersistentVolumeClaim, RESOURCES, type StorageClass } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
 import { claimsFolder, nodesFolder, volumesIn } from "../../../src/node/kubelet/claims/folder/index.js";
 import {

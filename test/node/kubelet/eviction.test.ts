@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
 import type { Pod } from "../../../src/kube/api/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { ImageCollector, NodeGuard } from "../../../src/node/kubelet/eviction/index.js";
 import { pressuresOf, refuseUnder, victimOf, victimText } from "../../../src/node/kubelet/eviction/pressure.js";
 import { storageFault } from "../../../src/node/kubelet/eviction/storage.js";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../src/app/testing/index.js";
 import { type Node, type Pod, RESOURCES } from "../../../src/kube/api/index.js";
+import { startCluster, type TestCluster } from "../../../src/testing/cluster/index.js";
 import { until } from "../../kit/until.js";
 
 /** Pods that no scheduler placed: a hollow node refuses what a kubelet refuses. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { temporaryFrontProxy } from "../../../src/app/cluster/index.js";
-import { SILENT } from "../../../src/app/master/memory/index.js";
+import { temporaryFrontProxy } from "../../../src/cluster/pki/index.js";
 import { RESOURCES, type Service } from "../../../src/kube/api/index.js";
 import type { RestClient } from "../../../src/kube/client/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeRandom } from "../../../src/lib/host/node/index.js";
 import { selfSigned } from "../../../src/lib/pki/index.js";
 import { METRICS_SERVER_NAME, type MetricsServer, serveMetrics } from "../../../src/node/kubelet/index.js";

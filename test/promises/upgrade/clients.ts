@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { ClusterFile } from "../../../src/app/cluster/index.js";
+import type { ClusterFile } from "../../../src/cluster/directory/index.js";
 import { type Pod, RESOURCES } from "../../../src/kube/api/index.js";
 import { httpsTransport, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
 import { seededRandom } from "../../../src/lib/base/index.js";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { dashboardLink } from "../../../src/app/cluster/index.js";
+import { dashboardLink } from "../../../src/cluster/processes/index.js";
 import { FEED_PROTOCOL, packed } from "../../../src/dashboard/server/feed/index.js";
 import type { Answer, TestApi } from "../../kit/api.js";
 import { TestDashboard } from "../../kit/dashboard.js";

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, readClusterFile } from "../../../src/app/cluster/index.js";
+import { type ClusterFile, readClusterFile } from "../../../src/cluster/directory/index.js";
 import type { TestApi } from "../../kit/api.js";
 import { sumOf } from "../../kit/samples.js";
 import { until } from "../../kit/until.js";

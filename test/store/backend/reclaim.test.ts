@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { SILENT } from "../../../src/app/master/memory/index.js";
+import { SILENT } from "../../../src/lib/host/index.js";
 import { createNodeDisk } from "../../../src/lib/host/node/index.js";
 import { type LevelBackend, openLevelBackend } from "../../../src/store/backend/index.js";
 import { RECLAIM_BYTES_MIN } from "../../../src/store/backend/limits.js";

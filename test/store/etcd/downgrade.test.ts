@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openInMemory } from "../../../src/app/master/memory/index.js";
+import { openInMemory } from "../../../src/master/memory/index.js";
 import { EtcdError, etcdCodeOf } from "../../../src/store/etcd/api/index.js";
 
 test("no version is one to go down to, since an older etcd could not read the member's directory", async () => {

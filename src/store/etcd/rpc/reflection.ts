@@ -29,7 +29,7 @@ function reflect(services: readonly string[], stream: RpcStream): RpcStreamHandl
     what: "questions",
     answer: async (bytes) => {
       const asked = decodeWith(V1.request, bytes);
-      const { PROTO_FILES } = await import("../../../lib/wire/gen/descriptors.js");
+      const { PROTO_FILES } = await import("../../../lib/wire/index.js");
       const response = answerTo(asked, { files: PROTO_FILES, services, sent });
       return V1.response.bytes({ validHost: asked.host, originalRequest: asked, ...response });
     },

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../../src/app/testing/index.js";
 import { StatusError } from "../../../../src/kube/meta/index.js";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
 
 let cluster: TestCluster;
 beforeAll(async () => {

@@ -3,9 +3,9 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { afterEach, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/app/testing/index.js";
 import { discover } from "../../../../src/control-plane/controllers/shared/discovery.js";
 import { selfSigned } from "../../../../src/lib/pki/index.js";
+import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/testing/cluster/index.js";
 import { until } from "../../../kit/until.js";
 import { type Tls, upgrade } from "../../../kit/upgrades.js";
 

@@ -3,10 +3,10 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { afterEach, expect, test } from "vitest";
-import { temporaryFrontProxy } from "../../../../src/app/cluster/index.js";
-import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/app/testing/index.js";
+import { temporaryFrontProxy } from "../../../../src/cluster/pki/index.js";
 import { type TrustData, trustData } from "../../../../src/control-plane/apiserver/aggregation/index.js";
 import { makeCa, selfSigned } from "../../../../src/lib/pki/index.js";
+import { type ApiObject, RESOURCES, resource, startCluster } from "../../../../src/testing/cluster/index.js";
 import { until } from "../../../kit/until.js";
 
 const API_SERVICES = resource("apiregistration.k8s.io", "v1", "apiservices", "APIService", false);

@@ -1,9 +1,9 @@
 import { afterEach, expect, test } from "vitest";
-import { SILENT } from "../../../../src/app/master/memory/index.js";
 import { Auditor, type AuditWebhook, parsePolicy } from "../../../../src/control-plane/apiserver/audit/index.js";
 import { ATTEMPTS_MAX, BATCHES_BYTES_MAX } from "../../../../src/control-plane/apiserver/audit/limits.js";
 import type { JsonObject } from "../../../../src/kube/meta/index.js";
 import { familiesText, seededRandom } from "../../../../src/lib/base/index.js";
+import { SILENT } from "../../../../src/lib/host/index.js";
 import { MovableClock } from "../../../kit/movable-clock.js";
 import { sumOf } from "../../../kit/samples.js";
 import { openSecureApi } from "../../../kit/secure-api.js";

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { temporaryPki } from "../../../../src/app/cluster/index.js";
-import { type MemoryMember, openInMemory, SILENT } from "../../../../src/app/master/memory/index.js";
+import { temporaryPki } from "../../../../src/cluster/pki/index.js";
 import { type Advertised, type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.js";
 import { loopbackTransport, loopbackUser, RestClient } from "../../../../src/kube/client/index.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
+import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { until } from "../../../kit/until.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { openInMemory } from "../../../../src/app/master/memory/index.js";
 import { reconcile } from "../../../../src/control-plane/apiserver/bootstrap/rights.js";
 import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { openInMemory } from "../../../../src/master/memory/index.js";
 import { openSecureApi } from "../../../kit/secure-api.js";
 import { until } from "../../../kit/until.js";
 

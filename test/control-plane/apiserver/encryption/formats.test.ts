@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { SILENT } from "../../../../src/app/master/memory/index.js";
 import { Encryption, parseEncryption } from "../../../../src/control-plane/apiserver/encryption/index.js";
 import { utf8, utf8Text } from "../../../../src/lib/base/index.js";
+import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { TestKms } from "./kms.js";
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../../src/app/testing/index.js";
 import { danglingOf } from "../../../../src/control-plane/apiserver/flowcontrol/index.js";
 import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
 import { until } from "../../../kit/until.js";
 
 const schema = (level: string, conditions: readonly object[] = []): KubeObject =>

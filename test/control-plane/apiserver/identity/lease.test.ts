@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { temporaryPki } from "../../../../src/app/cluster/index.js";
-import { type MemoryMember, openInMemory, SILENT } from "../../../../src/app/master/memory/index.js";
+import { temporaryPki } from "../../../../src/cluster/pki/index.js";
 import { isExpired, leaseNameOf } from "../../../../src/control-plane/apiserver/identity/index.js";
 import { type RunningApiServer, startApiServer } from "../../../../src/control-plane/apiserver/index.js";
 import type { Lease } from "../../../../src/kube/api/index.js";
 import { loopbackTransport, loopbackUser, RestClient } from "../../../../src/kube/client/index.js";
+import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { until } from "../../../kit/until.js";
 
 describe("the name of an apiserver's Lease", () => {

@@ -1,5 +1,5 @@
-import type { RestClient, TestCluster } from "../../../../src/app/testing/index.js";
 import { StatusError } from "../../../../src/kube/meta/index.js";
+import type { RestClient, TestCluster } from "../../../../src/testing/cluster/index.js";
 
 /** One request as somebody; the answer's JSON. */
 export interface Asker {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../../src/app/testing/index.js";
 import { makeRequest } from "../../../../src/lib/pki/index.js";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
 import { askerOf, asNode, podOn, refusalOf } from "./kit.js";
 
 let cluster: TestCluster;

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiObject, type Resource, startCluster, type TestCluster } from "../../../../src/app/testing/index.js";
 import { RESOURCES, resource } from "../../../../src/kube/api/index.js";
 import { fromKubeconfig, httpsTransport, RestClient } from "../../../../src/kube/client/index.js";
 import { type KubeObject, parseApiVersion } from "../../../../src/kube/meta/index.js";
@@ -7,6 +6,7 @@ import { encodeProtobuf, kindSchema } from "../../../../src/kube/schema/index.js
 import { utf8 } from "../../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
 import { putRequest } from "../../../../src/store/etcd/api/index.js";
+import { type ApiObject, type Resource, startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
 import { until } from "../../../kit/until.js";
 
 /** Objects as Kubernetes and earlier releases stored them, put below the apiserver. */

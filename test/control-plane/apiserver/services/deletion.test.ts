@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/app/testing/index.js";
 import type { Service } from "../../../../src/kube/api/index.js";
+import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/testing/cluster/index.js";
 import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
 
 let api: SecureApi;

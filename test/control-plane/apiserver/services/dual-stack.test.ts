@@ -1,7 +1,7 @@
 // Addresses of both families through the whole API, as with two ranges in kube-apiserver's --service-cluster-ip-range.
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/app/testing/index.js";
 import type { Service, ServiceCIDR } from "../../../../src/kube/api/index.js";
+import { type ApiObject, RESOURCES, type RestClient } from "../../../../src/testing/cluster/index.js";
 import { openSecureApi, type SecureApi } from "../../../kit/secure-api.js";
 
 let api: SecureApi;

@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type MemoryMember, openInMemory, SILENT } from "../../../../src/app/master/memory/index.js";
 import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { HISTORY_AT_START } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { revision, utf8 } from "../../../../src/lib/base/index.js";
+import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { putRequest, rangeRequest, type WatchSink } from "../../../../src/store/etcd/api/index.js";
 import { until } from "../../../kit/until.js";
 

@@ -1,10 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type MemoryMember, openInMemory, SILENT } from "../../../../src/app/master/memory/index.js";
 import { Cacher, ObjectStore } from "../../../../src/control-plane/apiserver/storage/index.js";
 import { PAGE_BYTES_MAX, PAGE_KEYS_FIRST } from "../../../../src/control-plane/apiserver/storage/limits.js";
 import { RESOURCES } from "../../../../src/kube/api/index.js";
 import { revision, utf8 } from "../../../../src/lib/base/index.js";
+import { SILENT } from "../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../src/lib/host/node/index.js";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { type EtcdApi, EtcdError, GRPC, putRequest, RemoteError, rangeRequest } from "../../../../src/store/etcd/api/index.js";
 import { openSecureApi } from "../../../kit/secure-api.js";
 

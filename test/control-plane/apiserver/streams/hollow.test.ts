@@ -1,10 +1,10 @@
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiObject, RESOURCES, resource, startCluster, type TestCluster } from "../../../../src/app/testing/index.js";
 import type { ObjectReader } from "../../../../src/control-plane/apiserver/resources/index.js";
 import { isMadeUp } from "../../../../src/control-plane/apiserver/resources/index.js";
 import { nodePlace, podProxyPlace, serviceProxyPlace } from "../../../../src/control-plane/apiserver/streams/location.js";
 import type { KubeObject } from "../../../../src/kube/meta/index.js";
+import { type ApiObject, RESOURCES, resource, startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
 import { until } from "../../../kit/until.js";
 
 /** Addresses of hollow pods exist nowhere, or are somebody else's. */

@@ -1,7 +1,7 @@
 import { get } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startCluster, type TestCluster } from "../../../../src/app/testing/index.js";
 import { type ConfigMap, RESOURCES, type Secret, type ServiceAccount } from "../../../../src/kube/api/index.js";
+import { startCluster, type TestCluster } from "../../../../src/testing/cluster/index.js";
 import { until } from "../../../kit/until.js";
 
 const TRACKING = "kube-apiserver-legacy-service-account-token-tracking";

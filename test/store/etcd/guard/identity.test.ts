@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { shippedCluster } from "../../../../src/app/cluster/index.js";
-import { guardParts } from "../../../../src/app/master/start/guard-parts.js";
+import { shippedCluster } from "../../../../src/cluster/settings/index.js";
 import { hexId, index, NO_MEMBER, present, term } from "../../../../src/lib/base/index.js";
 import { type Disk, SILENT as log } from "../../../../src/lib/host/index.js";
 import { createNodeClock, createNodeDisk } from "../../../../src/lib/host/node/index.js";
+import { guardParts } from "../../../../src/master/process/start/guard-parts.js";
 import { StartGuard } from "../../../../src/store/etcd/guard/index.js";
 import { createWal } from "../../../../src/store/wal/index.js";
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type MemoryMember, openInMemory } from "../../../../src/app/master/memory/index.js";
 import { runAll, utf8 } from "../../../../src/lib/base/index.js";
 import * as pb from "../../../../src/lib/wire/gen/etcd-rpc.js";
 import { messageToJson, Reader } from "../../../../src/lib/wire/index.js";
 import { ResponseQueue, SharedMemory } from "../../../../src/lib/wire/socket/index.js";
+import { type MemoryMember, openInMemory } from "../../../../src/master/memory/index.js";
 import { putRequest, rangeRequest, type TxnRequest } from "../../../../src/store/etcd/api/index.js";
 import {
   fromDeleteResult,

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
-import { openInMemory } from "../../../../src/app/master/memory/index.js";
 import { utf8 } from "../../../../src/lib/base/index.js";
+import { openInMemory } from "../../../../src/master/memory/index.js";
 import { putRequest } from "../../../../src/store/etcd/api/index.js";
 
 const VALUE_BYTES = 100_000;

@@ -1,10 +1,11 @@
-import { temporaryPki } from "../../../../../src/app/cluster/index.js";
-import { openInMemory, SILENT } from "../../../../../src/app/master/memory/index.js";
+import { temporaryPki } from "../../../../../src/cluster/pki/index.js";
 import { type RunningApiServer, startApiServer } from "../../../../../src/control-plane/apiserver/index.js";
 import { loopbackTransport, loopbackUser } from "../../../../../src/kube/client/index.js";
 import type { Json, JsonObject } from "../../../../../src/kube/meta/index.js";
 import { utf8, utf8Text } from "../../../../../src/lib/base/index.js";
+import { SILENT } from "../../../../../src/lib/host/index.js";
 import { createNodeClock } from "../../../../../src/lib/host/node/index.js";
+import { openInMemory } from "../../../../../src/master/memory/index.js";
 import { until } from "../../../../kit/until.js";
 import { type Asked, serveWebhook, type TestWebhook } from "../../../../kit/webhook.js";
 

@@ -1,7 +1,0 @@
-import type { Clock } from "../../../lib/host/index.js";
-
-/** `offsetMs` has one element, which another thread may change. Timers and monotonic time are not affected, as with a real jump. */
-export const offsetClock = (clock: Clock, offsetMs: Float64Array): Clock => ({
-  ...clock,
-  wallMs: () => clock.wallMs() + (offsetMs[0] ?? 0),
-});

@@ -1,2 +1,0 @@
-export { SILENT } from "../../../lib/host/index.js";
-export { MemoryFiles, type MemoryMember, openInMemory, openMember } from "./member.js";

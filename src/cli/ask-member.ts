@@ -1,0 +1,63 @@
+import type { MasterStatus } from "../cluster/control/index.js";
+import type { ClusterFile } from "../cluster/directory/index.js";
+import { type AskMember, STATUS_TIMEOUT_MS } from "../cluster/members/index.js";
+import { hexId } from "../lib/base/index.js";
+import { type CallContext, GRPC, RemoteError } from "../store/etcd/api/index.js";
+import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../store/etcd/rpc/client/index.js";
+import { tlsFor } from "./client-tls.js";
+
+/** OpenSSL's words: grpc-js passes on no code of a failed handshake. */
+const UNTIMELY = /certificate (has expired|is not yet valid)/;
+
+/** Asks at a member's client port, with the certificates of the data directory. `untimely`: its certificate is not valid by this clock. */
+export function askMemberOf(dataDir: string, file: ClusterFile, untimely?: (url: string) => void): AskMember {
+  return async (url) => {
+    const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
+    try {
+      const tls = tlsFor({}, [url], { dataDir, file });
+      const options = { endpoints: [url], ignoreProxy: true, ...(tls === undefined ? {} : { tls }) };
+      return await ownStatus(options, context).catch((error: unknown) => {
+        if (error instanceof RemoteError && error.code === GRPC.unimplemented) return etcdStatus(options, context);
+        throw error;
+      });
+    } catch (error) {
+      if (UNTIMELY.test(String(error))) untimely?.(url);
+      // Whatever kept it from answering, also credentials that are missing here: its state is unknown.
+      return undefined;
+    }
+  };
+}
+
+async function ownStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
+  const admin = new RemoteAdmin(options);
+  try {
+    return JSON.parse((await admin.status(context)).json) as MasterStatus;
+  } finally {
+    admin.close();
+  }
+}
+
+/** What etcd's own calls tell, for releases before 0.4.0. */
+async function etcdStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
+  const api = new RemoteEtcd(options);
+  try {
+    const [status, { members }] = await Promise.all([api.status(context), api.memberList(context, { linearizable: false })]);
+    const { memberId, revision } = status.header;
+    const nameOf = (id: bigint): string => members.find((m) => m.id === id)?.name ?? "";
+    return {
+      name: nameOf(memberId),
+      id: hexId(memberId),
+      role: status.isLearner ? "learner" : status.leader === memberId ? "leader" : "follower",
+      term: status.raftTerm,
+      leader: nameOf(status.leader),
+      raftIndex: status.raftIndex,
+      commitIndex: status.raftIndex,
+      appliedIndex: status.raftAppliedIndex,
+      revision,
+      members: members.map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
+      ...{ pid: 0, rssBytes: 0, cpuMicros: 0, upMs: 0, walBytes: 0, faults: [], peers: [], alarms: [] },
+    };
+  } finally {
+    api.close();
+  }
+}

@@ -1,0 +1,121 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { clusterFilePath } from "../../cluster/directory/index.js";
+import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { quoted } from "../hints.js";
+import { useKubeconfig } from "../platform.js";
+import type { Kubeconfig } from "./edit.js";
+import {
+  closeToOthers,
+  type Env,
+  fileForNew,
+  KubeconfigLocked,
+  kubeconfigFiles,
+  textOf,
+  whileLocked,
+  writeKubeconfigFile,
+} from "./files.js";
+
+/** What `up` did with the user's kubeconfig. */
+export type ContextOutcome =
+  /** `wasOpen`: every user could read the file, and now only its owner can. */
+  | { readonly kind: "there"; readonly name: string; readonly file: string; readonly isCurrent: boolean; readonly wasOpen?: true }
+  /** The file is as it was, and why. */
+  | { readonly kind: "left"; readonly why: string; readonly fix: string }
+  /** The cluster serves no API, or KUBECONFIG names no regular file. */
+  | { readonly kind: "none" };
+export type Context = Extract<ContextOutcome, { readonly kind: "there" }>;
+type Left = Extract<ContextOutcome, { readonly kind: "left" }>;
+
+/** Adds or renews the cluster's context where kubectl looks for contexts. It becomes the current one where there is none. */
+export async function addContext(dataDir: string, spec: ClusterSpec, env: Env = process.env): Promise<ContextOutcome> {
+  const access = adminAccess(dataDir, spec);
+  const files = kubeconfigFiles(env);
+  if (access === undefined || files.length === 0) return { kind: "none" };
+  const target = fileForNew(files);
+  try {
+    const known = knownWithoutParsing(target, access);
+    if (known !== undefined) return { kind: "there", name: access.name, isCurrent: known === access.name, ...forKeys(target) };
+    return await whileLocked(files, () => writeContext(files, access, resolve(dataDir)));
+  } catch (error) {
+    const { path = "" } = error as NodeJS.ErrnoException;
+    return leftAlone(files.find((file) => path === file || path.startsWith(`${file}.`)) ?? target, error);
+  }
+}
+
+/** Called before the administrator's key is written to the file. */
+const forKeys = (file: string): Pick<Context, "file" | "wasOpen"> => (closeToOthers(file) ? { file, wasOpen: true } : { file });
+
+/** The current context, if the file already leads to the cluster and has one: then a start needs no YAML reader. */
+function knownWithoutParsing(file: string, access: Access): string | undefined {
+  const text = textOf(file);
+  const isThere = [...accessParts(access), `name: ${access.name}\n`].every((part) => text.replaceAll('"', "").includes(part));
+  return isThere ? /^current-context: "?([\w.@:/-]+)"?$/m.exec(text)?.[1] : undefined;
+}
+
+async function writeContext(files: readonly string[], access: Access, directory: string): Promise<ContextOutcome> {
+  const { name } = access;
+  const ours = kubeconfigText(access, { directory });
+  const texts = files.map((file) => ({ file, text: textOf(file) }));
+  if (texts.every(({ text }) => text.trim() === "")) {
+    const place = forKeys(fileForNew(files));
+    writeKubeconfigFile(place.file, ours);
+    return { kind: "there", name, isCurrent: true, ...place };
+  }
+  const { Kubeconfig } = await import("./edit.js");
+  const configs = texts.map(({ file, text }) => ({ file, text, config: withoutDeleted(new Kubeconfig(text, file)) }));
+  // As kubectl merges files, the first one with a name or a current context counts.
+  const usual = fileForNew(files);
+  const chosen = configs.find(({ config }) => config.cluster(name) !== undefined) ?? configs.find(({ file }) => file === usual);
+  if (chosen === undefined) return { kind: "none" };
+  const { file, text, config } = chosen;
+  const [, ca, certificate] = accessParts(access);
+  // In any of the files: kubectl takes the first entry of a name, so ours would hide the other one or be hidden by it.
+  for (const other of configs) {
+    const entry = other.config.foreignEntry(name, { directory, ca, certificate });
+    if (entry === undefined) continue;
+    return { kind: "left", why: `${other.file} has another ${entry} named ${name}`, fix: useKubeconfig(kubeconfigPath(directory)) };
+  }
+  config.take(name, new Kubeconfig(ours, file));
+  const current = configs.map((one) => one.config.current).find((one) => one !== "");
+  if (current === undefined) config.current = name;
+  const next = config.toString();
+  const place = forKeys(file);
+  if (next !== text) writeKubeconfigFile(file, next);
+  return { kind: "there", name, isCurrent: (current ?? name) === name, ...place };
+}
+
+/** Clusters whose directories were deleted by hand leave entries that lead nowhere. */
+function withoutDeleted(config: Kubeconfig): Kubeconfig {
+  for (const directory of config.directories) if (!existsSync(clusterFilePath(directory))) config.forget(directory);
+  return config;
+}
+
+/** Takes the cluster's entries away from the files that kubectl reads, and from the one in the home folder. Returns what was left. */
+export async function removeContext(dataDir: string, env: Env = process.env): Promise<readonly Left[]> {
+  const files = [...new Set([...kubeconfigFiles(env), ...kubeconfigFiles({})])];
+  const left: Left[] = [];
+  for (const file of files) {
+    try {
+      if (textOf(file).includes("trimast")) await whileLocked([file], () => forget(file, resolve(dataDir)));
+    } catch (error) {
+      left.push(leftAlone(file, error));
+    }
+  }
+  return left;
+}
+async function forget(file: string, directory: string): Promise<void> {
+  const { Kubeconfig } = await import("./edit.js");
+  const config = new Kubeconfig(textOf(file), file);
+  if (config.forget(directory)) writeKubeconfigFile(file, config.toString());
+}
+
+function leftAlone(file: string, error: unknown): Left {
+  if (error instanceof KubeconfigLocked)
+    return { kind: "left", why: error.message, fix: `rm -f ${quoted(error.lock)}, then repeat the command` };
+  const { code, message } = error as NodeJS.ErrnoException;
+  const other = "or choose another file: export KUBECONFIG=FILE";
+  if (code === undefined) return { kind: "left", why: message, fix: `mend it by hand, and repeat the command; ${other}` };
+  return { kind: "left", why: `${file} cannot be changed: ${message}`, fix: `make it writable, and repeat the command; ${other}` };
+}

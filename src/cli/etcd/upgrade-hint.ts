@@ -1,0 +1,24 @@
+import type { MasterStatus } from "../../cluster/control/index.js";
+import type { Log } from "../../lib/host/index.js";
+
+/** Also the time that a member has to apply a switch that it missed while it was down. */
+const CHECK_EVERY_MS = 5_000;
+
+interface Versioned {
+  readonly hasState: boolean;
+  readonly versions: NonNullable<MasterStatus["versions"]>;
+}
+
+/** Logs once that all members run this release. `trimast etcd` has no control socket, so `status` cannot say it. */
+export function suggestFinishUpgrade(member: Versioned, log: Log): void {
+  const timer = setInterval(() => {
+    if (!member.hasState) return;
+    const { cluster, newest, blockers } = member.versions;
+    if (cluster < newest && blockers.length > 0) return;
+    clearInterval(timer);
+    if (cluster >= newest) return;
+    log.info("all members run this release, and can still go back to the one before; if they will not, finish the upgrade", {
+      command: "trimast finish-upgrade --endpoints URL",
+    });
+  }, CHECK_EVERY_MS).unref();
+}

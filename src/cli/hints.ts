@@ -1,0 +1,77 @@
+import { join } from "node:path";
+import { clusterKindOf, clustersFolder, givenName } from "../cluster/directory/index.js";
+import { type ClusterKind, quoted } from "../cluster/settings/index.js";
+import { dataDirOf, pick } from "./resolve.js";
+import { hasOtherName } from "./which-cluster.js";
+
+export { quoted };
+
+/** Verbs that act on a data directory. */
+const COMMAND =
+  /\btrimast (?:up|master|start|restart|rejoin|down|reset|kill|pause|resume|partition|cut|slow|disk|clock|heal|clients|fault(?= --user)|status|wait|top|doctor|why|kubectl|node add|image \w+|kv lease [\w-]+|kv (?!lease)\w+|snapshot save|config print|verify(?! --endpoints)|finish-upgrade|serve|recover|uninstall|remove|token (?:ls|rm)|rotate \w+)(?![\w-])/g;
+/** Where a command in a hint ends and the next words begin. */
+const END = /[,;·)]| {2,}| or /;
+
+/** What npm says of a package's program that it runs, and of the checkout's `npm start`: no shell finds `trimast` by itself there. */
+const NPM_SCRIPTS = /^['"]?trimast\b|^node dist\/trimast\.js\b/;
+/** Commands in a hint as the user can type them. */
+export function asTyped(hint: string, env = process.env): string {
+  const isByNpm = NPM_SCRIPTS.test(env["npm_lifecycle_script"] ?? "");
+  return isByNpm ? hint.replace(/(?<!npx )\btrimast (?=[a-z])/g, "npx trimast ") : hint;
+}
+
+/** Hints are written for the usual directory. For a cluster elsewhere each command in them names it: pasted as they are, they would act on
+ *  another cluster. */
+export const inDirectory = (hint: string, dataDir: string | undefined, env = process.env): string =>
+  asTyped(withDirectory(hint, dataDir, env), env);
+function withDirectory(hint: string, dataDir: string | undefined, env: NodeJS.ProcessEnv): string {
+  if (dataDir === undefined || dataDir === usualDirectory(env)) return hint;
+  const name = givenName(dataDir);
+  return hint.replace(COMMAND, (command, at: number) => {
+    const rest = hint.slice(at + command.length).split(END)[0] ?? "";
+    if (/--(data-dir|help)\b/.test(rest)) return command;
+    const isNamed = name !== undefined && !hasOtherName(command.replace("trimast ", ""));
+    if (isNamed && /--name\b/.test(rest)) return command;
+    return isNamed ? `${command} --name ${name}` : `${command} --data-dir ${quoted(dataDir)}`;
+  });
+}
+
+function usualDirectory(env: NodeJS.ProcessEnv): string | undefined {
+  try {
+    return dataDirOf(undefined, env);
+  } catch {
+    // TRIMAST_NAME is no name.
+    return undefined;
+  }
+}
+
+/** The directory of the cluster that a command line chooses; undefined if it names none. `etcd` names a member's directory by it, which no verb takes. */
+export function typedDataDir(args: readonly string[]): string | undefined {
+  if (args[0] === "etcd") return undefined;
+  const cluster = args[0] === "image" ? typedValue(args, "--cluster") : undefined;
+  const name = cluster ?? (hasOtherName(args.join(" ")) ? undefined : typedValue(args, "--name"));
+  return typedValue(args, "--data-dir") ?? (name === undefined ? undefined : join(clustersFolder(), name));
+}
+
+/** Commands that start a kind of cluster. Their directory may hold none yet. */
+const KIND_OF_COMMAND = new Map<string, ClusterKind>([
+  ...(["up", "run", "master", "init", "etcd", "apiserver"] as const).map((kind) => [kind, kind] as const),
+  ...["join", "serve", "recover", "uninstall"].map((command) => [command, "init"] as const),
+  ["kube-apiserver", "apiserver"],
+  ["try", "run"],
+]);
+
+/** The kind of cluster that a command line acts on. */
+export function typedKind(args: readonly string[], env = process.env): ClusterKind {
+  const started = KIND_OF_COMMAND.get(args[0] ?? "");
+  if (started !== undefined) return started;
+  const dataDir = typedDataDir(args);
+  // Endpoints may be those of any cluster.
+  if (dataDir === undefined && pick(typedValue(args, "--endpoints"), "endpoints", env) !== undefined) return "unknown";
+  return clusterKindOf(dataDir ?? usualDirectory(env));
+}
+
+function typedValue(args: readonly string[], flag: string): string | undefined {
+  const at = args.findIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
+  return args[at]?.includes("=") ? args[at]?.slice(flag.length + 1) : at < 0 ? undefined : args[at + 1];
+}

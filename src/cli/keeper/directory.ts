@@ -1,0 +1,59 @@
+import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { readClusterFile } from "../../cluster/directory/index.js";
+import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
+import type { Out } from "../out.js";
+import { CLUSTER_FOLDER } from "./messages.js";
+
+const PREFIX = "trimast-run-";
+/** Names the cleanup process that owns the directory, which also shows whether it is still in use. */
+const OWNER_FILE = "keeper";
+/** Processes that are being killed may still write there. */
+const REMOVE_RETRIES = 5;
+
+export function makeDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), PREFIX));
+  writeFileSync(join(directory, OWNER_FILE), formatRef(refOf(process.pid)));
+  return directory;
+}
+
+/** `reset` knows what a cluster has outside its directory, and the mounts of its pods inside. If it fails, the directory stays. */
+export async function removeDirectory(directory: string, out: Out): Promise<void> {
+  const dataDir = join(directory, CLUSTER_FOLDER);
+  if (readClusterFile(dataDir) !== undefined) await (await import("../verbs/lifecycle.js")).reset({ dataDir, yes: true }, out);
+  rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES });
+}
+
+/** Directories of this user's cleanup processes that were killed together with their command. */
+export function abandonedDirectories(): readonly string[] {
+  const isAbandoned = (directory: string): boolean => {
+    try {
+      const stats = lstatSync(directory);
+      // Nothing is opened in another user's directory: a FIFO there would block for ever.
+      if (!stats.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
+      const file = lstatSync(join(directory, OWNER_FILE));
+      // A container that shares this folder has other pids: a live cleanup process of its own keeps renewing the time.
+      if (!file.isFile() || Date.now() - file.mtimeMs <= IDLE_MS) return false;
+      const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
+      return owner !== undefined && stateOf(owner) === "gone";
+    } catch {
+      return false;
+    }
+  };
+  const names = readdirSync(tmpdir()).filter((name) => name.startsWith(PREFIX));
+  return names.map((name) => join(tmpdir(), name)).filter(isAbandoned);
+}
+
+const RENEW_MS = 10_000;
+const IDLE_MS = 6 * RENEW_MS;
+export function showInUse(directory: string): void {
+  const renew = (): void => {
+    try {
+      utimesSync(join(directory, OWNER_FILE), new Date(), new Date());
+    } catch {
+      // The directory was deleted from outside.
+    }
+  };
+  setInterval(renew, RENEW_MS).unref();
+}

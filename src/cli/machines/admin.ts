@@ -1,0 +1,34 @@
+import type { MemberView } from "../../cluster/members/index.js";
+import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { findReady, type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
+import { placeOfUrl } from "../../lib/base/index.js";
+import { CliError, fixFor } from "../errors.js";
+import { clusterIn, observeEverywhere, refuseBesideOriginal } from "../view.js";
+
+/** A master that has joined is in no configuration, and has the port of the others. Undefined if the cluster serves no API. */
+export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
+  const own = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
+  if (own !== undefined) return apiAddress({}, own);
+  const other = masters[0]?.apiUrl;
+  return other === undefined || clientUrl === "" ? undefined : `https://${new URL(clientUrl).hostname}:${placeOfUrl(other).port}`;
+}
+
+export function readAdmin(dataDir: string): HttpsOptions {
+  if (clusterIn(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
+    throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+  refuseBesideOriginal(dataDir);
+  return readKubeconfig(kubeconfigPath(dataDir));
+}
+
+/** The administrator's access through one of these masters that is ready: this machine's if it is. Default: any master. */
+export async function adminOf(dataDir: string, among?: readonly MemberView[]): Promise<HttpsOptions> {
+  const { spec } = clusterIn(dataDir);
+  const access = readAdmin(dataDir);
+  const members = (among ?? (await observeEverywhere(dataDir)).members).filter((m) => m.state !== "removed");
+  const urlsOf = (isHere: boolean): readonly string[] =>
+    members.flatMap((m) => ((m.state === "running") === isHere ? (apiUrlOf(spec, m) ?? []) : []));
+  const server = (await findReady(urlsOf(true), access)).ready ?? (await findReady(urlsOf(false), access)).ready;
+  if (server !== undefined) return { ...access, server };
+  throw new CliError("TE0403", `no master's API is ready (asked: ${members.map((m) => m.name).join(", ")})`);
+}

@@ -1,0 +1,79 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { connect, isIP } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { JOIN_PATH } from "../../cluster/directory/index.js";
+import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
+import { placeOfUrl } from "../../lib/base/index.js";
+import { type JoinRequest, type JoinToken, MACHINE_LIMITS, urlAt } from "../../master/machine/index.js";
+import { kubeconfigFor, withClient } from "../../node/process/index.js";
+import { CliError } from "../errors.js";
+
+/** The master that a machine joins at, after it has shown the CA that the token names. */
+export interface Inviter {
+  /** With the bootstrap token. */
+  readonly access: HttpsOptions;
+  readonly kubeconfig: string;
+  /** The address from which this machine reaches it. */
+  readonly ownAddress: string;
+}
+
+const CONNECT_MS_MAX = 10_000;
+
+/** An IP address or a host name, with a port unless it is the usual one; or a URL. */
+export function serverOf(address: string): string {
+  const { api } = MACHINE_LIMITS.PORTS;
+  const url = isIP(address) !== 0 ? urlAt(address, api) : `https://${address.replace("https://", "")}`;
+  const parsed = URL.canParse(url) ? new URL(url) : undefined;
+  if (parsed?.pathname !== "/" || parsed.username !== "")
+    throw new CliError("TE0002", "the first argument is a master's address, such as 10.0.0.1 or 10.0.0.1:6443", {
+      fix: "trimast join ADDRESS TOKEN",
+    });
+  return parsed.port === "" && !url.endsWith(":443") ? `https://${parsed.hostname}:${api}` : parsed.origin;
+}
+
+export async function reachInviter(server: string, token: JoinToken): Promise<Inviter> {
+  const ownAddress = await addressTowards(server).catch((error: Error) => {
+    const fix = `start that master's service, and open its port ${placeOfUrl(server).port} to this machine`;
+    throw new CliError("TE1002", `${server} cannot be reached: ${error.message}`, { fix });
+  });
+  // The data directory is not touched before the cluster has admitted the machine.
+  const root = mkdtempSync(join(tmpdir(), "trimast-join-"));
+  try {
+    const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.forNode, root }), "utf8");
+    return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, ownAddress };
+  } catch (error) {
+    throw new CliError("TE1002", (error as Error).message, { cause: error });
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+}
+
+function addressTowards(server: string): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ ...placeOfUrl(server), timeout: CONNECT_MS_MAX });
+    socket.once("timeout", () => socket.destroy(new Error("no response")));
+    socket.once("error", reject);
+    socket.once("connect", () => {
+      resolve(socket.localAddress ?? "");
+      socket.destroy();
+    });
+  });
+}
+
+export function askToJoin<Answer>({ access }: Inviter, request: JoinRequest): Promise<Answer> {
+  const signal = AbortSignal.timeout(3 * MACHINE_LIMITS.CHANGE_MS_MAX);
+  return withClient(access, "trimast", (client) => client.json<Answer>({ method: "POST", path: JOIN_PATH, body: request, signal })).catch(
+    (error: unknown) => Promise.reject(refusalOf(access.server, error)),
+  );
+}
+
+function refusalOf(server: string, error: unknown): CliError {
+  const { message } = error as Error;
+  const code = error instanceof StatusError ? error.status.code : undefined;
+  const refuse = (what: string, fix?: string): CliError => new CliError("TE1002", what, { cause: error, ...(fix && { fix }) });
+  if (code === 401) return refuse("the token has expired, was used or was removed");
+  if (code === 404) return refuse(`the master at ${server} runs a release without trimast join`, "upgrade the masters first");
+  if (code === 403) return refuse(message);
+  return refuse(message, code === 409 ? "trimast status, on a master" : "repeat the command; trimast status, on a master");
+}

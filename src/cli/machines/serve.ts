@@ -1,0 +1,155 @@
+import {
+  controlSocketPath,
+  findUnfinishedSetup,
+  holdsMemberData,
+  isRemovedMaster,
+  lostDataRefusal,
+  type MachineFile,
+  masterDirectory,
+  readMachineFile,
+  updateClusterFile,
+  withMaster,
+  writeMachineFile,
+} from "../../cluster/directory/index.js";
+import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
+import { advise } from "../../cluster/settings/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
+import { refOf } from "../../lib/host/process/index.js";
+import { MACHINE_LIMITS, MembershipKeeper, specOf } from "../../master/machine/index.js";
+import { isDiskFull, keepNode, nodeArguments, recordProcess, serviceProcesses, waitForRoom } from "../../operations/service/index.js";
+import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
+import { startError } from "../verbs/master.js";
+import { clusterIn } from "../view.js";
+import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "./place.js";
+
+/** Another start would end the same way, so systemd does not try it. */
+const FOR_AN_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
+
+/** What the service runs: this machine's master in this process, and its node in a child. It founds nothing, and adds no member. */
+export async function serve(flags: { readonly dataDir?: string }): Promise<ExitCode> {
+  const dataDir = machineDirOf(flags);
+  const { service } = serviceProcesses(dataDir);
+  if (service !== undefined) throw new CliError("TE0301", `process ${service.pid} serves ${dataDir}`, { fix: "systemctl status trimast" });
+  const machine = readyMachine(dataDir);
+  recordProcess(dataDir, "service", process.pid);
+  const log = createNodeLog({});
+  if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
+    await outlastFullDisk(dataDir, machine, log, 0);
+  if (machine.role === "master")
+    await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
+      const { code, message, fix, exit } = await startError(machine.name, error);
+      if (code === "TE0115") {
+        log.error("the master cannot start", { why: message });
+        await outlastFullDisk(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
+      }
+      throw new CliError(code, message, { fix, cause: error, exit: FOR_AN_OPERATOR.includes(code) ? EXIT.stayDown : exit });
+    });
+  else {
+    const moved = followAddress(dataDir, machine, log);
+    for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(EXIT.done));
+    await keepNode(dataDir, () => nodeArguments(dataDir, moved), log);
+  }
+  return new Promise(() => {});
+}
+
+/** Without a quorum the node can free nothing, so the master tries to start on the room that is left. */
+async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
+  if (machine.role !== "master") return false;
+  const { spec } = await ownMaster(dataDir, machine);
+  const { askMemberOf } = await import("../ask-member.js");
+  const ask = askMemberOf(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
+  const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
+  const answers = await Promise.all(urls.map((url) => ask(url)));
+  return !answers.some((status) => status !== undefined && status.leader !== "");
+}
+
+/**
+ * Runs the node alone, which evicts pods and deletes volumes through the other masters. With room the process ends, and its next start is an
+ * ordinary one: on a full disk the node cannot probe what its file system supports. Returns only if a node cannot help.
+ */
+async function outlastFullDisk(dataDir: string, stored: MachineFile, log: Log, atLeastMs: number): Promise<void> {
+  const spec = stored.role === "master" ? (await ownMaster(dataDir, stored)).spec : undefined;
+  if (stored.node === undefined || spec?.masters.length === 1 || isRemovedMaster(dataDir, stored.name)) return;
+  log.warn("the disk is full: only the node runs until there is room", {
+    dataDir,
+    fix: "delete the pod and the PVC that filled it, or other files",
+  });
+  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(EXIT.done));
+  void keepNode(dataDir, () => nodeArguments(dataDir, atPresentAddress(stored, spec?.front), spec), log);
+  await waitForRoom(dataDir, atLeastMs);
+  log.info("the disk has room: ending for a restart", { dataDir });
+  process.exit(EXIT.done);
+}
+
+function readyMachine(dataDir: string): MachineFile {
+  const machine = readMachineFile(dataDir);
+  if (machine?.phase.kind === "ready") return machine;
+  const { what, fix } = findUnfinishedSetup(dataDir) ?? {
+    what: `${dataDir} is not the data directory of trimast init or join`,
+    fix: `trimast init, or ${advise("memberLost", "init")}`,
+  };
+  throw new CliError("TE1001", what, { fix, exit: EXIT.stayDown });
+}
+
+/** The machine at its present address. If that changes later, the process ends, and its next start has the new one. */
+function followAddress(dataDir: string, stored: MachineFile, log: Log, front?: string): MachineFile {
+  const machine = atPresentAddress(stored, front);
+  if (machine !== stored) {
+    writeMachineFile(dataDir, machine);
+    log.warn("the machine has another address", { from: stored.address, to: machine.address });
+  }
+  const watch = setInterval(() => {
+    if (atPresentAddress(machine, front) === machine) return;
+    clearInterval(watch);
+    log.warn("the machine's address has changed: ending for a restart", { from: machine.address });
+    process.kill(process.pid, "SIGTERM");
+  }, MACHINE_LIMITS.ADDRESS_LOOK_MS);
+  return machine;
+}
+
+async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Promise<void> {
+  const { front } = (await ownMaster(dataDir, stored)).spec;
+  const machine = followAddress(dataDir, stored, log, front);
+  const own = await ownMaster(dataDir, machine);
+  const { spec, master, settings } = own;
+  const { name } = master;
+  const { runMaster } = await import("../../master/process/index.js");
+  const { storedIds } = await import("../../operations/member-data/index.js");
+  const directory = masterDirectory(dataDir, name);
+  refuseOutsider(dataDir, own);
+  if (!holdsMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataRefusal(dataDir, spec, name);
+  await waitForClock({ dataDir, clock: createNodeClock(), log });
+  for (const warning of await checkSettings(dataDir, machine)) log.warn(warning);
+  prepareCertificates(dataDir, spec, [master]);
+  rememberSpec(dataDir, spec);
+  const socket = controlSocketPath(dataDir, name);
+  const controlled = (): void => {
+    updateClusterFile(dataDir, (file) => file && withMaster(file, { ...refOf(process.pid), name, socket }));
+    if (machine.node !== undefined) void keepNode(dataDir, () => nodeArguments(dataDir, machine, spec), log);
+  };
+  const where = { dataDir: directory, clusterDir: dataDir, controlSocket: socket };
+  const { member } = await runMaster(
+    { cluster: spec, name, ...where, initialState: "existing", dataDecides: true, service: "serve" },
+    log,
+    controlled,
+  );
+  // Loaded now: after an upgrade of the package, the files of this release are gone.
+  const { askMemberOf } = await import("../ask-member.js");
+  new MembershipKeeper({
+    member,
+    ask: (url) => askMemberOf(dataDir, clusterIn(dataDir))(url),
+    listed: (members) => rememberSpec(dataDir, specOf(settings, master, members)),
+  });
+}
+
+function refuseOutsider(dataDir: string, { master }: OwnMaster): void {
+  if (isRemovedMaster(dataDir, master.name))
+    throw new CliError("TE1001", `${master.name} was removed from its cluster`, {
+      fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,
+    });
+  // Without them the start would make CAs of its own.
+  const missing = missingShared(dataDir, master);
+  if (missing !== undefined)
+    throw new CliError("TE0114", `${master.name} needs ${missing}, which all masters share`, { fix: advise("memberLost", "init") });
+}

@@ -1,0 +1,63 @@
+import { type ClusterView, pollUntil } from "../../cluster/members/index.js";
+import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
+import { type Node, RESOURCES } from "../../kube/api/index.js";
+import { type HttpsOptions, isNotFound, repeatIfUnknown } from "../../kube/client/index.js";
+import { withClient } from "../../node/process/index.js";
+import { isReady, REAL_NODES, releaseOf } from "../nodes/node-releases.js";
+import type { Out } from "../out.js";
+import type { Restartable } from "../rolling-restart.js";
+import { warn } from "../style.js";
+import { adminOf } from "./admin.js";
+
+/** Masters that were down before the restart may still be starting their API. */
+const API_MS_MAX = 30_000;
+const POLL_MS = 500;
+
+const runOf = ({ metadata }: Node): string | undefined => metadata.annotations?.[NODE_ANNOTATIONS.run];
+
+/** Returns why a node cannot be restarted from here, with what to do. */
+export function whyNotRestartable(node: Node): string | undefined {
+  if (!isReady(node)) return "it is off, or not ready   fix: start its machine, or there: systemctl restart trimast";
+  if (releaseOf(node) === null) return "it runs an earlier release, or another kubelet   fix: on its machine, systemctl restart trimast";
+  return runOf(node) === undefined ? "no worker's service runs it   fix: on its machine, end its process and start it again" : undefined;
+}
+
+/** Returns the nodes that do not restart with a master, and warns of each that cannot be restarted from here. */
+export async function findWorkers(dataDir: string, { file, members, nodes = [] }: ClusterView, out: Out): Promise<readonly Restartable[]> {
+  if (file.spec.masters.every((m) => m.apiUrl === undefined)) return [];
+  const admin = (await pollUntil(API_MS_MAX, () => adminOf(dataDir).catch(() => undefined), POLL_MS)) ?? (await adminOf(dataDir));
+  const { items } = await withClient(admin, "trimast", (client) =>
+    client.resource<Node>(RESOURCES.nodes).listAll({ labelSelector: REAL_NODES }),
+  );
+  const withMasters = [...nodes, ...members.filter(({ status }) => status?.service === "serve")].map(({ name }) => name);
+  const workers: Restartable[] = [];
+  for (const node of items.filter(({ metadata }) => !withMasters.includes(metadata.name))) {
+    const why = whyNotRestartable(node);
+    if (why === undefined) workers.push(byAnnotation(admin, node));
+    else out.complain(warn(out.errorStyle, `node ${node.metadata.name} is not restarted: ${why}`));
+  }
+  return workers;
+}
+
+/** The request needs the right to patch the Node, with which its pods could be evicted too. */
+function byAnnotation(admin: HttpsOptions, before: Node): Restartable {
+  const { name } = before.metadata;
+  const patch = { metadata: { annotations: { [NODE_ANNOTATIONS.restart]: runOf(before) } } };
+  return {
+    name,
+    restart: () =>
+      withClient(admin, "trimast", (client) => repeatIfUnknown(() => client.resource(RESOURCES.nodes).patch(name, "merge", patch))).catch(
+        (error: unknown) => isNotFound(error) || Promise.reject(error),
+      ),
+    progress: async () => {
+      const node = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).catch(
+        (error: unknown) => (isNotFound(error) ? undefined : before),
+      );
+      if (node === undefined) return "deleted";
+      const release = releaseOf(node);
+      // After a rollback the annotation stays as it was.
+      if (runOf(node) === runOf(before) && release !== null) return "silent";
+      return isReady(node) ? { release } : "starting";
+    },
+  };
+}

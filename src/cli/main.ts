@@ -1,0 +1,32 @@
+import { withSourcePlaces } from "../lib/host/start/index.js";
+import { fullPlace } from "./data-directory.js";
+import { toCliError } from "./errors.js";
+import { typedDataDir } from "./hints.js";
+import { errorText, processOut } from "./out.js";
+import { runProgram } from "./program/program.js";
+import { dataDirOf } from "./resolve.js";
+import { hideSecrets } from "./secrets.js";
+
+/** Verbs load when they are used: a start must not wait for what it does not need. */
+hideSecrets();
+const out = processOut();
+// stdout may close early (`trimast up | head`); `up` must survive that.
+process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+  if (error.code !== "EPIPE") throw error;
+  if (process.argv[2] !== "up") process.exit(0);
+});
+async function main(): Promise<void> {
+  try {
+    process.exitCode = await runProgram(process.argv.slice(2), out);
+  } catch (error) {
+    const typed = typedDataDir(process.argv.slice(2));
+    const known = toCliError(error, () => fullPlace([typed ?? dataDirOf(undefined, process.env), ...process.argv.slice(2)]));
+    out.complain(errorText(out.errorStyle, known, process.argv.slice(2)));
+    if (known.code === "TE0003" && known.cause instanceof Error && process.env["TRIMAST_DEBUG"])
+      out.complain(withSourcePlaces(String(known.cause.stack)));
+    process.exitCode = known.exit;
+  }
+  // Sockets that idle and terminal input would hold the process back; what was printed leaves first.
+  process.stdout.write("", () => process.exit());
+}
+void main();

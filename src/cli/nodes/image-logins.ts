@@ -1,0 +1,48 @@
+import { homedir } from "node:os";
+import { join } from "node:path";
+import type { LogFields } from "../../lib/host/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { type RegistryCredentials, RegistryError } from "../../node/images/index.js";
+import { CliError } from "../errors.js";
+import type { Out } from "../out.js";
+import { secretOf } from "../secrets.js";
+
+export interface LoginFlags {
+  readonly creds?: string;
+  readonly credsFile?: string;
+}
+/** Logins in the order in which they are tried. Undefined stands for an attempt without a login. */
+export type Logins = readonly (RegistryCredentials | undefined)[];
+
+/** Returns the login of `--creds` alone, or else those of `docker login`. Call it once: the flag may read standard input. */
+export async function findLogins(action: "pull" | "push", image: string, flags: LoginFlags, out: Pick<Out, "complain">): Promise<Logins> {
+  const creds = secretOf("--creds", flags.creds, flags.credsFile);
+  if (creds !== undefined) return [parseCreds(creds)];
+  // This module is loaded late because it brings Kubernetes' schemas, which the other image commands do not need.
+  const { DockerLogins } = await import("../../node/kubelet/logins/index.js");
+  const log = { warn: (message: string, fields?: LogFields) => out.complain(`${message}: ${fields?.["why"]}`) };
+  const folders = [process.env["DOCKER_CONFIG"] || join(homedir(), ".docker")];
+  const logins = await new DockerLogins({ clock: createNodeClock(), log, folders, legacyFolders: [] }).for(image);
+  // As on a node, an expired login must not prevent the pull of a public image.
+  return action === "pull" || logins.length === 0 ? [...logins, undefined] : logins;
+}
+
+/** Tries the next login while the registry refuses. If it refuses all, this rejects with the error of the first. */
+export async function tryLogins<T>(logins: Logins, work: (credentials: RegistryCredentials | undefined) => Promise<T>): Promise<T> {
+  let firstRefusal: RegistryError | undefined;
+  for (const credentials of logins) {
+    try {
+      return await work(credentials);
+    } catch (error) {
+      if (!(error instanceof RegistryError) || error.code === "unavailable") throw error;
+      firstRefusal ??= error;
+    }
+  }
+  throw firstRefusal;
+}
+
+function parseCreds(text: string): RegistryCredentials {
+  const colon = text.indexOf(":");
+  if (colon < 1) throw new CliError("TE0002", "--creds is USER:PASSWORD", { fix: "trimast image pull --creds USER:PASSWORD NAME" });
+  return { username: text.slice(0, colon), password: text.slice(colon + 1), token: "" };
+}

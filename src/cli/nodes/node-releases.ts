@@ -1,0 +1,52 @@
+import { isHealthy } from "../../cluster/control/index.js";
+import type { ClusterView, MemberView } from "../../cluster/members/index.js";
+import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
+import type { Node } from "../../kube/api/index.js";
+import { httpsTransport, RestClient } from "../../kube/client/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { apiUrlOf, readAdmin } from "../machines/admin.js";
+
+/** null: unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
+export interface NodeReleases {
+  readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];
+  readonly hollow: readonly { readonly count: number; readonly release: string | null }[];
+}
+
+const LIST_MS_MAX = 2_000;
+export const REAL_NODES = "trimast.dev/hollow!=true";
+/** Releases before 0.5.0 all report these. */
+const PLACEHOLDERS = ["trimast://0.1.0", "hollow://1"];
+
+function releaseOfRuntime(runtime: string, annotated?: string): string | null {
+  const [name, version] = runtime.split("://");
+  if (PLACEHOLDERS.includes(runtime)) return null;
+  return (name === "trimast" || name === "hollow" ? version : annotated) ?? null;
+}
+export const releaseOf = ({ metadata, status }: Node): string | null =>
+  releaseOfRuntime(status?.nodeInfo?.containerRuntimeVersion ?? "", metadata.annotations?.[NODE_ANNOTATIONS.release]);
+export const isReady = ({ status }: Node): boolean => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
+
+/** Reads the cache of one master, which needs no quorum. Rejects if that does not respond in time. */
+export async function listNodeReleases(dataDir: string, { file, members }: ClusterView): Promise<NodeReleases> {
+  const rank = ({ state, status }: MemberView): number => (isHealthy(status) ? 0 : 2) + (state === "running" ? 0 : 1);
+  const [master] = members.filter((m) => m.status !== undefined && apiUrlOf(file.spec, m) !== undefined).sort((a, b) => rank(a) - rank(b));
+  if (master === undefined) throw new Error("no master with an API responds");
+  const transport = httpsTransport({ ...readAdmin(dataDir), server: apiUrlOf(file.spec, master) ?? "" });
+  const client = new RestClient({ transport, clock: createNodeClock(), userAgent: "trimast" });
+  const list = { method: "GET", path: "/api/v1/nodes", signal: AbortSignal.timeout(LIST_MS_MAX) } as const;
+  const [{ items }, { rows }] = await Promise.all([
+    client.json<{ readonly items: readonly Node[] }>({ ...list, query: { resourceVersion: "0", labelSelector: REAL_NODES } }),
+    // There may be thousands, and a row is much smaller than a Node. Its last cell is the runtime.
+    client.json<{ readonly rows: readonly { readonly cells: readonly unknown[] }[] | null }>({
+      ...list,
+      accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
+      query: { resourceVersion: "0", labelSelector: "trimast.dev/hollow=true", includeObject: "None" },
+    }),
+  ]).finally(() => client.close());
+  const releases = (rows ?? []).map(({ cells }) => releaseOfRuntime(String(cells.at(-1))));
+  const isCurrent = isHealthy(master.status);
+  return {
+    real: items.map((node) => ({ name: node.metadata.name, ready: isCurrent ? isReady(node) : null, release: releaseOf(node) })),
+    hollow: [...new Set(releases)].map((release) => ({ release, count: releases.filter((one) => one === release).length })),
+  };
+}

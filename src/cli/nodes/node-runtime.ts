@@ -1,0 +1,54 @@
+import { mkdirSync } from "node:fs";
+import { dirname } from "node:path";
+import { ForeignFolder } from "../../lib/host/folders/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { ContainerRuntime } from "../../node/containers/index.js";
+import { serveCri } from "../../node/cri/server/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { refuseContainers } from "../platform.js";
+import { ok } from "../style.js";
+
+export interface NodeRuntimeFlags {
+  readonly listen: string;
+  readonly rootDir: string;
+  readonly images?: readonly string[];
+  readonly podCidr: string;
+  readonly mirror?: readonly string[];
+}
+const SOCKET = "unix://";
+
+/** Serves our runtime alone, for another kubelet and for `crictl`. */
+export async function nodeRuntime(flags: NodeRuntimeFlags, out: Out): Promise<ExitCode> {
+  if (!flags.listen.startsWith(`${SOCKET}/`))
+    throw new CliError("TE0002", `--listen ${flags.listen}: the address of a socket, unix:///PATH`, { fix: "trimast node runtime --help" });
+  const mirrors = flags.mirror ?? [];
+  const wrong = mirrors.find((url) => !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol));
+  if (wrong !== undefined) throw new CliError("TE0002", `--mirror ${wrong}: the URL of a registry`, { fix: "trimast node runtime --help" });
+  if (process.getuid?.() !== 0)
+    throw new CliError("TE0104", "only root can run the runtime alone", { fix: "trimast up --runtime containers, which needs no root" });
+  const path = flags.listen.slice(SOCKET.length);
+  refuseContainers();
+  const runtime = await ContainerRuntime.open({
+    directory: flags.rootDir,
+    clock: createNodeClock(),
+    pull: { mirrors: () => mirrors.map((url) => ({ url })) },
+  }).catch((error: Error) => {
+    if (error instanceof ForeignFolder)
+      throw new CliError("TE0110", error.message, { fix: "name a folder that does not exist yet: --root-dir DIR" });
+    throw new CliError("TE0104", `runtime: ${error.message}`);
+  });
+  await runtime.setPodCidr(flags.podCidr);
+  for (const archive of flags.images ?? []) await runtime.images.importFile(archive);
+  mkdirSync(dirname(path), { recursive: true });
+  const server = await serveCri(runtime, path);
+  out.print(ok(out.style, `the runtime listens   ctrl-c ends it, its containers go on`));
+  out.print(`    next: crictl --runtime-endpoint ${flags.listen} info`);
+  await new Promise<void>((resolve) => {
+    process.once("SIGINT", resolve);
+    process.once("SIGTERM", resolve);
+  });
+  await server.close();
+  runtime.close();
+  return EXIT.done;
+}

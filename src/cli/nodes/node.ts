@@ -1,0 +1,86 @@
+import { join } from "node:path";
+import { livingMasters, type NodeGroup, rangeText, readStages, type StagesFile } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { addNodeGroup, forgetNodeGroups, nodesPlan, startProcess } from "../../cluster/processes/index.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { inDirectory, quoted } from "../hints.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { ok } from "../style.js";
+import { clusterIn } from "../view.js";
+
+export interface NodeFlags {
+  readonly hollow: string;
+  readonly stages?: readonly string[];
+  readonly dataDir?: string;
+  readonly kubeconfig?: string;
+  readonly first?: string;
+}
+
+/** More hollow nodes, in a process of their own that goes on until `down`. */
+export async function addNodes(flags: NodeFlags, out: Out): Promise<ExitCode> {
+  const count = Number(flags.hollow);
+  if (!/^\d+$/.test(flags.hollow) || count < 1 || count > CLUSTER_LIMITS.HOLLOW_NODES_MAX)
+    throw new CliError("TE0002", `--hollow ${flags.hollow}: a number from 1 to ${CLUSTER_LIMITS.HOLLOW_NODES_MAX}`, {
+      fix: "trimast node add --hollow 3",
+    });
+  const stages = (flags.stages ?? []).map(stagesIn);
+  if (flags.kubeconfig !== undefined) return carryNodes({ kubeconfig: flags.kubeconfig, first: firstOf(flags), count, stages }, out);
+  if (flags.first !== undefined)
+    throw new CliError("TE0002", "--first is for nodes of a cluster elsewhere: here they are numbered by themselves", {
+      fix: "leave it out, or add --kubeconfig FILE",
+    });
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const file = clusterIn(dataDir);
+  if (file.spec.front === undefined || livingMasters(file).length === 0)
+    throw new CliError("TE0001", `no API is served in ${dataDir}: nodes have nobody to register with`, { fix: fixFor("noApi") });
+  const began = performance.now();
+  const group = addNodeGroup(dataDir, { count, stages });
+  const nodes = startProcess({ dataDir, plan: nodesPlan(group), attached: false });
+  try {
+    await nodes.ready;
+  } catch (error) {
+    nodes.stop();
+    forgetNodeGroups(dataDir, group);
+    throw new CliError("TE0104", (error as Error).message, { fix: `see ${quoted(join(dataDir, "logs", `nodes-${group.first}.log`))}` });
+  }
+  nodes.release();
+  out.print(ok(out.style, `${rangeText(group)} joined (pid ${nodes.pid})   ${Math.round(performance.now() - began)} ms`));
+  out.print(inDirectory("    next: trimast kubectl get nodes", dataDir));
+  return EXIT.done;
+}
+
+interface Joining extends Pick<NodeGroup, "count" | "stages"> {
+  readonly kubeconfig: string;
+  readonly first: number | undefined;
+}
+
+/** Hollow nodes of a cluster on other machines, in the foreground: this machine has no record of that cluster, so no command could end them later. */
+async function carryNodes({ first, ...joining }: Joining, out: Out): Promise<ExitCode> {
+  const { findPlace, runNodes } = await import("../../node/process/index.js");
+  try {
+    const place = await findPlace(joining.kubeconfig);
+    const group = { ...joining, first: first ?? place.first };
+    await runNodes({ ...group, attached: false, ...(place.address === undefined ? {} : { address: place.address }) });
+    out.print(ok(out.style, `${rangeText(group)} joined   ctrl-c ends them`));
+  } catch (error) {
+    throw new CliError("TE0104", `hollow nodes: ${(error as Error).message}`, {
+      fix: `kubectl --kubeconfig ${quoted(joining.kubeconfig)} get nodes`,
+    });
+  }
+  return new Promise(() => {});
+}
+
+function firstOf({ first }: NodeFlags): number | undefined {
+  if (first === undefined) return undefined;
+  if (/^[1-9]\d{0,8}$/.test(first)) return Number(first);
+  throw new CliError("TE0002", `--first ${first}: the number of a node, from 1`, { fix: "leave it out: the first that is free" });
+}
+
+function stagesIn(file: string): StagesFile {
+  try {
+    return readStages(file);
+  } catch (error) {
+    throw new CliError("TE0002", `--stages ${file}: ${(error as Error).message}`, { fix: "name a file of stages that exists" });
+  }
+}

@@ -1,0 +1,268 @@
+import { clusterKindOf, findUnfinishedSetup, livingSupervisor } from "../cluster/directory/index.js";
+import {
+  brokenNow,
+  type ClusterView,
+  clientFaultsIn,
+  hasQuorum,
+  isUnknown,
+  lagOf,
+  linkTroubles,
+  type MemberView,
+  majority,
+  verdictOf,
+} from "../cluster/members/index.js";
+import { advise } from "../cluster/settings/index.js";
+import { filled } from "../lib/base/index.js";
+import { inDirectory } from "./hints.js";
+import type { NodeReleases } from "./nodes/node-releases.js";
+import { useKubeconfig } from "./platform.js";
+import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
+
+export interface StatusView extends ClusterView {
+  /** null: the API does not respond. Undefined if the cluster is stopped or has no API. */
+  readonly clusterNodes?: NodeReleases | null | undefined;
+}
+
+/** The shape of `status -o json`, which scripts depend on. */
+export function statusJson(view: StatusView) {
+  return {
+    quorum: view.quorum,
+    verdict: verdictOf(view),
+    members: view.members.map((m) => ({
+      name: m.name,
+      pid: m.process?.pid ?? null,
+      state: m.state,
+      role: m.status?.role ?? null,
+      term: m.status?.term ?? null,
+      raftIndex: m.status?.raftIndex ?? null,
+      appliedIndex: m.status?.appliedIndex ?? null,
+      clientUrl: m.clientUrl,
+      peerUrl: m.peerUrl,
+      rssBytes: m.rssBytes,
+      ...filled({ release: m.status?.version }),
+      ...filled({ repairing: m.status?.repairing, outOfService: m.status?.outOfService }),
+      ...filled({
+        sickness: m.status?.sickness,
+        lag: lagOf(m, view),
+        syncMs: m.status?.syncMs,
+        backups: m.status?.backups,
+        front: m.status?.front,
+      }),
+    })),
+    links: linkTroubles(view.members),
+    problems: problemsOf(view),
+    clientFaults: clientFaultsIn(view),
+    ...filled({ versions: versionsOf(view), certificatesExpire: view.certificatesExpire }),
+    ...(view.clusterNodes === undefined ? {} : { clusterNodes: view.clusterNodes }),
+    ...(view.nodes?.length ? { nodes: view.nodes.map(({ name, pid, state }) => ({ name, pid: pid ?? null, state })) } : {}),
+  };
+}
+
+/** As the master that has applied the most sees them; undefined if none that answers is of 0.4.0 or later. */
+function versionsOf({ members }: ClusterView) {
+  const statuses = members.flatMap(({ status }) => (status?.versions === undefined ? [] : [status]));
+  return statuses.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.versions;
+}
+
+function upgradeLines(style: Style, view: ClusterView): readonly string[] {
+  const versions = versionsOf(view);
+  if (versions === undefined || versions.cluster >= versions.newest || versions.blockers.length > 0) return [];
+  const next = inDirectory("trimast finish-upgrade", view.dataDir);
+  return [ok(style, `all masters run this release, and can still go back to the one before. If they will not: ${next}`)];
+}
+
+function frontLines(style: Style, { members }: ClusterView): readonly string[] {
+  const address = members.find(({ status }) => status?.front !== undefined)?.status?.front?.address;
+  if (address === undefined) return [];
+  const holders = members.filter(({ status }) => status?.front?.isHeld).map(({ name }) => name);
+  return holders.length > 0
+    ? [ok(style, `front ${address} is at ${holders.join(", ")}`)]
+    : [warn(style, `front ${address} is at no master that answers: a healthy one takes it while there is a quorum`)];
+}
+
+function backupLines(style: Style, { members }: ClusterView): readonly string[] {
+  const all = members.flatMap(({ name, status }) => (status?.backups === undefined ? [] : [{ name, ...status.backups }]));
+  if (all.length === 0) return [];
+  const ages = all.map(({ name, last }) => `${name} ${last === undefined ? "none yet" : `${age(last.ageMs)} ago`}`);
+  const isWell = all.every(({ isOverdue, failure }) => !isOverdue && failure === undefined);
+  return [(isWell ? ok : warn)(style, `last backup: ${ages.join(", ")}`)];
+}
+
+const summaryLines = (style: Style, view: ClusterView): readonly string[] =>
+  [quorumLines, frontLines, backupLines, upgradeLines].flatMap((lines) => lines(style, view));
+
+export function statusText(style: Style, view: StatusView): string {
+  const rows = [["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "CLIENT"], ...view.members.map((m) => narrow(style, m))];
+  return [table(rows), "", ...nodeLines(style, view), ...summaryLines(style, view)].join("\n");
+}
+function nodeLines(style: Style, { nodes = [], clusterNodes }: StatusView): readonly string[] {
+  const { real = [], hollow = [] } = clusterNodes ?? {};
+  const rows = [...new Set([...nodes, ...real].map(({ name }) => name))].map((name) => {
+    const local = nodes.find((node) => node.name === name);
+    const { ready, release } = real.find((node) => node.name === name) ?? {};
+    const state = local?.state ?? (ready === null ? "unknown" : ready ? "ready" : "not ready");
+    const color = state === "running" || state === "ready" ? "green" : "red";
+    return [name, paint(style, color, state), String(local?.pid ?? "-"), release ?? "unknown"];
+  });
+  rows.push(...hollow.map(({ count, release }) => [`${count} hollow`, "-", "-", release ?? "unknown"]));
+  const unknown = clusterNodes === null ? [warn(style, "the nodes and their releases are unknown: the API has not responded")] : [];
+  return rows.length === 0 ? unknown : [table([["NODE", "STATE", "PID", "RELEASE"], ...rows]), "", ...unknown];
+}
+
+export function statusWide(style: Style, view: StatusView): string {
+  const head = ["MEMBER", "STATE", "ROLE", "TERM", "INDEX", "APPLIED", "LAG", "RSS", "CPU", "UP", "PID", "CLIENT", "PEER", "RELEASE"];
+  const rows = view.members.map((m) => {
+    const [name = "", state = "", role = "", term = "", index = "", applied = "", client = ""] = narrow(style, m);
+    const lag = String(lagOf(m, view) ?? "-");
+    const extra = [lag, megabytes(m.rssBytes), cpuShare(m), m.status?.upMs ? age(m.status.upMs) : "-", String(m.process?.pid ?? "-")];
+    return [name, state, role, term, index, applied, ...extra, client, bare(m.peerUrl), m.status?.version ?? "-"];
+  });
+  const day = view.certificatesExpire?.split("T")[0];
+  const expiry = day === undefined ? [] : [`    the first certificate of this machine expires on ${day}; it is renewed in its last month`];
+  return [table([head, ...rows]), "", ...nodeLines(style, view), ...summaryLines(style, view), ...expiry].join("\n");
+}
+
+function shownState(m: MemberView): string {
+  if (m.status?.repairing !== undefined) return "repairing";
+  if (m.status?.outOfService !== undefined) return "out of service";
+  if (m.status?.sickness !== undefined) return "sick";
+  return isUnknown(m) ? "unknown" : m.state;
+}
+
+function narrow(style: Style, m: MemberView): string[] {
+  const s = m.status;
+  const shown = shownState(m);
+  const isHealthy = shown === "running" || shown === "connected";
+  const state = paint(style, isHealthy ? "green" : shown === "paused" || shown === "repairing" ? "yellow" : "red", shown);
+  const text = (n: number | undefined): string => (n === undefined ? "-" : String(n));
+  return [m.name, state, s?.role ?? "-", text(s?.term), text(s?.raftIndex), text(s?.appliedIndex), bare(m.clientUrl)];
+}
+
+/** Clients take host:port for plain text; any other scheme must be named. */
+export const bare = (url: string): string => url.replace(/^http:\/\//, "");
+export const megabytes = (bytes: number): string => (bytes === 0 ? "-" : `${Math.round(bytes / 1024 / 1024)} MB`);
+const cpuShare = (m: MemberView): string =>
+  m.status?.upMs ? `${(m.status.cpuMicros / 10 / Math.max(1, m.status.upMs)).toFixed(1)}%` : "-";
+export function age(ms: number): string {
+  const s = Math.floor(ms / 1_000);
+  if (s < 60) return `${s}s`;
+  if (s < 3_600) return `${Math.floor(s / 60)}m`;
+  return s < 86_400 ? `${Math.floor(s / 3_600)}h` : `${Math.floor(s / 86_400)}d`;
+}
+
+/** That the masters of a stopped cluster are down is no problem. */
+const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
+  brokenNow(view).filter(({ what }) => verdictOf(view) !== "stopped" || !what.endsWith(" is down"));
+/** An `up` that still runs holds the directory. */
+function startFix({ file, dataDir }: ClusterView): string {
+  const unfinished = dataDir === undefined ? undefined : findUnfinishedSetup(dataDir);
+  return unfinished?.fix ?? advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", clusterKindOf(dataDir));
+}
+
+/** How much more may fail, and what is broken now. */
+export function quorumLines(style: Style, view: ClusterView): string[] {
+  const { members, up, canLose, leader, term } = view.quorum;
+  const lines: string[] = [];
+  const running = view.members.filter((m) => (m.state === "running" || m.state === "connected") && m.status?.role !== "learner").length;
+  const are = running > up ? "reach each other" : "up";
+  const verdict = verdictOf(view);
+  if (verdict === "stopped") lines.push(warn(style, `stopped   start: ${inDirectory(startFix(view), view.dataDir)}`));
+  else if (verdict === "unknown")
+    lines.push(bad(style, `${up} of ${members} known to be up: whether there is a quorum is unknown from here`));
+  else if (verdict === "noQuorum")
+    lines.push(bad(style, `${up} of ${members} ${are}: NO QUORUM. Writes wait; ${majority(members)} are needed.`));
+  else if (leader === null) lines.push(warn(style, `${up} of ${members} ${are}, no leader yet`));
+  else lines.push((canLose > 0 ? ok : warn)(style, `${up} of ${members} ${are}, ${leader} leads in term ${term}: ${margin(canLose)}`));
+  for (const b of problemsOf(view)) lines.push(warn(style, `${b.what}   fix: ${inDirectory(b.fix, view.dataDir)}`));
+  return lines;
+}
+export const margin = (canLose: number): string => (canLose > 0 ? `can lose ${canLose} more` : "losing one more stops writes");
+
+export interface ReadyFacts {
+  readonly version: string;
+  readonly dataDir: string;
+  readonly readyMs: number;
+  readonly clientUrls: readonly string[];
+  /** Every user of this machine may read and write the store. */
+  readonly isOpen: boolean;
+  /** The API's address, and the file that clients of it need. */
+  readonly api?: { readonly url: string; readonly kubeconfig: string };
+  /** Of kubectl, in the file where it looks for contexts. */
+  readonly context?: { readonly name: string; readonly file: string; readonly isCurrent: boolean };
+  /** A link that opens it once. */
+  readonly dashboard?: string;
+  readonly leader: string;
+  readonly term: number;
+  readonly pids: readonly (readonly [string, number])[];
+  readonly keys: boolean;
+  readonly detached: boolean;
+}
+
+/** At most twelve lines: what runs, where, and what to type next. */
+export function readyBlock(style: Style, f: ReadyFacts): string {
+  const n = f.clientUrls.length;
+  const dot = ` ${sign(style, "dot")} `;
+  const arrow = paint(style, "green", sign(style, "arrow"));
+  const title = paint(style, "bold", `trimast v${f.version}`);
+  const endpoints = f.clientUrls.map(bare).join(",");
+  const first = f.clientUrls[0] === undefined ? "" : bare(f.clientUrls[0]);
+  const api = f.api === undefined ? [] : [`  ${arrow}  API      ${f.api.url}`, `  ${arrow}  ${useKubeconfig(f.api.kubeconfig)}`];
+  const { context } = f;
+  const kubectl = context === undefined || context.isCurrent ? "kubectl" : `kubectl --context ${context.name}`;
+  if (context !== undefined)
+    api.push(`  ${arrow}  context  ${context.name}${context.isCurrent ? ", which kubectl uses now" : ""}   in ${fromHome(context.file)}`);
+  const tries = [
+    ...(f.api === undefined ? [] : [`${kubectl} get namespaces`]),
+    // With TLS it would need the names of three files more; ours finds them.
+    first.includes("://") ? "trimast kv put hello world" : `etcdctl --endpoints ${first} put hello world`,
+    "trimast kill leader",
+    f.detached ? "trimast down" : f.keys ? "press h + enter for help" : "ctrl-c stops",
+  ];
+  const page = f.dashboard === undefined ? [] : [`  ${arrow}  page     ${f.dashboard}${f.keys ? "   o opens it" : ""}`];
+  return [
+    `  ${title}   ${n} master${n === 1 ? "" : "s"}${dot}data ${f.dataDir}   ready in ${paint(style, "bold", `${Math.round(f.readyMs)} ms`)}`,
+    "",
+    ...api,
+    ...page,
+    `  ${arrow}  etcd     ${endpoints}${f.isOpen ? "   open to every user of this machine: docs/security.md" : ""}`,
+    `  ${arrow}  leader   ${f.leader} in term ${f.term}   ${margin(n - majority(n))}`,
+    `  ${arrow}  pids     ${f.pids.map(([name, pid]) => `${name} ${pid}`).join(dot)}`,
+    `  try:  ${tries.map((t) => inDirectory(t, f.dataDir)).join(`  ${sign(style, "dot")}  `)}`,
+  ].join("\n");
+}
+
+export interface KillFacts {
+  readonly name: string;
+  readonly pid: number;
+  readonly elected?: { readonly name: string; readonly term: number; readonly ms: number };
+  readonly acknowledged?: { readonly by: readonly string[]; readonly ms: number; readonly kept: boolean | undefined };
+}
+
+export function killText(style: Style, f: KillFacts, view: ClusterView, autoRestart: boolean): string {
+  const { members, up, canLose } = view.quorum;
+  const kind = clusterKindOf(view.dataDir);
+  const at = (ms: number): string => `t=+${Math.round(ms)} ms`;
+  if (verdictOf(view) === "unknown")
+    return warn(style, inDirectory(`${f.name} killed (pid ${f.pid}, SIGKILL). For the other machines: trimast status`, view.dataDir));
+  if (!hasQuorum(view.quorum)) {
+    return [
+      bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL). ${up} of ${members} up: NO QUORUM. Serializable reads go on; writes wait.`),
+      inDirectory(
+        `    fix:  ${advise("down", kind, f)}      or      ${advise("mastersDown", kind)}        why: trimast explain TE0401`,
+        view.dataDir,
+      ),
+    ].join("\n");
+  }
+  const steps: string[][] = [[bad(style, `${f.name} killed (pid ${f.pid}, SIGKILL)`), "t=0"]];
+  if (f.elected) steps.push([ok(style, `${f.elected.name} elected, term ${f.elected.term}`), at(f.elected.ms)]);
+  if (f.acknowledged) {
+    const lost =
+      f.acknowledged.kept === undefined ? "" : f.acknowledged.kept ? "0 acknowledged writes lost" : "THE LOG IS SHORTER THAN BEFORE";
+    steps.push([ok(style, `first write acknowledged by ${f.acknowledged.by.join(",")}`), at(f.acknowledged.ms), lost]);
+  }
+  const next = canLose > 0 ? `can lose ${canLose} more.` : "losing one more stops writes.";
+  const restart = autoRestart
+    ? "it is started again by itself"
+    : `heal: ${advise("down", kind, f)}${kind === "up" ? "   (auto-restart is off)" : ""}`;
+  return [table(steps, ""), warn(style, `${up} of ${members} masters up: ${next}   ${inDirectory(restart, view.dataDir)}`)].join("\n");
+}

@@ -1,0 +1,320 @@
+import { Command, CommanderError, Option } from "commander";
+import { ROLES, VERSION } from "../../cluster/settings/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { CLUSTER_DIRECTORY, choosesCluster, choosesClusterByFlag } from "../which-cluster.js";
+import { addClients } from "./clients.js";
+import { addHelp, INSTEAD } from "./help.js";
+import { addKeys } from "./keys.js";
+import { addStore, withConnection } from "./kv.js";
+import { addMachines } from "./machines.js";
+
+/** Runs one command line and answers with its exit code. */
+export async function runProgram(args: readonly string[], out: Out): Promise<ExitCode> {
+  // etcd's flags are its own: commander does not parse them.
+  if (args[0] === "etcd") return (await import("../verbs/etcd.js")).etcd(args.slice(1), out);
+  if (args[0] === "kube-apiserver") return (await import("../verbs/kube-apiserver.js")).kubeApiserver(args.slice(1), out);
+  const instead = INSTEAD.get(args[0] ?? "");
+  if (instead !== undefined) throw new CliError("TE0001", `unknown command '${args[0]}'`, { fix: instead });
+  if (args[0] === "help") return runProgram([...args.slice(1), "--help"], out);
+  const result: { code: ExitCode } = { code: EXIT.done };
+  const program = buildProgram(out, (code) => {
+    result.code = code;
+  });
+  try {
+    const [first = "--help", ...rest] = args;
+    await program.parseAsync([first === "version" ? "--version" : first, ...rest], { from: "user" });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return EXIT.done;
+    throw new CliError("TE0001", error.message.replace(/^error: /, ""), { fix: fixFor(program, args) });
+  }
+  return result.code;
+}
+function fixFor(program: Command, args: readonly string[]): string {
+  const verb = program.commands.find((c) => c.name() === args[0]);
+  return verb ? `trimast ${verb.name()} --help` : "trimast --help";
+}
+
+type Done = (code: ExitCode) => void;
+
+export function buildProgram(out: Out, done: Done): Command {
+  const program = new Command("trimast");
+  program.enablePositionalOptions().version(`trimast v${VERSION}`, "-V, --version").showSuggestionAfterError(true);
+  addRunning(program, out, done);
+  addMachines(program, out, done);
+  addCertificates(program, out, done);
+  addKeys(program, out, done);
+  addApi(program, out, done);
+  addNodes(program, out, done);
+  addImages(program, out, done);
+  addLife(program, out, done);
+  addFaults(program, out, done);
+  addClients(program, out, done, describesCluster);
+  addLooking(program, out, done);
+  addStore(program, out, done);
+  addOthers(program, out, done);
+  // Listed for the help; `runProgram` runs it.
+  program.command("etcd [flags...]").allowUnknownOption();
+  addHelp(program);
+  for (const command of [program, ...program.commands]) quiet(command, out);
+  return program;
+}
+
+/** Errors are thrown and printed once, as a CliError. */
+function quiet(command: Command, out: Out): void {
+  command.exitOverride();
+  command.configureOutput({ writeOut: (text) => out.print(text.trimEnd()), writeErr: () => {}, outputError: () => {} });
+  for (const inner of command.commands) quiet(inner, out);
+}
+
+/** For a command whose `--name` is another. */
+const dataDir = (command: Command): Command => command.option("--data-dir <dir>", CLUSTER_DIRECTORY);
+
+const ROLES_HELP = `components of each master, separated by commas; store is required (default: ${ROLES.join()})`;
+
+const describesCluster = (command: Command): Command =>
+  command
+    .option("--masters <n>", "1, 3 or 5 (default: 3)")
+    .option("--roles <roles>", ROLES_HELP)
+    .option("--nodes <n>", "hollow nodes that start with the masters (default: 3 with all roles)")
+    .option("--runtime <containers>", "containers: a node on this machine that runs pods, without a container engine")
+    .option("--container-nodes <n>", "with --runtime: how many such nodes there are on this machine (default: 1)")
+    .option("--images <files...>", "with --runtime: archives of images that pods may use")
+    .option("--dual-stack", "give Services and pods IPv6 addresses too; cannot be undone")
+    .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
+    .option("--config <file>", "a cluster configuration (cluster-configs/*.yaml)");
+
+function addRunning(program: Command, out: Out, done: Done): void {
+  describesCluster(choosesCluster(program.command("up")))
+    .option("--ports <auto>", "auto: free ports, remembered in the data directory")
+    .option("--listen <address>", "address of this machine on which the API listens (default: 127.0.0.1)")
+    .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
+    .option("--tls-san <names...>", "more host names and IP addresses of the API")
+    .option("--no-context", "leave your kubeconfig alone: no context trimast-NAME")
+    .option("--detach", "return when ready; masters keep running as daemons")
+    .option("--restart", "restart masters that die")
+    .option("--json", "print one JSON object per event")
+    .action(async (flags) => done(await (await import("../up/up.js")).up(flags, out)));
+  dataDir(program.command("master"))
+    .requiredOption("--name <name>", "which of the configuration's masters")
+    .option("--config <file>", "the cluster configuration")
+    .option("--roles <roles>", ROLES_HELP)
+    .option("--scheduler-config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
+    .option("--grpc-server <adapter>", "gRPC server of the etcd API: wire (built in, the default) or grpc-js")
+    .addOption(
+      new Option("--initial-cluster-state <state>", "existing: it joins a cluster that knows it")
+        .choices(["new", "existing"])
+        .default("new"),
+    )
+    .option("--force-new-cluster", "the quorum is lost for good: continue alone with this member's data; acts once")
+    .action(async (flags) => done(await (await import("../verbs/master.js")).master(flags, out)));
+}
+
+function addCertificates(program: Command, out: Out, done: Done): void {
+  choosesCluster(program.command("certs"))
+    .requiredOption("--config <file>", "the cluster configuration")
+    .requiredOption("--out <dir>", "where the folders go; keep it: later machines get theirs from the same CAs")
+    .action(async (flags) => done(await (await import("../verbs/certs.js")).certs(flags, out)));
+}
+
+function addApi(program: Command, out: Out, done: Done): void {
+  choosesCluster(program.command("apiserver"))
+    .requiredOption("--etcd-endpoints <urls>", "where the store is, separated by commas")
+    .option("--etcd-cafile <file>", "CA certificate of the store")
+    .option("--etcd-certfile <file>", "client certificate for the store")
+    .option("--etcd-keyfile <file>", "key of the client certificate")
+    .option("--listen <address>", "host:port of the API", "127.0.0.1:6443")
+    .action(async (flags) => done(await (await import("../verbs/apiserver.js")).apiserver(flags, out)));
+  // Listed for the help; `runProgram` runs it.
+  program.command("kube-apiserver [flags...]").allowUnknownOption();
+  program
+    .command("envtest")
+    .option("--dir <dir>", "where the launchers go (default: a folder in ~/.cache/trimast/envtest)")
+    .action(async (flags) => done((await import("../verbs/envtest.js")).envtest(flags, out)));
+  choosesCluster(program.command("kubectl [args...]"))
+    .allowUnknownOption()
+    .passThroughOptions()
+    .action(async (args, flags) => done(await (await import("../verbs/kubectl.js")).kubectl(args, flags)));
+}
+
+function addNodes(program: Command, out: Out, done: Done): void {
+  choosesCluster(program.command("why <pod>"))
+    .option("-n, --namespace <namespace>", "namespace of the pod (default: default)")
+    .option("--json", "as one JSON object")
+    .action(async (pod, flags) => done(await (await import("../status/why.js")).why(pod, flags, out)));
+  choosesCluster(program.command("dashboard"))
+    .option("--open", "open it in the browser")
+    .action(async (flags) => done(await (await import("../verbs/dashboard.js")).dashboard(flags, out)));
+  choosesCluster(program.command("record [file]"))
+    .option("--for <duration>", "stop after this time, such as 10m (default: when it is interrupted)")
+    .option("--with-secrets", "the values of Secrets too")
+    .action(async (file, flags) => done(await (await import("../restore/record.js")).record(file, flags, out)));
+  choosesCluster(program.command("replay <file>"), "where it is made; must be new (default: .trimast-replay)")
+    .option("--to-revision <revision>", "default: the last one")
+    .option("--detach", "return when it is ready")
+    .action(async (file, flags) => done(await (await import("../restore/replay.js")).replay(file, flags, out)));
+  choosesCluster(program.command("open <service>"))
+    .option("-n, --namespace <namespace>", "namespace of the Service (default: default)")
+    .action(async (service, flags) => done(await (await import("../verbs/open.js")).open(service, flags, out)));
+  const node = program
+    .command("node")
+    // Options behind a command are that command's: both have --kubeconfig.
+    .enablePositionalOptions()
+    .option("--kubeconfig <file>", "kubeconfig of the cluster to join")
+    .option("--server <url>", "API server to join, with --token instead of a kubeconfig")
+    .option("--token <token>", "bootstrap token, as trimast node token --command prints it")
+    .option("--token-file <file>", "read the token from a file; - is standard input")
+    .option(
+      "--runtime <address>",
+      "socket of containerd or CRI-O; or containers: no engine, runc or crun and conmon are enough",
+      "unix:///run/containerd/containerd.sock",
+    )
+    .option("--images <files...>", "with --runtime containers: archives of images that pods may use")
+    .option("--name <name>", "node name (default: the machine's)")
+    .option("--address <ip>", "address at which masters and other nodes reach this machine (default: its first)")
+    .option("--root-dir <dir>", "directory for the node's state", "/var/lib/trimast")
+    .option("--cni-conf-dir <dir>", "CNI configuration of containerd or CRI-O; written if it is empty", "/etc/cni/net.d")
+    .option("--no-services", "with containerd or CRI-O: leave Services and DNS to kube-proxy and CoreDNS")
+    .option("--disable <addons>", "what this node leaves to other programs, with commas: volumes, load-balancer, ingress, metrics")
+    .option("--seccomp-default", "containers that name no seccomp profile get the runtime's default one")
+    .option("--pod-logs-dir <dir>", "logs of pods (default: /var/log/pods as root, else in the root directory, as with off)")
+    .option(
+      "--container-logs-dir <dir>",
+      "links to them for log collectors (default: /var/log/containers as root, else in the root directory; off: none)",
+    )
+    .option("--enable-system-log-query", "serve this machine's service logs through the node log API")
+    .option("--image-credential-provider-config <path>", "a CredentialProviderConfig: plugins that supply registry credentials")
+    .option("--image-credential-provider-bin-dir <dir>", "directory of these plugins")
+    .option("--cloud-provider <external>", "external: a cloud controller manager gives the node its addresses, id and labels")
+    .option("--pod-manifest-path <dir>", "static pod manifests (default: manifests, below the root directory)")
+    .action(async (flags) => done(await (await import("../nodes/node-run.js")).runNode(flags, out)));
+  choosesCluster(node.command("add"))
+    .requiredOption("--hollow <n>", "number of nodes; they share one process")
+    .option("--stages <files...>", "what becomes of pods (kind: Stage), before the default: they run and are ready")
+    .option("--kubeconfig <file>", "kubeconfig of a cluster on other machines: the nodes stay in the foreground")
+    .option("--first <n>", "with --kubeconfig: number of the first node (default: after the cluster's last)")
+    .action(async (flags) => done(await (await import("../nodes/node.js")).addNodes(flags, out)));
+  choosesCluster(node.command("token"))
+    .option("--ttl <duration>", "how long machines may join with it", "24h")
+    .option("--command", "the command for a machine without a kubelet, instead of a file")
+    .action(async (flags) => done(await (await import("../machines/token.js")).nodeToken(flags, out)));
+  addRuntime(node, out, done);
+}
+
+function addRuntime(node: Command, out: Out, done: Done): void {
+  node
+    .command("runtime")
+    .option("--listen <address>", "socket of the runtime", "unix:///run/trimast/cri.sock")
+    .option("--root-dir <dir>", "images, containers and pods", "/var/lib/trimast/runtime")
+    .option("--pod-cidr <range>", "addresses of pods, until a kubelet sets another range", "10.88.0.0/16")
+    .option("--images <files...>", "archives of images that pods may use")
+    .option("--mirror <urls...>", "registry mirrors, tried for every image, before its own")
+    .action(async (flags) => done(await (await import("../nodes/node-runtime.js")).nodeRuntime(flags, out)));
+}
+
+function addImages(program: Command, out: Out, done: Done): void {
+  const verbs = () => import("../nodes/image.js");
+  const image = program.command("image");
+  const command = (usage: string): Command =>
+    choosesClusterByFlag((usage.startsWith("import ") ? dataDir : choosesCluster)(image.command(usage)))
+      .option("--root-dir <dir>", "root directory of a node that was started by trimast node (default: /var/lib/trimast)")
+      .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]));
+  const registry = (usage: string): Command =>
+    command(usage)
+      .option("--creds <user:password>", "registry credentials (default: those of docker login)")
+      .option("--creds-file <file>", "read the credentials from a file; - is standard input");
+  command("ls").action(async (flags) => done(await (await verbs()).imageList(flags, out)));
+  command("import <files...>")
+    .option("--name <name>", "name of the image, instead of any in the archive")
+    .action(async (files, flags) => done(await (await verbs()).imageImport(files, flags, out)));
+  command("rm <names...>").action(async (names, flags) => done(await (await verbs()).imageRemove(names, flags, out)));
+  choosesClusterByFlag(choosesCluster(image.command("build [args...]")))
+    .usage("[options] -t NAME [options of docker build] FOLDER")
+    .option("--root-dir <dir>", "root directory of a node that was started by trimast node (default: /var/lib/trimast)")
+    .option("--engine <program>", "build program (default: the first that works)")
+    .allowUnknownOption()
+    .action(async (args, flags) => done(await (await import("../nodes/image-build.js")).imageBuild(args, flags)));
+  registry("pull <name>").action(async (name, flags) => done(await (await verbs()).imagePull(name, flags, out)));
+  registry("push <name> [to]").action(async (name, to, flags) => done(await (await verbs()).imagePush(name, to, flags, out)));
+}
+
+function addLife(program: Command, out: Out, done: Done): void {
+  const life = () => import("../verbs/lifecycle.js");
+  choosesCluster(program.command("start [names...]"))
+    .option("--all", "all that are down")
+    .action(async (names, flags) => done(await (await life()).start(names, flags, out)));
+  choosesCluster(program.command("restart [names...]"))
+    .option("--rolling", "one at a time, the leader last: the quorum holds")
+    .action(async (names, flags) => done(await (await import("../verbs/restart.js")).restart(names, flags, out)));
+  withConnection(program.command("rejoin <master>"))
+    .option("--config <file>", "the cluster configuration, if the data directory does not have it or has an older one")
+    .action(async (name, flags) => done(await (await import("../verbs/rejoin.js")).rejoin(name, flags, out)));
+  choosesCluster(program.command("down")).action(async (flags) => done(await (await life()).down(flags, out)));
+  choosesCluster(program.command("reset"))
+    .option("-y, --yes", "do not ask")
+    .action(async (flags) => done(await (await life()).reset(flags, out)));
+}
+
+function addFaults(program: Command, out: Out, done: Done): void {
+  const faults = () => import("../verbs/faults.js");
+  const killing = () => import("../verbs/kill.js");
+  choosesCluster(program.command("kill <name|leader>"))
+    .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
+    .action(async (who, flags) => done(await (await killing()).kill(who, flags, out)));
+  choosesCluster(program.command("pause <name|leader>")).action(async (who, flags) =>
+    done(await (await killing()).pauseMaster(who, flags, out)),
+  );
+  choosesCluster(program.command("resume <name>")).action(async (who, flags) =>
+    done(await (await killing()).resumeMaster(who, flags, out)),
+  );
+  choosesCluster(program.command("partition <names...>"))
+    .option("--for <duration>", "heal after this time, such as 10s")
+    .action(async (names, flags) => done(await (await faults()).partition(names, flags, out)));
+  choosesCluster(program.command("slow <name> <delay>"))
+    .option("--for <duration>", "heal after this time, such as 10s")
+    .action(async (name, delay, flags) => done(await (await faults()).slow([name], delay, flags, out)));
+  const timed = (usage: string): Command =>
+    choosesCluster(program.command(usage)).option("--for <duration>", "heal after this time, such as 10s");
+  timed("cut <from> <to>")
+    .option("--one-way", "only what the first sends to the second is lost")
+    .action(async (from, to, flags) => done(await (await faults()).cut([from, to], flags, out)));
+  timed("disk <name>")
+    .option("--slow <delay>", "each sync of its log and state is delayed by this time, such as 300ms")
+    .option("--hang", "writes and syncs wait until the disk is healed")
+    .action(async (name, flags) => done(await (await faults()).disk(name, flags, out)));
+  timed("clock <name> <offset>")
+    // -5m looks like an option. A real unknown option is still refused, as an argument too many.
+    .allowUnknownOption()
+    .action(async (name, offset, flags) => done(await (await faults()).clock(name, offset, flags, out)));
+  choosesCluster(program.command("heal")).action(async (flags) => done(await (await faults()).heal(flags, out)));
+}
+
+function addLooking(program: Command, out: Out, done: Done): void {
+  program
+    .command("ls")
+    .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "name"]))
+    .option("--json", "the same as -o json")
+    .action(async (flags) => done(await (await import("../status/ls.js")).listClusters(flags, out)));
+  choosesCluster(program.command("status"))
+    .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml", "wide", "name"]))
+    .action(async (flags) => done(await (await import("../status/status.js")).status(flags, out)));
+  choosesCluster(program.command("wait"))
+    .addOption(new Option("--for <condition>", "condition to wait for").choices(["quorum", "leader", "ready"]).default("ready"))
+    .option("--timeout <duration>", "exit with code 3 after this time (default: 30s)")
+    .action(async (flags) => done(await (await import("../status/wait.js")).wait(flags, out)));
+  choosesCluster(program.command("top"))
+    .option("--watch", "refresh every second")
+    .action(async (flags) => done(await (await import("../status/top.js")).top(flags, out)));
+  choosesCluster(program.command("doctor")).action(async (flags) => done(await (await import("../status/doctor.js")).doctor(flags, out)));
+  program.command("explain [code]").action(async (code) => done((await import("../verbs/explain.js")).explain(code, out)));
+}
+
+function addOthers(program: Command, out: Out, done: Done): void {
+  choosesCluster(program.command("config").command("print"))
+    .option("--masters <n>", "1, 3 or 5")
+    .option("--config <file>", "a cluster configuration")
+    .option("--show-origin", "show where each value comes from")
+    .addOption(new Option("-o, --output <format>", "text or json").choices(["text", "json"]))
+    .action(async (flags) => done(await (await import("../verbs/config.js")).configPrint(flags, out)));
+}

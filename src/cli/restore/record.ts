@@ -1,0 +1,76 @@
+import { existsSync } from "node:fs";
+import { hasQuorum } from "../../cluster/members/index.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { quoted } from "../hints.js";
+import { withStore } from "../kv/kv.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { ok } from "../style.js";
+import { durationOf } from "../verbs/faults.js";
+import { observe } from "../view.js";
+
+export interface RecordFlags {
+  readonly dataDir?: string;
+  readonly for?: string;
+  readonly withSecrets?: boolean;
+}
+
+export async function record(file: string | undefined, flags: RecordFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const { quorum } = await observe(dataDir);
+  if (quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  const forMs = durationOf(flags.for, "--for");
+  const path = file ?? recordingName(new Date());
+  refuseExisting(path);
+  const { recordCluster } = await import("../../testing/recorder/index.js");
+  return withStore({ dataDir }, async ({ api }) => {
+    const end = ending(forMs);
+    const begun = (): void => {
+      out.complain(ok(out.errorStyle, `recording into ${path}${forMs === undefined ? "; Ctrl-C ends it" : ` for ${flags.for}`}`));
+    };
+    const facts = await recordCluster({
+      dataDir,
+      etcd: api,
+      file: path,
+      withSecrets: flags.withSecrets === true,
+      ended: end.reached,
+      begun,
+    }).finally(end.forget);
+    out.print(ok(out.style, `${path}: ${Math.ceil(facts.bytes / 1024)} KB, the store's history up to revision ${facts.revision}`));
+    out.print(`    next: trimast replay ${quoted(path)}`);
+    return EXIT.done;
+  });
+}
+
+export function refuseExisting(path: string): void {
+  if (existsSync(path)) throw new CliError("TE0002", `${path} exists`, { fix: "name another file" });
+}
+
+/** What the store remembers now. */
+export async function recordPast(dataDir: string, file: string): Promise<void> {
+  refuseExisting(file);
+  if (!hasQuorum((await observe(dataDir)).quorum)) throw new CliError("TE0401", "the cluster has no quorum");
+  const { recordCluster } = await import("../../testing/recorder/index.js");
+  await withStore({ dataDir }, async ({ api }) => {
+    await recordCluster({ dataDir, etcd: api, file, withSecrets: false, ended: Promise.resolve(), begun: () => {} });
+    return EXIT.done;
+  });
+}
+
+/** `.gz`: issue trackers take it, and `gunzip` reads it. */
+export const recordingName = (now: Date): string =>
+  `trimast-${now.toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-")}.recording.gz`;
+
+function ending(forMs: number | undefined): { readonly reached: Promise<void>; forget(): void } {
+  let forget: () => void = () => {};
+  const reached = new Promise<void>((resolve) => {
+    const end = (): void => resolve();
+    const timer = forMs === undefined ? undefined : setTimeout(end, forMs);
+    for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, end);
+    forget = () => {
+      clearTimeout(timer);
+      for (const signal of ["SIGINT", "SIGTERM"] as const) process.removeListener(signal, end);
+    };
+  });
+  return { reached, forget };
+}

@@ -1,0 +1,39 @@
+import { existsSync, mkdirSync } from "node:fs";
+import { replaceFile, schedulerCopyPath } from "../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../cluster/limits/index.js";
+import type { ClusterSpec } from "../cluster/settings/index.js";
+import { readText } from "../lib/host/text/index.js";
+import { CliError } from "./errors.js";
+
+/** Keeps a copy of the scheduler's configuration in the data directory. It is used when the original file is missing, as after a move. */
+export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): Promise<ClusterSpec> {
+  const { schedulerConfig: file } = spec;
+  const copy = schedulerCopyPath(dataDir);
+  if (file === undefined || file === copy) return spec;
+  if (existsSync(file)) {
+    // Copies are read leniently, so a file with a mistake must not become one. The master that reads the file reports the mistake.
+    if (await schedulerNotes(file).catch(() => false)) placeSchedulerConfig(dataDir, readText(file));
+    return spec;
+  }
+  if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
+  throw new CliError("TE0101", `the scheduler's configuration ${file} is gone`, {
+    fix: "put it back, or start the cluster with --scheduler-config FILE",
+  });
+}
+
+/** What the configuration says without effect, one sentence each. A mistake in it is reported here, not in a master's log. */
+export async function schedulerNotes(path: string | undefined): Promise<readonly string[]> {
+  if (path === undefined) return [];
+  const { readSchedulerConfig } = await import("../master/loops/index.js");
+  try {
+    return readSchedulerConfig(path).notes ?? [];
+  } catch (error) {
+    throw new CliError("TE0101", (error as Error).message);
+  }
+}
+
+export function placeSchedulerConfig(dataDir: string, text: string): string {
+  mkdirSync(dataDir, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  replaceFile(schedulerCopyPath(dataDir), text);
+  return schedulerCopyPath(dataDir);
+}

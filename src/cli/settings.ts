@@ -1,0 +1,125 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { ClusterFile } from "../cluster/directory/index.js";
+import {
+  CLUSTER_WIDE,
+  type ClusterSpec,
+  GRPC_ADAPTERS,
+  isMastersCount,
+  type Layer,
+  oneOf,
+  peersOf,
+  Refusal,
+  type Resolution,
+  readClusterConfig,
+  resolveSpec,
+  type SpecSources,
+  shippedCluster,
+  shippedPath,
+} from "../cluster/settings/index.js";
+import { CliError } from "./errors.js";
+import { refuseContainers } from "./platform.js";
+import { pick, type Resolved } from "./resolve.js";
+
+/** Flags that are settings, with an example of each. Their values are read as those of a cluster file. */
+const EXAMPLES = {
+  roles: "store,apiserver",
+  schedulerConfig: "FILE",
+  grpcServer: "wire",
+  nodes: "3",
+  runtime: "containers",
+  containerNodes: "3",
+  images: "FILE",
+  dualStack: "",
+  tlsSan: "k8s.example.com",
+} as const;
+type FlagKey = keyof typeof EXAMPLES;
+const ALL = Object.keys(EXAMPLES) as readonly FlagKey[];
+const OF_MASTER: readonly FlagKey[] = ["roles", "schedulerConfig", "grpcServer"];
+const WITHOUT_VARIABLE: readonly FlagKey[] = ["images", "dualStack", "tlsSan"];
+
+export interface ClusterFlags {
+  readonly masters?: string;
+  readonly config?: string;
+}
+export type SettingFlags = ClusterFlags & Readonly<Partial<Record<FlagKey, string | boolean | readonly string[]>>>;
+
+export const flagName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+
+export function flagLayer(flags: SettingFlags, keys = ALL, env = process.env): Layer {
+  const entries = keys.flatMap((key) => {
+    const name = flagName(key);
+    const variable = flags[key] !== undefined || WITHOUT_VARIABLE.includes(key) ? undefined : pick(undefined, name, env);
+    const written = flags[key] ?? variable?.value;
+    const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
+    if (written === undefined || !("read" in type)) return [];
+    // Relative paths begin beside "the file", which is the working directory for a flag.
+    const value = type.read(written, resolve(name));
+    if (value instanceof Refusal)
+      throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, { fix: `leave it out, or --${name} ${EXAMPLES[key]}` });
+    return [[key, value]];
+  });
+  const layer: Layer = Object.fromEntries(entries);
+  if (layer.runtime !== undefined) refuseContainers();
+  const missing = layer.images?.find((file) => !existsSync(file));
+  if (missing !== undefined)
+    throw new CliError("TE0002", `--images ${missing}: there is no such file`, { fix: "docker save IMAGE -o FILE" });
+  return layer;
+}
+
+export function isAutoPorts(ports: Pick<Resolved<string>, "value" | "from"> | undefined): boolean {
+  if (ports === undefined || ports.value === "auto") return ports !== undefined;
+  throw new CliError("TE0002", `${ports.from} ${ports.value}: it is auto, or left out`, { fix: "leave it out, or --ports auto" });
+}
+
+/** Whether a flag or variable selects the cluster, by its file or its number of masters. */
+export const namesCluster = (flags: ClusterFlags): boolean =>
+  (pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env)) !== undefined;
+
+interface WantedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
+  /** The file, for messages. */
+  readonly origin: string;
+}
+
+/** The file that a flag or variable names; else a shipped cluster, or that of the directory. */
+export async function wantedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<WantedCluster> {
+  if (stored !== undefined && !namesCluster(flags)) return { wanted: stored.spec, isFile: false, origin: stored.origin };
+  const config = pick(flags.config, "config", process.env);
+  const masters = pick(flags.masters, "masters", process.env);
+  const count = Number(masters?.value ?? 3);
+  if (!isMastersCount(count))
+    throw new CliError("TE0002", `${masters?.from} ${masters?.value}: a quorum has 1, 3 or 5 masters`, { fix: "--masters 3" });
+  if (config === undefined) return { wanted: shippedCluster(count), isFile: false, origin: stored?.origin ?? shippedPath(count) };
+  if (!existsSync(config.value))
+    throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: "ls cluster-configs" });
+  const wanted = await readClusterConfig(config.value);
+  if (masters !== undefined && wanted.masters.length !== count)
+    throw new CliError("TE0002", `${masters.from} says ${count} masters, ${config.value} has ${wanted.masters.length}`, {
+      fix: `leave ${masters.from} out`,
+    });
+  return { wanted, isFile: true, origin: config.value };
+}
+
+export type Settled = Resolution & Pick<WantedCluster, "origin">;
+
+export async function settingsOfUp(flags: SettingFlags & { readonly ports?: string }, stored: ClusterFile | undefined): Promise<Settled> {
+  const { origin, ...cluster } = await wantedCluster(flags, stored);
+  const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
+  return { origin, ...resolveSpec({ way: "up", ...cluster, flags: flagLayer(flags), wantsAuto, stored }) };
+}
+
+/** Without a file: the shipped one, unless the directory has a cluster of `up`, or other masters. */
+export async function settingsOfMaster(flags: SettingFlags, stored?: Omit<ClusterFile, "formatVersion" | "masters">): Promise<Settled> {
+  const isOther = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
+  const { origin, wanted } = await wantedCluster(flags, isOther ? stored : undefined);
+  return { origin, ...resolveSpec({ way: "master", wanted, isFile: wanted !== stored?.spec, flags: flagLayer(flags, OF_MASTER), stored }) };
+}
+
+/** Once it is on record, encryption cannot simply be taken out again. So a file with a mistake must fail before that. */
+export async function checkNewEncryption({ encryptionConfig, loops }: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
+  if (encryptionConfig === undefined || loops === undefined || last?.encryptionConfig !== undefined) return;
+  const { checkEncryptionFile } = await import("../master/process/index.js");
+  await checkEncryptionFile(encryptionConfig).catch(({ message }: Error) => {
+    throw new CliError("TE0104", message, { fix: `correct ${encryptionConfig}` });
+  });
+}

@@ -1,0 +1,39 @@
+import { isRemovedMaster, livingMasters, livingProcesses, logPath } from "../cluster/directory/index.js";
+import { CliError } from "./errors.js";
+import { quoted } from "./hints.js";
+import { clusterIn } from "./view.js";
+
+/** The processes that one command has started, by their names in cluster.json. Success means that each still runs, ready or not. */
+export class Started {
+  readonly #dataDir: string;
+  readonly #names = new Set<string>();
+  readonly #failed = new Set<string>();
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+  }
+
+  add(...names: readonly string[]): void {
+    for (const name of names) this.#names.add(name);
+  }
+  /** It has reported that it cannot work, and may need another moment to end. */
+  addFailed(name: string): void {
+    this.add(name);
+    this.#failed.add(name);
+  }
+
+  /** Throws TE0404 if one has ended. */
+  check(): void {
+    const file = clusterIn(this.#dataDir);
+    const living = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
+    // A master that learns at its start that it was removed ends on purpose.
+    const members = [...this.#names].filter((name) => !isRemovedMaster(this.#dataDir, name));
+    const ended = members.filter((name) => this.#failed.has(name) || !living.has(name));
+    if (ended.length === 0) return;
+    throw endedAfterStart(this.#dataDir, ended);
+  }
+}
+
+export function endedAfterStart(dataDir: string, names: readonly string[]): CliError {
+  const logs = names.map((name) => quoted(logPath(dataDir, name)));
+  return new CliError("TE0404", `${names.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
+}

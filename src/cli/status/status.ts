@@ -1,0 +1,43 @@
+import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
+import { firstExpiry, futureBeginning } from "../../cluster/pki/index.js";
+import { filled } from "../../lib/base/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { type StatusView, statusJson, statusText, statusWide } from "../printers.js";
+import { dataDirOf } from "../resolve.js";
+import { observeEverywhere } from "../view.js";
+
+export interface StatusFlags {
+  readonly output?: "json" | "yaml" | "wide" | "name" | "text";
+  readonly dataDir?: string;
+}
+
+/** One screen: members, leader, faults, and how many more may fail. */
+export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const dates = { certificatesExpire: firstExpiry(dataDir)?.toISOString(), certificatesBegin: futureBeginning(dataDir)?.toISOString() };
+  const view = { ...(await observeEverywhere(dataDir)), ...filled(dates) };
+  const clusterNodes = flags.output === "name" ? undefined : await listNodes(dataDir, view);
+  out.print(await statusIn(flags.output ?? "text", { ...view, clusterNodes }, out));
+  return hasQuorum(view.quorum) ? EXIT.done : EXIT.quorumLost;
+}
+
+async function listNodes(dataDir: string, view: ClusterView): Promise<StatusView["clusterNodes"]> {
+  if (verdictOf(view) === "stopped" || view.file.spec.masters.every((m) => m.apiUrl === undefined)) return undefined;
+  return (await import("../nodes/node-releases.js")).listNodeReleases(dataDir, view).catch(() => null);
+}
+
+async function statusIn(format: NonNullable<StatusFlags["output"]>, view: StatusView, out: Out): Promise<string> {
+  switch (format) {
+    case "json":
+      return JSON.stringify(statusJson(view), undefined, 2);
+    case "yaml":
+      return (await import("../yaml.js")).stringify(statusJson(view)).trimEnd();
+    case "name":
+      return view.members.map((m) => m.name).join("\n");
+    case "wide":
+      return statusWide(out.style, view);
+    case "text":
+      return statusText(out.style, view);
+  }
+}

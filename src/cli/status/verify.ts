@@ -1,0 +1,52 @@
+import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.js";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { inDirectory } from "../hints.js";
+import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
+import { KV_TIMEOUT_MS } from "../limits.js";
+import type { Out } from "../out.js";
+import { dataDirOf, pick } from "../resolve.js";
+import { bad, ok, type Style, warn } from "../style.js";
+import { durationOf } from "../verbs/faults.js";
+
+/** Says what is sound, what is not, and what to do. Changes nothing. */
+export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
+  const endpoints = pick(flags.endpoints, "endpoints", process.env) === undefined ? undefined : endpointsOf(flags);
+  // Endpoints may be those of any cluster, so the default directory is not taken for theirs.
+  const dataDir = endpoints !== undefined && flags.dataDir === undefined ? undefined : dataDirOf(flags.dataDir, process.env);
+  const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
+  const optionsFor = remotesFor(flags);
+  const clients: RemoteEtcd[] = [];
+  const connect = (urls: readonly string[]): RemoteEtcd => {
+    const client = new RemoteEtcd(optionsFor(urls));
+    clients.push(client);
+    return client;
+  };
+  // A wrong flag is an error of usage, not a finding about a member.
+  optionsFor([]);
+  const report = await verifyStore({ dataDir, endpoints, timeoutMs, connect }).finally(() => {
+    for (const client of clients) client.close();
+  });
+  if (report.checks.length === 0)
+    throw new CliError("TE0201", `no cluster and no member in ${dataDir}`, { fix: "trimast verify --data-dir DIR, or --endpoints URL" });
+  out.print(flags.output === "json" ? JSON.stringify(report, undefined, 2) : reportText(out.style, report, dataDir));
+  return report.verdict === "sound" ? EXIT.done : EXIT.failed;
+}
+
+const MARKS = { sound: ok, unsound: bad, unknown: warn } as const;
+
+function reportText(style: Style, { verdict, checks }: VerifyReport, dataDir: string | undefined): string {
+  const subjects = [...new Set(checks.map((check) => check.subject))];
+  const partWidth = Math.max(...checks.map((check) => check.part.length));
+  const linesOf = ({ part, verdict: own, detail, fix }: Check): readonly string[] => [
+    MARKS[own](style, `${part.padEnd(partWidth)}  ${own === "unknown" ? "unknown: " : ""}${detail}`),
+    ...(fix === undefined ? [] : [`    ${" ".repeat(partWidth)}  fix: ${inDirectory(fix, dataDir)}`]),
+  ];
+  const blocks = subjects.flatMap((subject) => [subject, ...checks.filter((check) => check.subject === subject).flatMap(linesOf)]);
+  const named = (kind: Check["verdict"], label: string): readonly string[] => {
+    const names = subjects.filter((subject) => checks.some((check) => check.subject === subject && check.verdict === kind));
+    return names.length === 0 ? [] : [`${label}: ${names.join(", ")}.`];
+  };
+  const summary = verdict === "sound" ? ["All is sound."] : [...named("unsound", "Not sound"), ...named("unknown", "Unknown")];
+  return [...blocks, "", MARKS[verdict](style, [...summary, "Nothing was changed."].join(" "))].join("\n");
+}

@@ -1,0 +1,50 @@
+import type { PodExplanation } from "../../control-plane/scheduler/index.js";
+import { whyPod } from "../../master/loops/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { quoted } from "../hints.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { bad, ok, paint, type Style, textWidth } from "../style.js";
+import { clusterIn, runningKubeconfig } from "../view.js";
+
+export interface WhyFlags {
+  readonly namespace?: string;
+  readonly dataDir?: string;
+  readonly json?: boolean;
+}
+
+/** Prints each scheduler plugin's verdict on each node for this pod. */
+export async function why(what: string, flags: WhyFlags, out: Out): Promise<ExitCode> {
+  const name = /^(?:pods?|po)\/(.+)$/.exec(what)?.[1];
+  if (name === undefined) throw new CliError("TE0002", `${what}: write pod/NAME`, { fix: "trimast why pod/NAME [-n NAMESPACE]" });
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  clusterIn(dataDir);
+  const namespace = flags.namespace ?? "default";
+  const explanation = await whyPod(runningKubeconfig(dataDir), namespace, name).catch((error: Error) => {
+    throw new CliError("TE0503", error.message, {
+      fix: `trimast kubectl get pods -n ${quoted(namespace)}, or another namespace: -n NAMESPACE`,
+    });
+  });
+  if (flags.json) out.print(JSON.stringify({ namespace, name, ...explanation }));
+  else for (const line of lines(out.style, `${namespace}/${name}`, explanation)) out.print(line);
+  return EXIT.done;
+}
+
+function refusalText({ plugin, reasons, shortages }: PodExplanation["nodes"][number]["refusals"][number]): string {
+  return `${shortages?.map(({ reason, text }) => `${reason}: ${text}`).join("; ") || reasons.join(", ")} (${plugin})`;
+}
+
+function lines(style: Style, pod: string, explanation: PodExplanation): readonly string[] {
+  const head = explanation.node === "" ? bad(style, `${pod} has no node`) : ok(style, `${pod} is on ${explanation.node}`);
+  const first = explanation.message === "" ? [head] : [head, `    ${explanation.message}`];
+  if (explanation.everywhere)
+    return [...first, `    no node will do: ${explanation.everywhere.reasons.join(", ")} (${explanation.everywhere.plugin})`];
+  const wide = Math.max(4, ...explanation.nodes.map((n) => textWidth(n.node)));
+  const rows = explanation.nodes.map((n) => {
+    const name = n.node.padEnd(wide);
+    if (n.refusals.length > 0) return `    ${name}  ${n.refusals.map(refusalText).join("; ")}`;
+    const scores = n.scores.map((s) => `${s.plugin} ${s.score}`).join(", ");
+    return `    ${name}  ${paint(style, "green", "fits")}  ${n.total}${scores === "" ? "" : `  = ${scores}`}`;
+  });
+  return [...first, ...rows];
+}

@@ -1,0 +1,78 @@
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { JOURNALS_VARIABLE } from "../../faults/journal/index.js";
+import { commandKubeconfig, runChaos } from "../../testing/chaos/index.js";
+import { CliError } from "../errors.js";
+import type { Out } from "../out.js";
+import { ok, warn } from "../style.js";
+import { chaosText, hasBrokenRule } from "./chaos-report.js";
+
+const SEED_MAX = 2 ** 32 - 1;
+/** A drawn seed is short enough to type. */
+const DRAWN_SEEDS = 1_000_000;
+const MASTERS_MIN = 3;
+/** Until then, a signal is taken for a copy of the one that ended the command, as npx sends it. */
+const SILENT_WAIT_MS = 5_000;
+const journalsIn = (temporary: string): string => join(temporary, "journals");
+
+export interface ChaosFindings {
+  readonly hasLoss: boolean;
+  readonly hasBrokenRule: boolean;
+}
+
+/** What `--chaos` adds to `run`, in the order of the calls. */
+export class ChaosRun {
+  readonly #seed: number;
+  readonly #out: Out;
+
+  constructor(seed: string | true, out: Out) {
+    this.#seed = seed === true ? randomInt(DRAWN_SEEDS) : Number(seed);
+    this.#out = out;
+    if (seed === "" || !Number.isInteger(this.#seed) || this.#seed < 0 || this.#seed > SEED_MAX)
+      throw new CliError("TE0002", `--chaos ${seed} is not a seed from 0 to ${SEED_MAX}`, {
+        fix: "put -- before the command: trimast run --chaos -- ./e2e.sh",
+      });
+    if (process.platform === "win32")
+      throw new CliError("TE0002", "--chaos pauses processes, which Windows cannot do", { fix: "run it in WSL" });
+  }
+
+  /** Returns more variables for the masters. */
+  prepareMasters(temporary: string): NodeJS.ProcessEnv {
+    mkdirSync(journalsIn(temporary));
+    return { [JOURNALS_VARIABLE]: journalsIn(temporary) };
+  }
+
+  /** Returns more variables for the command. */
+  prepareCommand(spec: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
+    if (spec.masters.length < MASTERS_MIN)
+      throw new CliError("TE0002", `--chaos fails a minority of the masters, and needs at least ${MASTERS_MIN}`, { fix: "--masters 3" });
+    // Now, because a run that is killed prints no report.
+    this.#out.complain(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
+    const [text, path] = [commandKubeconfig(dataDir, spec), join(temporary, "kubeconfig")];
+    if (text === undefined) return {};
+    writeFileSync(path, text, { mode: CLUSTER_LIMITS.FILE_MODE });
+    return { KUBECONFIG: path };
+  }
+
+  /** Prints the report after the command's end. */
+  async during(ended: Promise<unknown>, dataDir: string, temporary: string): Promise<ChaosFindings> {
+    const finished = new AbortController();
+    const givenUp = ended.then(() => this.#offerToGiveUp(finished.signal)).catch(() => {});
+    const report = await runChaos({ dataDir, journals: journalsIn(temporary), seed: this.#seed, ended, givenUp });
+    finished.abort();
+    this.#out.complain(chaosText(this.#out.errorStyle, report));
+    return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasBrokenRule(report) };
+  }
+
+  /** The limits for masters that do not recover add up to minutes. */
+  async #offerToGiveUp(signal: AbortSignal): Promise<void> {
+    await sleep(SILENT_WAIT_MS, undefined, { signal });
+    this.#out.complain(warn(this.#out.errorStyle, "waiting for the masters, to check the last writes; Ctrl-C skips that"));
+    await Promise.race(["SIGINT", "SIGTERM", "SIGHUP"].map((name) => once(process, name, { signal })));
+  }
+}

@@ -1,0 +1,221 @@
+import { availableParallelism, totalmem } from "node:os";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { FAMILIES, kindsNamed, ON_REQUEST, type Plan } from "../../faults/search/index.js";
+import { filled } from "../../lib/base/index.js";
+import { readText } from "../../lib/host/text/index.js";
+import {
+  AcceptedAlarms,
+  isIgnoreRule,
+  otherInterpreterOf,
+  type PlanFile,
+  parsePlanFile,
+  parseSteps,
+  shardOf,
+  shellFor,
+} from "../../testing/try/index.js";
+import type { Scenario } from "../../testing/try/types.js";
+import { CliError } from "../errors.js";
+import { TRY_DEFAULTS, TRY_JOB_BYTES, TRY_JOBS_MAX, TRY_JOBS_PER_CPU, TRY_NODES_MAX, TRY_SHARDS_MAX } from "../limits.js";
+import { durationOf } from "../verbs/faults.js";
+
+export interface TryFlags {
+  readonly steps?: string;
+  readonly setup?: string;
+  readonly beforeEach?: string;
+  readonly check?: string;
+  readonly plan?: string;
+  readonly invariant?: readonly string[];
+  readonly nodes?: string;
+  readonly endpoints?: string;
+  readonly controllers?: boolean;
+  readonly restart?: boolean;
+  readonly quiet?: string;
+  readonly patience?: string;
+  readonly stepLimit?: string;
+  readonly only?: string;
+  readonly except?: string;
+  readonly timeLimit?: string;
+  readonly failFast?: boolean;
+  readonly jobs?: string;
+  readonly for?: string;
+  readonly as?: string;
+  readonly asPod?: boolean;
+  readonly isolate?: boolean;
+  readonly shard?: string;
+  readonly ignore?: readonly string[];
+  readonly accept?: string;
+  readonly out?: string;
+  readonly junit?: string;
+  readonly output?: "text" | "json";
+}
+
+export interface TryRequest {
+  readonly scenario: Scenario;
+  /** Of all that the runs without faults suggest, those that a whole search would play. */
+  readonly offer: (plans: readonly Plan[]) => readonly Plan[];
+  /** Of these, those to play. */
+  readonly choose: (plans: readonly Plan[]) => readonly Plan[];
+  /** The user has said how long a wrong state may last, here or by keeping a plan. */
+  readonly hasDeadline: boolean;
+  readonly warnings: readonly string[];
+  readonly jobs: number;
+  readonly limitMs: number;
+  /** Paths without an extension. */
+  readonly stemOf: (number: number) => string;
+  readonly referenceFiles: string;
+  readonly alarmsFile: string;
+  readonly accepted: AcceptedAlarms;
+  readonly saved: PlanFile | undefined;
+}
+
+async function read<T>(file: string | undefined, flag: string, parse: (text: string) => T | Promise<T>): Promise<T | undefined> {
+  try {
+    return file === undefined ? undefined : await parse(readText(file));
+  } catch (error) {
+    throw new CliError("TE0002", `${flag} ${file}: ${(error as Error).message}`, { fix: "trimast try --help" });
+  }
+}
+
+function wholeNumber(text: string | undefined, flag: string, [least, most]: readonly [number, number]): number | undefined {
+  if (text === undefined) return undefined;
+  const value = text.trim() === "" ? Number.NaN : Number(text);
+  if (!Number.isInteger(value) || value < least || value > most)
+    throw new CliError("TE0002", `${flag} ${text} is not a number from ${least} to ${most}`);
+  return value;
+}
+
+async function readScript(file: string | undefined, flag: string, warnings: string[]) {
+  return read(file, flag, async (text) => {
+    const [shell, other] = [shellFor(text), otherInterpreterOf(text)];
+    if (shell !== undefined && other !== undefined)
+      warnings.push(`${flag} ${file} names ${other} in its first line, but is run by ${shell}`);
+    return { shell, steps: await parseSteps(text, shell), file: shell && relative(".", file ?? "") };
+  });
+}
+
+function deploymentOf(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  const [kind = "", ...name] = text.split("/");
+  if (["deployment", "deployments", "deploy", "deployment.apps"].includes(kind) && name.length > 0) return name.join("/");
+  throw new CliError("TE0002", `--for ${text} is not deployment/NAME or deployment/NAMESPACE/NAME`, {
+    fix: "for another kind of workload, name its account with --as",
+  });
+}
+
+async function scenarioOf(flags: TryFlags, saved: Scenario | undefined, warnings: string[]): Promise<Scenario> {
+  const setup = await readScript(flags.setup, "--setup", warnings);
+  const script = await readScript(flags.steps, "--steps", warnings);
+  const controllers = flags.controllers === false ? false : (saved?.controllers ?? true);
+  const scenario = {
+    setup: setup?.steps ?? saved?.setup ?? [],
+    steps: script?.steps ?? saved?.steps ?? [],
+    invariants: flags.invariant ?? saved?.invariants ?? [],
+    nodes: wholeNumber(flags.nodes, "--nodes", [0, TRY_NODES_MAX]) ?? saved?.nodes ?? TRY_DEFAULTS.nodes,
+    controllers,
+    restarts: flags.restart ?? saved?.restarts ?? false,
+    quietMs: durationOf(flags.quiet, "--quiet") ?? saved?.quietMs ?? TRY_DEFAULTS.quietMs,
+    patienceMs: durationOf(flags.patience, "--patience") ?? saved?.patienceMs ?? TRY_DEFAULTS.patienceMs,
+    ...filled({
+      stepLimitMs: durationOf(flags.stepLimit, "--step-limit") ?? saved?.stepLimitMs,
+      endpoints: wholeNumber(flags.endpoints, "--endpoints", [1, 3]) ?? saved?.endpoints,
+      setupShell: setup?.shell ?? saved?.setupShell,
+      stepsShell: script?.shell ?? saved?.stepsShell,
+      setupFile: setup?.file ?? saved?.setupFile,
+      stepsFile: script?.file ?? saved?.stepsFile,
+      beforeEach: flags.beforeEach ?? saved?.beforeEach,
+      check: flags.check ?? saved?.check,
+      ignore: flags.ignore === undefined ? saved?.ignore : [...new Set([...(saved?.ignore ?? []), ...flags.ignore])],
+      isolates: flags.isolate ?? saved?.isolates,
+      asPod: flags.asPod ?? saved?.asPod,
+      deployment: deploymentOf(flags.for) ?? saved?.deployment,
+      account: flags.as?.replace(/^system:serviceaccount:/, "").replace(":", "/") ?? saved?.account,
+    }),
+  };
+  if (scenario.endpoints === 2) throw new CliError("TE0002", "--endpoints is 1 or 3", { fix: "--endpoints 3" });
+  if (scenario.stepLimitMs === 0) throw new CliError("TE0002", "--step-limit is more than 0", { fix: "--step-limit 1m" });
+  if (scenario.quietMs === 0 || scenario.patienceMs < 2 * scenario.quietMs)
+    throw new CliError("TE0002", "--quiet is more than 0, and --patience at least twice as long", { fix: "--quiet 1s --patience 20s" });
+  if (flags.steps !== undefined && scenario.steps.length === 0) throw new CliError("TE0002", `--steps ${flags.steps} has no command`);
+  const wrong = flags.ignore?.find((rule) => !isIgnoreRule(rule));
+  if (wrong !== undefined)
+    throw new CliError("TE0002", `--ignore ${wrong} is not RESOURCE:PATH`, {
+      fix: "--ignore databases:status.attempts   a path covers all below it, and * is only valid as the whole path",
+    });
+  if (scenario.asPod && scenario.deployment === undefined)
+    throw new CliError("TE0001", "--as-pod takes the arguments of the Deployment that --for names", { fix: "add --for deployment/NAME" });
+  if (scenario.isolates && process.platform !== "linux")
+    throw new CliError("TE0002", "--isolate needs Linux", { fix: `leave it out, or remove "isolates" from the plan's file` });
+  return scenario;
+}
+
+function jobsOf(text: string | undefined): number {
+  if (text !== "auto") return wholeNumber(text, "--jobs", [1, TRY_JOBS_MAX]) ?? 1;
+  const bytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  return Math.min(TRY_JOBS_MAX, TRY_JOBS_PER_CPU * availableParallelism(), Math.ceil(bytes / TRY_JOB_BYTES));
+}
+
+function shardFilter(text = "1/1"): (plan: Plan) => boolean {
+  const [, own = 0, shards = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (own < 1 || own > shards || shards > TRY_SHARDS_MAX)
+    throw new CliError("TE0002", `--shard ${text} is not I/N, with I from 1 to N and N up to ${TRY_SHARDS_MAX}`, { fix: "--shard 1/4" });
+  return (plan) => shardOf(plan, shards) === own;
+}
+
+function kindsIn(list: string | undefined, flag: string): readonly string[] | undefined {
+  const kinds = list?.split(",").map((kind) => kind.trim());
+  const wrong = kinds?.find((kind) => kindsNamed(kind).length === 0);
+  if (wrong !== undefined)
+    throw new CliError("TE0002", `${flag}: ${wrong} is no fault`, {
+      fix: `name faults of docs/try.md, or families: ${FAMILIES.join(", ")}`,
+    });
+  return kinds?.flatMap(kindsNamed);
+}
+
+function chooser(flags: TryFlags): TryRequest["choose"] {
+  const [only, except = []] = [kindsIn(flags.only, "--only"), kindsIn(flags.except, "--except")];
+  const isInShard = shardFilter(flags.shard);
+  return (plans) => plans.filter(isInShard).filter(({ kind }) => (only?.includes(kind) ?? true) && !except.includes(kind));
+}
+
+/** With --plan the file has the scenario. Flags may change its times and add invariants, but other steps would be another plan. */
+export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
+  const saved = await read(flags.plan, "--plan", parsePlanFile);
+  const ofSearch = {
+    "--steps": flags.steps,
+    "--only": flags.only,
+    "--except": flags.except,
+    "--shard": flags.shard,
+    "--jobs": flags.jobs,
+    "--time-limit": flags.timeLimit,
+    "--fail-fast": flags.failFast,
+  };
+  const [surplus] = Object.entries(ofSearch).find(([, value]) => value !== undefined) ?? [];
+  if (saved !== undefined && surplus !== undefined)
+    throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${surplus}`, {
+      fix: `leave ${surplus} out`,
+    });
+  // The files of a plan that is played again do not replace those that led here.
+  const again = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
+  const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
+  const alarmsFile = join(directory, again === undefined ? "alarms.txt" : `${again}.alarms.txt`);
+  if (flags.accept !== undefined && resolve(flags.accept) === resolve(alarmsFile))
+    throw new CliError("TE0002", `--accept ${flags.accept} would be replaced by the next alarms`, {
+      fix: "copy its lines to a file of your own",
+    });
+  const warnings: string[] = [];
+  const requested = kindsIn(flags.only, "--only") ?? [];
+  return {
+    scenario: await scenarioOf(flags, saved?.scenario, warnings),
+    warnings,
+    hasDeadline: flags.patience !== undefined || saved !== undefined,
+    offer: (plans) => plans.filter(({ kind }) => !ON_REQUEST.includes(kind) || requested.includes(kind)),
+    choose: chooser(flags),
+    saved,
+    accepted: (await read(flags.accept, "--accept", (text) => new AcceptedAlarms(text))) ?? new AcceptedAlarms(),
+    alarmsFile,
+    jobs: jobsOf(flags.jobs),
+    limitMs: durationOf(flags.timeLimit, "--time-limit") ?? Number.POSITIVE_INFINITY,
+    stemOf: (number) => join(directory, again ?? String(number)),
+    referenceFiles: join(directory, "without-faults"),
+  };
+}

@@ -1,0 +1,288 @@
+import { type Difference, type Race, type Reference, watchesOf, workOf } from "../../faults/search/index.js";
+import { durationText } from "../../faults/table/index.js";
+import { LONG_WAIT_MS } from "../../testing/try/index.js";
+import type { PlanResult, Scenario, StoppedPlan } from "../../testing/try/types.js";
+import { quoted } from "../hints.js";
+import { age } from "../printers.js";
+import { bad, ok, paint, type Style, warn } from "../style.js";
+
+export interface TryReport {
+  readonly command: readonly string[];
+  readonly scenario: Scenario;
+  readonly jobs: number;
+  /** There was no long wait, so an alarm that fails a plan may only be late. */
+  readonly hasDeadline: boolean;
+  readonly reference: Reference;
+  /** The reference came from the plan's file. */
+  readonly isCarried: boolean;
+  /** Requests of the program that RBAC has denied, in any run. */
+  readonly denied: readonly string[];
+  readonly alarmsFile: string;
+  /** Lines of the file of accepted alarms that no plan has raised. */
+  readonly unusedAccepted: readonly string[];
+  /** Also those that were not played. */
+  readonly plans: number;
+  /** Also those that flags have left out. */
+  readonly allPlans: number;
+  readonly stopped: readonly StoppedPlan[];
+  readonly results: readonly PlanResult[];
+  readonly tookMs: number;
+}
+
+/** Of a failed plan, on the screen. `-o json` has more. */
+const DIFFERENCES_SHOWN = 3;
+const MASKS_SHOWN = 10;
+const VALUE_CHARS_MAX = 100;
+
+const count = (n: number, one: string, many = `${one}s`): string => `${n} ${n === 1 ? one : many}`;
+const withVerdict = ({ results }: Pick<TryReport, "results">, verdict: PlanResult["verdict"]) =>
+  results.filter((result) => result.verdict === verdict);
+
+function referenceFacts(reference: Reference) {
+  const { runs, locks, masked } = reference;
+  const writes = workOf(
+    (runs[0] ?? []).flatMap(({ events }) => events),
+    locks,
+  ).length;
+  return { runs: runs.length, writes, watches: watchesOf(reference).length, maskedFields: masked.length, masked };
+}
+
+export const CARRIED_LINE = `  compared with the runs without faults in the plan's file; remove its "reference" to learn them again`;
+
+export function referenceLine(style: Style, reference: Reference): string {
+  const { runs, writes, watches, maskedFields } = referenceFacts(reference);
+  const masked =
+    maskedFields === 0
+      ? ""
+      : `; ${count(maskedFields, "field differs", "fields differ")} between them, and ${maskedFields === 1 ? "is" : "are"} not compared`;
+  const head = ok(style, `${runs} runs without faults agree: ${count(writes, "write")}, ${count(watches, "watch", "watches")}${masked}`);
+  const names = [...reference.masked.slice(0, MASKS_SHOWN), ...(maskedFields > MASKS_SHOWN ? ["... -o json has all"] : [])];
+  return [head, ...names.map((name) => `    ${paint(style, "dim", name)}`)].join("\n");
+}
+
+const short = (value: string): string =>
+  (value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}...` : value).replaceAll("\n", "\\n");
+
+function differenceLines({ object, path, expected, actual }: Difference): readonly string[] {
+  const place = `${object}  ${path === "" ? "" : `${path}: `}`;
+  return [`without faults  ${place}${short(expected)}`, `with the fault  ${place}${short(actual)}`];
+}
+
+/** What went wrong, without the plan's own line. */
+function findingLines({ outcome }: PlanResult, shown: number): readonly string[] {
+  if (!("finding" in outcome)) return outcome.kind === "inconclusive" ? [outcome.why] : [];
+  const { text, differences } = outcome.finding;
+  const more = differences.length > shown ? [`and ${count(differences.length - shown, "more difference")}`] : [];
+  return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
+}
+
+/** The kinds of alarm that the long wait might have seen heal. */
+const mayBeLate = ({ outcome }: PlanResult): boolean =>
+  "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
+
+/** What follows the plan's own text. Undefined for a plan that needs no report: races have their lines in the summary. */
+function verdictText(result: PlanResult, hasDeadline: boolean): string | undefined {
+  const { verdict, outcome, isCutShort } = result;
+  if (verdict === "failed") return hasDeadline && mayBeLate(result) ? "" : ": wrong";
+  if (verdict === "unconfirmed")
+    return `: failed once, and ${isCutShort ? "the search ended before that was confirmed" : "not when it was played again"}`;
+  if (verdict === "late" && outcome.kind === "late") return `: late, healed after ${Math.round(outcome.healedMs / 1_000)} s`;
+  return verdict === "another trace" ? ": another trace" : verdict === "inconclusive" ? ": no verdict" : undefined;
+}
+
+export function resultText(
+  style: Style,
+  result: PlanResult,
+  report: Pick<TryReport, "command" | "plans" | "hasDeadline">,
+): string | undefined {
+  const [{ number, plan, verdict, files }, { command, plans }] = [result, report];
+  const note = verdictText(result, report.hasDeadline);
+  if (note === undefined || result.sameAs !== undefined) return undefined;
+  const head = `plan ${number} of ${plans}: ${plan.text}${note}`;
+  const next = files && [
+    `again: trimast try --plan ${quoted(files.plan)} -- ${command.map(quoted).join(" ")}`,
+    `look:  trimast replay ${quoted(files.recording)}      output: ${files.log}`,
+  ];
+  const lines = [...findingLines(result, DIFFERENCES_SHOWN), ...(next ?? []).map((line) => paint(style, "dim", line))];
+  return [(verdict === "failed" ? bad : warn)(style, head), ...lines.map((line) => `      ${line}`)].join("\n");
+}
+
+const playedToEnd = ({ results }: TryReport): number => results.filter(({ isCutShort }) => !isCutShort).length;
+const isPartial = (report: TryReport): boolean => playedToEnd(report) < report.allPlans;
+function shareText(report: TryReport): string {
+  const played = playedToEnd(report);
+  return `partial run: ${played} of ${count(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
+}
+/** For so many plans with the present jobs, by those played so far. Undefined before the first. */
+function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
+  const totalMs = results.reduce((sum, { tookMs }) => sum + tookMs, 0);
+  return results.length === 0 ? undefined : Math.round(((totalMs / results.length) * plans) / jobs);
+}
+function partialLines(style: Style, report: TryReport): readonly string[] {
+  const stopped = report.stopped.map(({ number, plan, log }) => `      plan ${number} was stopped: ${plan.text}      output: ${log}`);
+  const allMs = estimateMs(report, report.allPlans);
+  const estimate = allMs === undefined ? "" : `; all would take about ${age(allMs)} with ${count(report.jobs, "job")}`;
+  return isPartial(report) ? [warn(style, `${shareText(report)}${estimate}`), ...stopped] : [];
+}
+
+const REPEATED: Partial<Record<PlanResult["verdict"], string>> = {
+  failed: "the cause",
+  late: "the delay",
+  "another trace": "the trace",
+  unconfirmed: "the unconfirmed alarm",
+};
+
+function repeatLines(style: Style, { results }: TryReport): readonly string[] {
+  return results.flatMap(({ number, verdict }) => {
+    const repeats = results.filter(({ sameAs }) => sameAs === number).map((one) => `${one.number} (${one.plan.kind})`);
+    const text = `${REPEATED[verdict]} of plan ${number} came in ${count(repeats.length, "more plan")}: ${repeats.join(", ")}`;
+    return repeats.length === 0 || REPEATED[verdict] === undefined ? [] : [(verdict === "failed" ? bad : warn)(style, text)];
+  });
+}
+
+/** Those of the runs without faults, and those that plans have shown, each field once. */
+function racesOf(report: TryReport): readonly Race[] {
+  const shown = withVerdict(report, "race")
+    .flatMap(({ outcome }) => ("finding" in outcome ? outcome.finding.differences : []))
+    .map(({ object, path, expected, actual }) => ({ object, path, values: [expected, actual].sort() }));
+  return [...new Map([...shown, ...report.reference.races].map((race) => [`${race.object} ${race.path}`, race])).values()];
+}
+function raceLines(style: Style, report: TryReport): readonly string[] {
+  const races = racesOf(report);
+  const lineOf = ({ object, path, values }: Race): string =>
+    warn(style, `a race in the program: ${object} ${path} ends as ${values.map(short).join(" or ")}, even without faults`);
+  const more = races.length > MASKS_SHOWN ? [`      and ${races.length - MASKS_SHOWN} more; -o json has all`] : [];
+  return [...races.slice(0, MASKS_SHOWN).map(lineOf), ...more];
+}
+
+function noteLines(report: TryReport): readonly string[] {
+  const { scenario, alarmsFile, unusedAccepted } = report;
+  const outside = `effects outside the cluster${scenario.check === undefined ? "" : " that --check does not test"}`;
+  return [
+    ...(withVerdict(report, "failed").length > 0 ? [`to accept an alarm, copy its lines from ${alarmsFile} to a file for --accept`] : []),
+    ...(report.hasDeadline && withVerdict(report, "failed").some(mayBeLate)
+      ? [
+          `the patience was a deadline; without --patience and --plan, an alarm gets ${durationText(LONG_WAIT_MS)} more, and is only late if it heals`,
+        ]
+      : []),
+    ...(isPartial(report) ? [] : unusedAccepted.map((line) => `accepted, but not raised: ${line}`)),
+    `not seen: ${outside}${scenario.nodes > 0 ? ", and what pods would do: hollow nodes run nothing" : ""}`,
+  ];
+}
+
+export function summaryText(style: Style, report: TryReport): string {
+  const { results, plans, tookMs } = report;
+  const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
+  const others = (["late", "another trace", "race", "accepted", "not reached", "inconclusive", "unconfirmed"] as const).map(
+    (verdict) => [withVerdict(report, verdict).length, verdict] as const,
+  );
+  const rest = [...others, [plans - results.length, "not played"] as const]
+    .filter(([n]) => n > 0)
+    .map(([n, what]) => `${n} ${what === "another trace" || what === "race" ? `with ${what === "race" ? "a race" : what}` : what}`);
+  const tail = `${rest.length > 0 ? ` (${rest.join(", ")})` : ""}, in ${Math.round(tookMs / 1_000)} s`;
+  const head =
+    failed > 0
+      ? bad(style, `${failed} of ${count(plans, "plan")} failed${tail}`)
+      : (passed > 0 && !isPartial(report) ? ok : warn)(style, `${passed} of ${count(plans, "plan")} passed${tail}`);
+  const notes = noteLines(report).map((line) => `    ${paint(style, "dim", line)}`);
+  return [...partialLines(style, report), ...raceLines(style, report), ...repeatLines(style, report), head, ...notes].join("\n");
+}
+
+function medianMs(results: readonly PlanResult[]): number | undefined {
+  const times = results.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
+  return times[Math.floor(times.length / 2)];
+}
+
+/** `limitMs`: what is left of the time limit. */
+export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs">, limitMs: number): string {
+  const leftMs = estimateMs(report, report.plans - report.results.length);
+  const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${age(Math.max(0, limitMs))}` : "";
+  const left = leftMs === undefined ? "" : `, about ${age(leftMs)} left${limit}`;
+  return `  ${report.results.length} of ${count(report.plans, "plan")} played, ${withVerdict(report, "failed").length} failed${left}`;
+}
+
+/** The shape of `try -o json`, which scripts depend on. */
+export function reportJson(report: TryReport) {
+  const { results, plans, tookMs, reference } = report;
+  const [failed, passed] = [withVerdict(report, "failed").length, withVerdict(report, "passed").length];
+  const [accepted, late, traces] = [withVerdict(report, "accepted"), withVerdict(report, "late"), withVerdict(report, "another trace")];
+  return {
+    verdict: failed > 0 ? "failed" : passed + accepted.length + late.length + traces.length > 0 ? "passed" : "none",
+    partial: isPartial(report),
+    reference: { ...referenceFacts(reference), fromFile: report.isCarried },
+    plans,
+    allPlans: report.allPlans,
+    stopped: report.stopped.map(({ number, plan, log }) => ({ number, fault: plan.kind, plan: plan.text, log })),
+    played: results.length,
+    passed,
+    failed,
+    accepted: accepted.length,
+    late: late.length,
+    anotherTrace: traces.length,
+    races: racesOf(report),
+    denied: report.denied,
+    tookMs: Math.round(tookMs),
+    medianPlanMs: medianMs(results) ?? null,
+    allPlansMs: estimateMs(report, report.allPlans) ?? null,
+    results: results.map(({ number, plan, verdict, outcome, tookMs: ms, files, sameAs }) => {
+      const { kind: _, ...details } = outcome;
+      return {
+        number,
+        fault: plan.kind,
+        plan: plan.text,
+        verdict,
+        tookMs: ms,
+        ...details,
+        ...(files && { files }),
+        ...(sameAs && { sameAs }),
+      };
+    }),
+  };
+}
+
+/** XML 1.0, 2.2: it has no way to write most control characters, U+FFFE and U+FFFF. */
+const isXmlCharacter = (c: string): boolean => (c >= " " || c === "\n" || c === "\t") && c !== "\uFFFE" && c !== "\uFFFF";
+const xml = (text: string): string =>
+  [...text].map((c) => ('<>&"'.includes(c) ? `&#${c.charCodeAt(0)};` : isXmlCharacter(c) ? c : "\uFFFD")).join("");
+const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
+
+const isSurvived = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
+
+/** A test case for each plan that was played. One without a verdict is skipped. */
+export function junitText(report: TryReport): string {
+  const { results, command, tookMs } = report;
+  const cases = results.map((result) => {
+    const { number, plan, verdict, outcome, files } = result;
+    const lines = [...findingLines(result, Number.POSITIVE_INFINITY), ...(files ? [`trimast try --plan ${quoted(files.plan)}`] : [])];
+    const failure = `<failure type="${outcome.kind === "failed" ? outcome.finding.kind : ""}" message="${xml(lines[0] ?? "")}">${xml(lines.join("\n"))}</failure>`;
+    const note = `<system-out>${xml([verdict, ...lines].join("\n"))}</system-out>`;
+    const skipped = `<skipped message="${xml([verdict, lines[0]].filter(Boolean).join(": "))}"/>`;
+    const inner = verdict === "failed" ? failure : verdict === "passed" ? "" : isSurvived(result) ? note : skipped;
+    return `    <testcase classname="${plan.kind}" name="${xml(`plan ${number}: ${plan.text}`)}" time="${seconds(result.tookMs)}">${inner}</testcase>`;
+  });
+  const failures = withVerdict(report, "failed").length;
+  const skipped = results.length - failures - results.filter(isSurvived).length;
+  return junitSuite(
+    command,
+    `tests="${results.length}" failures="${failures}" errors="0" skipped="${skipped}" time="${seconds(tookMs)}"`,
+    isPartial(report) ? [...cases, `    <system-out>${shareText(report)}</system-out>`] : cases,
+  );
+}
+
+/** So that a build server shows why, and no report of an earlier run stays. */
+export function junitOfNoVerdict(command: readonly string[], message: string): string {
+  const error = `<error message="${xml(message.split("\n")[0] ?? "")}">${xml(message)}</error>`;
+  return junitSuite(command, 'tests="1" failures="0" errors="1" skipped="0"', [
+    `    <testcase classname="reference" name="runs without faults">${error}</testcase>`,
+  ]);
+}
+
+const junitSuite = (command: readonly string[], counts: string, cases: readonly string[]): string =>
+  [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites ${counts}>`,
+    `  <testsuite name="${xml(`trimast try: ${command.join(" ")}`)}" ${counts}>`,
+    ...cases,
+    "  </testsuite>",
+    "</testsuites>\n",
+  ].join("\n");

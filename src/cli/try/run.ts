@@ -1,0 +1,106 @@
+import { constants } from "node:os";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import { clientEnvironment } from "../../cluster/processes/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
+import { quoted } from "../hints.js";
+import { CleanupProcess } from "../keeper/keeper.js";
+import type { Out } from "../out.js";
+import { recordingName, recordPast, refuseExisting } from "../restore/record.js";
+import { bad, ok, warn } from "../style.js";
+import { checkFlags, type UpFlags } from "../up/plan.js";
+import { clusterIn } from "../view.js";
+
+export interface RunFlags extends UpFlags {
+  /** False: none is made. */
+  readonly recording?: string | false;
+  /** A seed, or true for any. */
+  readonly chaos?: string | true;
+  readonly strict?: boolean;
+}
+
+/** As a shell reports them. */
+const NOT_FOUND = 127;
+const NOT_EXECUTABLE = 126;
+const SIGNAL_BASE = 128;
+
+/** A cluster for one command. The exit code is the command's, or 1 if `--chaos` finds a lost write or, with `--strict`, a broken rule. */
+export async function run(
+  [program = "", ...args]: readonly string[],
+  { recording, chaos: seed, strict = false, ...flags }: RunFlags,
+  out: Out,
+): Promise<ExitCode> {
+  checkFlags(flags);
+  if (strict && seed === undefined)
+    throw new CliError("TE0001", "--strict judges the command under --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
+  if (typeof recording === "string") refuseExisting(recording);
+  const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
+  const cleanup = await CleanupProcess.start(out);
+  try {
+    const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
+    const { spec } = clusterIn(dataDir);
+    out.complain(ok(out.errorStyle, readyText(spec)));
+    const env = { ...environmentOf(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
+    const child = await startProgram(program, args, { stdio: "inherit", env }).catch(notStarted);
+    // On Windows a group is the tree of a process. A batch file, such as npm, runs its programs below cmd.exe.
+    cleanup.guard(child, process.platform === "win32");
+    const ended = follow(child);
+    const { hasLoss = false, hasBrokenRule = false } = (await chaos?.during(ended, dataDir, cleanup.directory)) ?? {};
+    const { code, wasInterrupted } = await ended;
+    const finding = hasLoss ? "a write was lost" : strict && hasBrokenRule && code === 0 ? "the command broke a rule" : undefined;
+    const failed = code === 0 ? finding : `the command ended with ${code}`;
+    if (failed !== undefined && !wasInterrupted && recording !== false)
+      await keepRecording({ dataDir, file: recording ?? recordingName(new Date()), failed }, out);
+    return finding === undefined ? (code as ExitCode) : EXIT.failed;
+  } finally {
+    await cleanup.end();
+  }
+}
+
+function readyText({ masters, nodes = 0, runtime }: ClusterSpec): string {
+  const hollow = `${nodes} hollow ${nodes === 1 ? "node, whose pods succeed" : "nodes, whose pods succeed"} without running (real ones: --runtime containers)`;
+  const parts = [
+    `${masters.length} ${masters.length === 1 ? "master" : "masters"}`,
+    runtime !== undefined && "containers",
+    nodes > 0 && hollow,
+  ];
+  return `temporary cluster ready in ${Math.round(performance.now())} ms: ${parts.filter(Boolean).join(", ")}`;
+}
+
+function environmentOf({ masters }: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
+  const endpoints = masters.flatMap(({ advertiseClientUrls }) => advertiseClientUrls.slice(0, 1));
+  return { ...clientEnvironment({ kubeconfig: kubeconfigPath(dataDir), endpoints, temporary }), TRIMAST_DATA_DIR: dataDir };
+}
+
+function notStarted(error: unknown): never {
+  if (!(error instanceof ProgramError)) throw error;
+  const exit = ((error.cause as NodeJS.ErrnoException).code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE) as ExitCode;
+  throw new CliError("TE0901", error.message, { exit, fix: "name a program on the PATH, or a file that is executable, such as ./e2e.sh" });
+}
+
+/** The cluster stays until the command has ended, so that the command can clean up. */
+async function follow(child: Child): Promise<{ readonly code: number; readonly wasInterrupted: boolean }> {
+  let wasInterrupted = false;
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    process.on(name, () => {
+      wasInterrupted = true;
+      // A terminal sends Ctrl-C to the command itself, and a second one would end its cleanup.
+      if (name !== "SIGINT" || !process.stdin.isTTY) signalChild(child, name);
+    });
+  }
+  await waitForEnd(child);
+  return { code: child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"], wasInterrupted };
+}
+
+async function keepRecording(
+  { dataDir, file, failed }: { readonly dataDir: string; readonly file: string; readonly failed: string },
+  out: Out,
+): Promise<void> {
+  try {
+    await recordPast(dataDir, file);
+    out.complain(bad(out.errorStyle, `${failed}. What the cluster did: trimast replay ${quoted(file)}`));
+  } catch (error) {
+    out.complain(warn(out.errorStyle, `${failed}, and there is no recording: ${toCliError(error).message}`));
+  }
+}

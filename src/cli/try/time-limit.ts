@@ -1,0 +1,42 @@
+import { NoVerdict } from "../../testing/try/types.js";
+import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
+
+/** `--time-limit`, counted from its construction. */
+export class TimeLimit {
+  readonly #overdue = new AbortController();
+  readonly #over = new AbortController();
+  /** Ends all that still runs when the grace after the limit is over. */
+  readonly signal: AbortSignal = this.#overdue.signal;
+  /** Ends the plans. */
+  readonly stop: AbortSignal = this.#over.signal;
+  readonly #untilMs: number;
+  readonly #log: string;
+
+  /** `log`: of a run without faults that is stopped. */
+  constructor(limitMs: number, log: string) {
+    this.#untilMs = performance.now() + limitMs;
+    this.#log = log;
+  }
+  get leftMs(): number {
+    return this.#untilMs - performance.now();
+  }
+  duringPlans<T>(work: () => Promise<T>): Promise<T> {
+    return this.#abortIfOver(this.#overdue, () => this.#abortIfOver(this.#over, work, 0), TRY_VERDICT_GRACE_MS);
+  }
+  #abortIfOver<T>(controller: AbortController, work: () => Promise<T>, graceMs: number): Promise<T> {
+    const check = (): void => void (this.leftMs + graceMs <= 0 && controller.abort());
+    const timer = setInterval(check, TRY_LIMIT_CHECK_MS);
+    check();
+    return work().finally(() => clearInterval(timer));
+  }
+  /** A step without faults has no deadline while the cluster keeps changing. Throws NoVerdict. */
+  async beforePlans<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await this.#abortIfOver(this.#overdue, work, TRY_LEARNING_GRACE_MS);
+    } catch (error) {
+      if (!this.signal.aborted) throw error;
+      const fix = `raise it, or look for a step that does not end in ${this.#log}`;
+      throw new NoVerdict("reference", "the setup and the runs without faults did not end within --time-limit", fix);
+    }
+  }
+}

@@ -1,0 +1,174 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { type Plan, plansFor } from "../../faults/search/index.js";
+import { alarmLines, playCarried, playPlans, prepare, REFERENCE_RUNS, type SearchOptions } from "../../testing/try/index.js";
+import { NoVerdict, type PlanResult, type StoppedPlan } from "../../testing/try/types.js";
+import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
+import { CleanupProcess } from "../keeper/keeper.js";
+import { TRY_PROGRESS_MS } from "../limits.js";
+import type { Out } from "../out.js";
+import { warn } from "../style.js";
+import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
+import {
+  CARRIED_LINE,
+  junitOfNoVerdict,
+  junitText,
+  progressText,
+  referenceLine,
+  reportJson,
+  resultText,
+  summaryText,
+  type TryReport,
+} from "./report.js";
+import { TimeLimit } from "./time-limit.js";
+
+const CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const satisfies Record<NoVerdict["about"], ErrorCode>;
+
+/** Searches for faults that the program does not survive. */
+export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
+  const request = await tryRequestOf(flags);
+  const saveJunit = (text: string): void => {
+    if (flags.junit === undefined) return;
+    mkdirSync(dirname(flags.junit), { recursive: true });
+    writeFileSync(flags.junit, text);
+  };
+  // Also proves that the file can be written, before the long part.
+  saveJunit(junitOfNoVerdict(command, "trimast try did not finish"));
+  const interrupted = new AbortController();
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, () => interrupted.abort());
+  const screen = new Screen(out, flags.output === "json");
+  for (const warning of request.warnings) screen.warn(warning);
+  const cleanup = await CleanupProcess.start(out);
+  try {
+    const report = await search({ command, request, flags, cleanup, screen, signal: interrupted.signal });
+    saveJunit(junitText(report));
+    saveAlarms(report);
+    screen.print(summaryText(out.style, report));
+    const json = reportJson(report);
+    if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
+    if (json.verdict === "failed") return EXIT.failed;
+    return interrupted.signal.aborted ? EXIT.interrupted : json.verdict === "passed" ? EXIT.done : EXIT.notReady;
+  } catch (error) {
+    if (interrupted.signal.aborted) return EXIT.interrupted;
+    if (!(error instanceof NoVerdict)) throw error;
+    saveJunit(junitOfNoVerdict(command, error.message));
+    if (flags.output === "json") out.print(JSON.stringify({ verdict: "none", code: CODES[error.about], why: error.message }, undefined, 2));
+    throw new CliError(CODES[error.about], error.message, { fix: error.fix });
+  } finally {
+    screen.progress("");
+    await cleanup.end();
+  }
+}
+
+interface Search {
+  readonly command: readonly string[];
+  readonly request: TryRequest;
+  readonly flags: TryFlags;
+  readonly cleanup: CleanupProcess;
+  readonly screen: Screen;
+  readonly signal: AbortSignal;
+}
+
+function saveAlarms({ results, alarmsFile }: TryReport): void {
+  const lines = results.flatMap(({ plan, verdict, outcome }) =>
+    verdict === "failed" && outcome.kind === "failed" ? alarmLines(plan, outcome.finding) : [],
+  );
+  if (lines.length > 0) writeFileSync(alarmsFile, `${[...new Set(lines)].sort().join("\n")}\n`);
+}
+
+function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly Plan[] {
+  const plans = request.choose(all);
+  if (plans.length > 0) return plans;
+  if (all.length === 0)
+    throw new NoVerdict("reference", "the program neither writes nor watches, so no fault can hit it", "give it work with --steps");
+  const faults = `its plans have these faults: ${[...new Set(all.map(({ kind }) => kind))].join(",")}`;
+  if (flags.shard !== undefined) throw new NoVerdict("input", `shard ${flags.shard} has no plan`, `use fewer shards; ${faults}`);
+  throw new NoVerdict("input", "--only and --except leave no plan for this program", faults);
+}
+
+async function search(given: Search): Promise<TryReport> {
+  const { command, request, flags, cleanup, screen, signal } = given;
+  const { scenario, saved, jobs, limitMs, stemOf, referenceFiles, accepted, alarmsFile, hasDeadline } = request;
+  const limit = new TimeLimit(limitMs, `${referenceFiles}.log`);
+  const beganMs = performance.now();
+  const denied = new Set<string>();
+  screen.progress("  setting up");
+  const prepared = await limit.beforePlans(() =>
+    prepare(scenario, {
+      command,
+      temporary: cleanup.directory,
+      guard: (child) => cleanup.guard(child, true),
+      signal: AbortSignal.any([signal, limit.signal]),
+      referenceFiles,
+      isParallel: jobs > 1,
+      warn: (text) => screen.warn(text),
+      denied: (what) => {
+        if (!denied.has(what)) screen.print(warn(screen.style, `RBAC denied the program: ${what}`));
+        denied.add(what);
+      },
+    }),
+  );
+  const sofar = { command, jobs, hasDeadline, plans: 1, allPlans: 1, results: [] as PlanResult[], stopped: [] as StoppedPlan[] };
+  const showProgress = (): void => screen.progress(progressText(sofar, limit.leftMs));
+  const finished = (result: PlanResult): void => {
+    sofar.results.push(result);
+    const text = resultText(screen.style, result, sofar);
+    if (text !== undefined) screen.print(text);
+    showProgress();
+  };
+  const failuresMax = flags.failFast ? 1 : Number.POSITIVE_INFINITY;
+  const stopped = (plan: StoppedPlan): void => void sofar.stopped.push(plan);
+  const options: SearchOptions = { jobs, failuresMax, hasDeadline, stop: limit.stop, stemOf, accepted, finished, stopped };
+  const report = (played: Pick<TryReport, "reference" | "results" | "isCarried">): TryReport => {
+    const unusedAccepted = saved === undefined ? accepted.unused : [];
+    return { ...sofar, ...played, scenario, denied: [...denied], alarmsFile, unusedAccepted, tookMs: performance.now() - beganMs };
+  };
+
+  const carried = saved && (await playCarried(prepared, saved, options));
+  if (carried !== undefined) {
+    screen.print(CARRIED_LINE);
+    carried.results.forEach(finished);
+    return report({ ...carried, isCarried: true });
+  }
+  const played = (runs: number): void => screen.progress(`  ${runs} of ${REFERENCE_RUNS} runs without faults`);
+  played(0);
+  await limit.beforePlans(() => prepared.learn(played));
+  const { reference } = prepared;
+  screen.print(referenceLine(screen.style, reference));
+  const all = saved === undefined ? request.offer(plansFor(reference, scenario.endpoints)) : [saved.plan];
+  const plans = choosePlans(all, given);
+  [sofar.plans, sofar.allPlans] = [plans.length, all.length];
+  showProgress();
+  const results = await limit.duringPlans(() => playPlans(prepared, plans, options));
+  // An alarm may have led to more runs without faults.
+  return report({ reference: prepared.reference, results, isCarried: false });
+}
+
+/** Results, and below them one line of progress on standard error. A pipe gets that line now and then. */
+class Screen {
+  readonly style: Out["style"];
+  readonly #out: Out;
+  readonly #isJson: boolean;
+  #shownMs = performance.now();
+
+  constructor(out: Out, isJson: boolean) {
+    this.#out = out;
+    this.#isJson = isJson;
+    this.style = out.style;
+  }
+  print(text: string): void {
+    this.progress("");
+    if (!this.#isJson) this.#out.print(text);
+  }
+  warn(text: string): void {
+    this.progress("");
+    this.#out.complain(warn(this.#out.errorStyle, text));
+  }
+  progress(text: string): void {
+    if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
+    else if (text !== "" && performance.now() - this.#shownMs > TRY_PROGRESS_MS) {
+      this.#shownMs = performance.now();
+      this.#out.complain(text);
+    }
+  }
+}

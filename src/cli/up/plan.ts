@@ -1,0 +1,123 @@
+import { isIP } from "node:net";
+import { networkInterfaces } from "node:os";
+import type { ClusterFile } from "../../cluster/directory/index.js";
+import {
+  describePortOwner,
+  frontTaken,
+  offLoopback,
+  ownerOfPort,
+  type PortTaken,
+  portsTaken,
+  withFreeApiPorts,
+  withFreePorts,
+  withoutTakenPorts,
+} from "../../cluster/processes/index.js";
+import { type ClusterSpec, changedKeys } from "../../cluster/settings/index.js";
+import { CliError } from "../errors.js";
+import { refuseContainerNodes } from "../nodes/count.js";
+import { bare } from "../printers.js";
+import { pick } from "../resolve.js";
+import { schedulerNotes } from "../scheduler-config.js";
+import { checkNewEncryption, flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
+import { copyError } from "../view.js";
+
+export interface UpFlags extends SettingFlags {
+  readonly dataDir?: string;
+  readonly detach?: boolean;
+  readonly json?: boolean;
+  readonly ports?: string;
+  readonly listen?: string;
+  readonly restart?: boolean;
+  /** False: people's own kubeconfig stays as it is. */
+  readonly context?: boolean;
+}
+
+export interface Plan extends Settled {
+  readonly dataDir: string;
+}
+
+/** What `up` starts: the resolved settings, with what only this machine can tell. */
+export async function planUp(dataDir: string, before: ClusterFile | undefined, flags: UpFlags): Promise<Plan> {
+  const settled = await settingsOfUp(flags, before);
+  const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
+  const needsFreePorts = before?.spec.masters[0]?.apiUrl === undefined && (wantsAuto || settled.ports === "auto");
+  const placed = needsFreePorts ? await (before === undefined ? withFreePorts : withFreeApiPorts)(settled.spec) : settled.spec;
+  const listening = withListen(placed, flags);
+  const spec = before !== undefined && wantsAuto ? await withoutTakenPorts(listening) : listening;
+  const outside = offLoopback(spec.masters).find((url) => !offLoopback(before?.spec.masters ?? []).includes(url));
+  if (outside !== undefined) throw new CliError("TE0102", `${bare(outside)} in ${settled.origin} is not a loopback address`);
+  if (spec.front !== undefined) refuseContainerNodes(dataDir, spec);
+  if (flags.images !== undefined && spec.runtime === undefined)
+    throw new CliError("TE0002", "--images is for nodes that run containers", { fix: "add --runtime containers" });
+  // A file that the directory has known may be gone: its copy stands in.
+  if (spec.schedulerConfig !== before?.spec.schedulerConfig) await schedulerNotes(spec.schedulerConfig);
+  await checkNewEncryption(spec, before?.spec);
+  const keepsPorts = wantsAuto && settled.ports === "fixed" && !needsFreePorts && spec === listening;
+  const warnings = [
+    ...settled.warnings,
+    ...(keepsPorts ? ["--ports auto: the directory remembers its ports, and they are free; they stay"] : []),
+  ];
+  return { ...settled, dataDir, spec, warnings, origins: { ...settled.origins, ...(listening !== placed && { front: "flag" }) } };
+}
+
+/** The flags and keys with which a start would differ from the cluster that runs. */
+export async function waitingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
+  try {
+    const { spec, origins } = await settingsOfUp(flags, running);
+    const changed = changedKeys({ nodes: 0, ...running.spec }, { nodes: 0, ...withListen(spec, flags) }).map(({ key }) => key);
+    if (spec.masters[0]?.serving?.grpcServer !== running.spec.masters[0]?.serving?.grpcServer) changed.push("grpcServer");
+    return changed
+      .map((key) => (Reflect.get(origins, key) === "flag" ? `--${flagName(key)}` : key))
+      .filter((name) => name !== "--container-nodes");
+  } catch (error) {
+    return [`${flags.masters === undefined ? "the settings" : "--masters"} (${(error as Error).message})`];
+  }
+}
+
+export async function refuseTakenPorts({ spec }: Plan, before: ClusterFile | undefined): Promise<void> {
+  const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
+  if (taken === undefined) return;
+  const error = portError(taken, before !== undefined);
+  throw before?.copiedFrom === undefined ? error : copyError(error.code, error.message, before.copiedFrom);
+}
+
+export function checkFlags(flags: UpFlags): void {
+  flagLayer(flags);
+  isAutoPorts(pick(flags.ports, "ports", process.env));
+  if (flags.detach && flags.restart)
+    throw new CliError("TE0002", "--restart needs `up` to stay: nobody is there to restart a daemon", {
+      fix: "leave --detach or --restart out",
+    });
+}
+
+/** The API at an address of this machine that others reach, besides the masters' own on loopback. */
+function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
+  const requested = pick(flags.listen, "listen", process.env);
+  if (requested === undefined || spec.front === undefined) return spec;
+  const addresses = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
+  const { value, from } = requested;
+  if (!addresses.includes(value))
+    throw new CliError("TE0002", `${from} ${value}: it is an address of this machine: ${addresses.filter(isForOthers).join(", ")}`, {
+      fix: `trimast up --listen ${addresses.find(isForOthers) ?? "127.0.0.1"}`,
+    });
+  const url = new URL(spec.front);
+  return { ...spec, front: `https://${isIP(value) === 6 ? `[${value}]` : value}:${url.port || "443"}` };
+}
+const isForOthers = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
+
+function portError(taken: PortTaken, remembers: boolean): CliError {
+  if (taken.code !== "EADDRINUSE")
+    return new CliError("TE0109", `${bare(taken.url)} (${taken.use} address of ${taken.member}): ${taken.code}`);
+  const owner = ownerOfPort(taken.port);
+  const end = owner ? `end it (kill ${owner.pid})` : "end it";
+  const fix = !remembers
+    ? "trimast up --ports auto     or other ports with --config"
+    : taken.use === "peer"
+      ? `${end}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`
+      : `trimast up --ports auto     or ${end}`;
+  return new CliError(
+    "TE0107",
+    `port ${taken.port} (${taken.use} address of ${taken.member}) is used by ${describePortOwner(taken.port)}`,
+    { fix },
+  );
+}

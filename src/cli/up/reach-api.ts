@@ -1,0 +1,42 @@
+import { request } from "node:https";
+import { pollUntil } from "../../cluster/members/index.js";
+import { readPki } from "../../cluster/pki/index.js";
+import { isOwnAddress } from "../../cluster/processes/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { trustIn } from "../../lib/base/index.js";
+import { CliError } from "../errors.js";
+import { API_POLL_MS, API_TIMEOUT_MS } from "../limits.js";
+
+/** Resolves when the API answers at the address that clients use, with the cluster's own certificate; throws with the last reason why it does not. */
+export async function reachApi(dataDir: string, { front, masters }: ClusterSpec, isOver: () => boolean): Promise<void> {
+  if (front === undefined) return;
+  // What leads here from another machine may not be set up yet: then a master's own address has to do.
+  const url = (await isOwnAddress(front)) ? front : (masters[0]?.apiUrl ?? front);
+  const { ca } = readPki(dataDir);
+  let reason = "";
+  const reached = await pollUntil(
+    API_TIMEOUT_MS,
+    async () => {
+      if (isOver()) return true;
+      reason = (await ask(url, ca)) ?? "";
+      return reason === "" ? true : undefined;
+    },
+    API_POLL_MS,
+  );
+  if (!reached) throw new CliError("TE0113", `the API does not answer at ${url}: ${reason}`);
+}
+
+/** Returns the error, or undefined after any response: the certificate already proves that the server is ours. */
+function ask(url: string, ca: string): Promise<string | undefined> {
+  return new Promise((done) => {
+    // The name in the address may be one that only clients elsewhere know.
+    const options = { ...trustIn(ca), agent: false, timeout: API_TIMEOUT_MS, checkServerIdentity: () => undefined };
+    const asking = request(`${url}/livez`, options, (answer) => {
+      answer.resume();
+      done(undefined);
+    });
+    asking.on("timeout", () => asking.destroy(new Error("no answer")));
+    asking.on("error", (error) => done(error.message));
+    asking.end();
+  });
+}

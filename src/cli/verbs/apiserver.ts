@@ -1,0 +1,80 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { clusterKindOf, masterDirectory, readClusterFile } from "../../cluster/directory/index.js";
+import { apiNames, ensurePki, kubeconfigPath, type Pki } from "../../cluster/pki/index.js";
+import { type ClusterSpec, peersOf, readClusterConfig } from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
+import { readTls } from "../client-tls.js";
+import { refuseForeignFiles } from "../data-directory.js";
+import { CliError, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { useKubeconfig } from "../platform.js";
+import { ownDataDirOf } from "../resolve.js";
+import { warnAll } from "../stored-warnings.js";
+import { ok } from "../style.js";
+
+export interface ApiserverFlags {
+  readonly etcdEndpoints: string;
+  readonly etcdCafile?: string;
+  readonly etcdCertfile?: string;
+  readonly etcdKeyfile?: string;
+  readonly listen: string;
+  readonly dataDir?: string;
+}
+
+const NO_MASTERS = { masters: [] };
+
+/** The settings with which the directory's masters would start. Defaults would store Secrets in plain text. */
+async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefined> {
+  const file = readClusterFile(dataDir);
+  if (file === undefined || file.provenance !== undefined || clusterKindOf(dataDir) !== "master") return file?.spec;
+  // Earlier releases recorded only the first start of `master`.
+  const config = await readClusterConfig(file.origin).catch(() => undefined);
+  if (config !== undefined && peersOf(config) === peersOf(file.spec)) return config;
+  warnAll([`${file.origin} cannot be read, and the directory's settings may be older   fix: restart one of its masters first`], out);
+  return file.spec;
+}
+
+/** An apiserver by itself in front of a store elsewhere: a quorum of ours, or a real etcd. Runs until a signal ends it. */
+export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCode> {
+  const dataDir = resolve(ownDataDirOf(flags.dataDir, process.env));
+  if (!/^[^:]+:\d+$/.test(flags.listen))
+    throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
+  const server = `https://${flags.listen}`;
+  if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, NO_MASTERS);
+  const spec = await readSpec(dataDir, out);
+  const settings = { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
+  // The directory's masters use the same certificate, so a renewal must keep their names.
+  const masters = spec?.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  const ips = spec === undefined ? [] : apiNames(dataDir, spec, masters);
+  // Several servers may share the directory.
+  const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
+  const certificates = (): Pki => ensurePki(dataDir, { server, ips });
+  const { serveRemote, StoreAway } = await import("../../master/process/index.js");
+  const running = await serveRemote({
+    endpoints: flags.etcdEndpoints.split(","),
+    tls: readTls({
+      ca: { value: flags.etcdCafile, from: "--etcd-cafile" },
+      cert: { value: flags.etcdCertfile, from: "--etcd-certfile" },
+      key: { value: flags.etcdKeyfile, from: "--etcd-keyfile" },
+    }),
+    url: server,
+    cluster: { settings, clusterDir: dataDir, auditLog },
+    pki: certificates(),
+    renewed: certificates,
+    waits: (why) => out.print(`  waiting for the store at ${flags.etcdEndpoints}: ${why}`),
+  }).catch((error: unknown) => {
+    const { syscall, message } = error as NodeJS.ErrnoException;
+    if (syscall === "listen") throw new CliError("TE0107", message, { fix: "choose another address with --listen", cause: error });
+    if (!(error instanceof StoreAway)) throw error;
+    throw new CliError("TE0501", error.message, { fix: "start the store, or name another with --etcd-endpoints", cause: error });
+  });
+  await running.ready;
+  out.print(ok(out.style, `the API of ${flags.etcdEndpoints} answers at ${server}`));
+  out.print(`    ${useKubeconfig(kubeconfigPath(dataDir))}`);
+  return new Promise((done) => {
+    const stop = (): void => void running.stop().then(() => done(0 as ExitCode));
+    process.once("SIGINT", stop);
+    process.once("SIGTERM", stop);
+  });
+}

@@ -1,0 +1,64 @@
+import { givenName, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
+import { effectiveKeys, effectiveText, nameInFile, SettingsRefused } from "../../cluster/settings/index.js";
+import { resolveMachine, settingsPath } from "../../master/machine/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { dataDirOf, pick } from "../resolve.js";
+import { type ClusterFlags, flagName, namesCluster, type Settled, settingsOfMaster, settingsOfUp, wantedCluster } from "../settings.js";
+import { warnAll } from "../stored-warnings.js";
+import { paint, table } from "../style.js";
+
+export interface ConfigFlags extends ClusterFlags {
+  readonly dataDir?: string;
+  readonly showOrigin?: boolean;
+  readonly output?: string;
+}
+
+/** The settings that the next start would have, and where each comes from. */
+export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const { spec, origins, origin, warnings } = await nextStart(dataDir, flags);
+  warnAll(warnings, out);
+  const keys = effectiveKeys(spec);
+  if (flags.output === "json") {
+    // The fields of the file, or of the directory, stay for programs that read them.
+    const settings = Object.fromEntries(keys.map(({ key, value }) => [key, value]));
+    const { wanted } = await wantedCluster(flags, readClusterFile(dataDir));
+    out.print(JSON.stringify({ ...wanted, settings }, undefined, 2));
+    return EXIT.done;
+  }
+  const named = pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env);
+  const file = `${named?.origin ?? (readClusterFile(dataDir) ? "data directory" : "default")} (${origin})`;
+  const sourceOf = (key: string): string => {
+    const [, from = "file"] = Object.entries(origins).find(([setting]) => nameInFile(setting) === key.split(".")[0]) ?? [];
+    const flag = `environment (${pick(undefined, flagName(key), process.env)?.from})`;
+    return { flag, file, chosen: "data directory", unknown: "data directory (origin unknown)", default: "default" }[from];
+  };
+  const chosen = pick(flags.dataDir, "data-dir", process.env);
+  const rows = [
+    ["dataDir", dataDir, chosen ? `${chosen.origin} (${chosen.from})` : "default"],
+    ...keys.map((row) => [row.key, effectiveText(row), row.isDefault ? "default" : sourceOf(row.key)]),
+  ];
+  out.print(
+    table(rows.map(([key = "", value = "", from = ""]) => (flags.showOrigin ? [key, value, paint(out.style, "dim", from)] : [key, value]))),
+  );
+  return EXIT.done;
+}
+
+async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> {
+  const stored = readClusterFile(dataDir);
+  const founded = readMachineFile(dataDir)?.settings;
+  if (stored && founded && !namesCluster(flags))
+    return { ...(await resolveMachine(founded, settingsPath(dataDir), { masters: stored.spec.masters })), origin: settingsPath(dataDir) };
+  const typed = givenName(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
+  try {
+    return await (stored?.startedBy === "master" && namesCluster(flags) ? settingsOfMaster : settingsOfUp)(
+      typed,
+      founded ? undefined : stored,
+    );
+  } catch (error) {
+    if (!(error instanceof SettingsRefused)) throw error;
+    const alone = await settingsOfUp(typed, undefined);
+    return { ...alone, warnings: [`shown for a new cluster; ${dataDir} would refuse this: ${error.message}`] };
+  }
+}

@@ -1,0 +1,24 @@
+import { dashboardLink } from "../../cluster/processes/index.js";
+import { openInBrowser } from "../browser.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { clusterIn, observe } from "../view.js";
+
+export interface DashboardFlags {
+  readonly dataDir?: string;
+  readonly open?: boolean;
+}
+
+/** Prints a link that opens the dashboard, once. */
+export async function dashboard(flags: DashboardFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  clusterIn(dataDir);
+  const link = dashboardLink(dataDir);
+  if (link === undefined) throw new CliError("TE0505", "this cluster has no dashboard");
+  if ((await observe(dataDir)).quorum.up === 0)
+    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  out.print(link);
+  if (flags.open) openInBrowser(link);
+  return EXIT.done;
+}

@@ -1,0 +1,154 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { MasterFailure } from "../../cluster/control/index.js";
+import { refuseUnfinishedRestore } from "../../cluster/directory/index.js";
+import { isLoopback, VERSION } from "../../cluster/settings/index.js";
+import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
+import { refuseForeignMember } from "../data-directory.js";
+import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
+import { ACCEPTED, REFUSED } from "../etcd/accepted.js";
+import { readConfigFile } from "../etcd/config-file.js";
+import { discoverCluster } from "../etcd/discovery.js";
+import { etcdSettings, SUPPORTED, storeFlags } from "../etcd/flags.js";
+import { etcdLog } from "../etcd/log.js";
+import { dataDirOf, type EtcdMaster, etcdMaster } from "../etcd/master.js";
+import { serviceManager, type TellServiceManager, watchdogMs } from "../etcd/service-manager.js";
+import { suggestFinishUpgrade } from "../etcd/upgrade-hint.js";
+import { placeLog } from "../etcd/wal-directory.js";
+import type { Out } from "../out.js";
+import { bare } from "../printers.js";
+
+/** One member that takes etcd's own flags and variables, so that a script made for etcd starts it unchanged. */
+export async function etcd(args: readonly string[], out: Out): Promise<ExitCode> {
+  const [name = "", ...rest] = args;
+  if (Object.hasOwn(COMMANDS, name)) return command(name as keyof typeof COMMANDS, rest, out);
+  if (args.some((a) => /^--?(h|help)$/.test(a))) return help(out);
+  const given = etcdSettings(args, process.env);
+  if (given.settings.has("version")) return version(out);
+  const manager = serviceManager();
+  const file = given.settings.get("config-file");
+  const { settings, notes } = file ? await readConfigFile(file) : given;
+  const log = etcdLog(settings);
+  for (const note of notes) log[note.level](note.message, note.fields);
+  refuseUnfinishedRestore(dataDirOf(settings));
+  // etcd ignores its --initial-* flags where there is data.
+  const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
+  refuseForeignMember(master.dataDir, master.cluster);
+  const walDir = settings.get("wal-dir");
+  if (walDir) placeLog(master.dataDir, walDir);
+  log.info("starting an etcd server", { name: master.name, "data-dir": master.dataDir, ...storeFlags(master.cluster.store) });
+  warnOfPlainText(master, log);
+  await serve(master, { log, manager });
+  return new Promise(() => {});
+}
+
+/** What etcd's program does besides being a member. */
+const COMMANDS = { gateway: () => import("../etcd/gateway.js"), "grpc-proxy": () => import("../etcd/grpc-proxy.js") } as const;
+
+async function command(name: keyof typeof COMMANDS, args: readonly string[], out: Out): Promise<ExitCode> {
+  const { FLAGS, run } = await COMMANDS[name]();
+  if (!args.some((arg) => /^--?(h|help)$/.test(arg))) {
+    await run(args);
+    return EXIT.done;
+  }
+  const flags = Object.keys(FLAGS).toSorted();
+  out.print(`Usage: trimast etcd ${name} start [flags]\n\n${flags.map((flag) => `  --${flag}`).join("\n")}`);
+  return EXIT.done;
+}
+
+interface Told {
+  readonly log: Log;
+  readonly manager: TellServiceManager | undefined;
+}
+async function serve(master: EtcdMaster, { log, manager }: Told): Promise<void> {
+  const { runMaster, startFailureOf } = await import("../../master/process/index.js");
+  const { cluster, name, initialState, forceNewCluster } = master;
+  try {
+    const running = await runMaster(
+      { cluster, name, initialState, dataDecides: true, dataDir: resolve(master.dataDir), ...(forceNewCluster ? { forceNewCluster } : {}) },
+      log,
+    );
+    whenLed(running.member, () => {
+      ready(master, log);
+      suggestFinishUpgrade(running.member, log);
+      if (manager !== undefined) keepTold(manager);
+    });
+  } catch (error) {
+    throw refusalOf(error) === undefined ? failed(startFailureOf(error), master) : error;
+  }
+}
+
+function keepTold(tell: TellServiceManager): void {
+  tell("READY=1");
+  const everyMs = watchdogMs();
+  if (everyMs !== undefined) setInterval(() => tell("WATCHDOG=1"), everyMs).unref();
+  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => tell("STOPPING=1"));
+}
+
+interface Led {
+  readonly status: { readonly leader: bigint };
+  observe(run: (status: { readonly leader: bigint }) => void): { stop(): void };
+}
+/** etcd says that it is ready when the first leader is known. */
+function whenLed(member: Led, run: () => void): void {
+  if (member.status.leader !== 0n) return run();
+  const watch = member.observe(({ leader }) => {
+    if (leader === 0n) return;
+    watch.stop();
+    run();
+  });
+}
+
+function ready({ cluster, name }: EtcdMaster, log: Log): void {
+  log.info("ready to serve client requests");
+  const { clientUrls = [], httpUrls = [] } = cluster.masters.find((m) => m.name === name) ?? {};
+  const grpc = httpUrls.length > 0 ? "grpc" : "grpc+http";
+  for (const { url, traffic } of [
+    ...clientUrls.map((u) => ({ url: u, traffic: grpc })),
+    ...httpUrls.map((u) => ({ url: u, traffic: "http" })),
+  ]) {
+    if (isSecure(url)) log.info("serving client traffic securely", { traffic, address: bare(url) });
+    else log.info("serving client traffic insecurely; this is strongly discouraged!", { traffic, address: bare(url) });
+  }
+}
+
+const failed = (failure: MasterFailure, master: EtcdMaster): CliError =>
+  new CliError(
+    OF_FAILURE[failure.code],
+    `${failure.message}\ndata directory: ${master.dataDir}`,
+    failure.code === "locked" ? { fix: "end that process, or name another --data-dir" } : {},
+  );
+
+/** Here etcd's scripts decide: it is warned of and obeyed. */
+function warnOfPlainText({ cluster, name }: EtcdMaster, log: Log): void {
+  const mine = cluster.masters.find((m) => m.name === name);
+  for (const url of [...(mine?.clientUrls ?? []), ...(mine?.peerUrls ?? [])]) {
+    const endpoint = endpointOf(url);
+    if (endpoint.kind === "tcp" && !endpoint.secure && !isLoopback(endpoint.host))
+      log.warn("plain text off loopback: everybody on this network can read and write everything", { address: bare(url) });
+  }
+}
+
+function version(out: Out): ExitCode {
+  out.print(
+    `etcd Version: ${etcdVersion()}\nGit SHA: trimast-${VERSION}\nGo Version: node ${process.version}\nGo OS/Arch: ${process.platform}/${process.arch === "x64" ? "amd64" : process.arch}`,
+  );
+  return EXIT.done;
+}
+/** The etcd release whose interface is served; test/cli/etcd.test.ts holds it equal to the member's. */
+export const etcdVersion = (): string => "3.7.1";
+
+function help(out: Out): ExitCode {
+  const lines = (rows: Readonly<Record<string, string>>): string =>
+    Object.entries(rows)
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, why]) => `  --${name}${why === "" ? "" : `: ${why}`}`)
+      .join("\n");
+  const whyOf = <T>(table: Readonly<Record<string, T>>, why: (row: T) => string): Readonly<Record<string, string>> =>
+    Object.fromEntries(Object.entries(table).map(([name, row]) => [name, why(row)]));
+  out.print(`Usage: trimast etcd [flags]     etcd's own flags and ETCD_ variables; --flag=value, --flag value, -flag\n`);
+  out.print(`Supported:\n${lines(whyOf(SUPPORTED, () => ""))}\n`);
+  out.print(`Accepted; what happens here instead:\n${lines(whyOf(ACCEPTED, (row) => row.means))}\n`);
+  out.print(`Refused:\n${lines(whyOf(REFUSED, (row) => row.why))}`);
+  return EXIT.done;
+}

@@ -1,0 +1,156 @@
+import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type FaultRequests } from "../../cluster/control/index.js";
+import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
+import { parseDuration } from "../../cluster/settings/index.js";
+import { FAULT_MS_MAX } from "../../faults/table/index.js";
+import { filled } from "../../lib/base/index.js";
+import { CliError, type ExitCode, fixFor } from "../errors.js";
+import { RECOVERY_MS_MAX } from "../limits.js";
+import type { Out } from "../out.js";
+import { dataDirOf, masterNames } from "../resolve.js";
+import { observe, refOfMember } from "../view.js";
+import { chosen, reportFault, resolveName } from "./kill.js";
+
+export interface FaultFlags {
+  readonly dataDir?: string;
+  readonly for?: string;
+}
+
+/** A black hole between the named masters and the others: connections stay open, nothing passes. */
+export async function partition(names: readonly string[], flags: FaultFlags, out: Out): Promise<ExitCode> {
+  const { view, dataDir } = await running(flags);
+  const cut = namesOrLeader(view, names);
+  const rest = view.members.map((m) => m.name).filter((n) => !cut.includes(n));
+  if (cut.length === 0 || rest.length === 0)
+    throw new CliError("TE0002", "a partition has masters on both sides", { fix: "trimast partition m1" });
+  const forMs = durationOf(flags.for, "--for");
+  const ends = forMs === undefined ? {} : { forMs };
+  await Promise.all([...tell(view, cut, { peers: rest, drop: true, ...ends }), ...tell(view, rest, { peers: cut, drop: true, ...ends })]);
+  const until = forMs === undefined ? "" : `, for ${flags.for}`;
+  return reportFault(
+    `cut ${cut.join(",")} off from ${rest.join(",")}${until}: connections stay open, nothing passes`,
+    "trimast heal",
+    await observe(dataDir),
+    out,
+  );
+}
+
+/** Everything to and from these masters' peers comes late. */
+export async function slow(names: readonly string[], delay: string, flags: FaultFlags, out: Out): Promise<ExitCode> {
+  const { view, dataDir } = await running(flags);
+  const slowed = namesOrLeader(view, names);
+  const delayMs = durationOf(delay, "the delay");
+  const forMs = durationOf(flags.for, "--for");
+  await Promise.all(
+    tell(view, slowed, { peers: "all", ...(delayMs === undefined ? {} : { delayMs }), ...(forMs === undefined ? {} : { forMs }) }),
+  );
+  return reportFault(`${slowed.join(",")} hears and says everything ${delayMs} ms late`, "trimast heal", await observe(dataDir), out);
+}
+
+/** One link. Both masters still reach all others. */
+export async function cut(ends: readonly [string, string], flags: FaultFlags & { readonly oneWay?: boolean }, out: Out): Promise<ExitCode> {
+  const { view, dataDir } = await running(flags);
+  const from = resolveName(view, ends[0], ends);
+  const to = resolveName(view, ends[1], [from]);
+  if (from === to) throw new CliError("TE0002", `a link joins two masters, and both are ${from}`, { fix: "trimast cut m1 m2" });
+  const end = endOf(flags);
+  if (flags.oneWay) await inject(chosen(view, from), "/faults/one-way", { peer: to, ...end });
+  else {
+    const told = [...tell(view, [from], { peers: [to], drop: true, ...end }), ...tell(view, [to], { peers: [from], drop: true, ...end })];
+    if (told.length === 0) throw new CliError("TE0203", `neither ${from} nor ${to} runs on this machine`, { fix: "trimast status" });
+    await Promise.all(told);
+  }
+  const what = flags.oneWay ? `what ${from} sends to ${to} is lost` : `nothing passes between ${from} and ${to}`;
+  return reportFault(`${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
+}
+
+export interface DiskFlags extends FaultFlags {
+  readonly slow?: string;
+  readonly hang?: boolean;
+}
+
+/** Syncs of a master's log and state take longer, or wait until `heal`. */
+export async function disk(who: string, flags: DiskFlags, out: Out): Promise<ExitCode> {
+  const delayMs = timerOf(flags.slow, "--slow");
+  if ((delayMs !== undefined) === (flags.hang === true))
+    throw new CliError("TE0002", "a disk is either slow or hangs", { fix: `trimast disk ${who} --slow 300ms, or --hang` });
+  const { view, dataDir } = await running(flags);
+  const member = chosen(view, who);
+  const fault: DiskFault = delayMs === undefined ? { kind: "hang" } : { kind: "slow", delayMs };
+  await inject(member, "/faults/disk", { fault, ...endOf(flags) });
+  const what = delayMs === undefined ? "hangs" : `takes ${delayMs} ms longer for each sync`;
+  return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
+}
+
+/** A master's wall clock jumps to so far from the machine's. */
+export async function clock(who: string, offset: string, flags: FaultFlags, out: Out): Promise<ExitCode> {
+  const amount = offset.replace(/^[+-]/, "");
+  const ms = parseDuration(amount);
+  if (ms === undefined || ms > Date.now())
+    throw new CliError("TE0002", `${offset} is not a jump such as +5m or -90s`, { fix: `trimast clock ${who} +5m` });
+  const isBack = offset.startsWith("-");
+  const { view, dataDir } = await running(flags);
+  const member = chosen(view, who);
+  await inject(member, "/faults/clock", { offsetMs: Math.round(isBack ? -ms : ms), ...endOf(flags) });
+  const what = `the clock of ${member.name} is ${amount} ${isBack ? "behind" : "ahead"}${untilText(flags)}`;
+  return reportFault(what, "trimast heal", await observe(dataDir), out);
+}
+
+const endOf = (flags: FaultFlags): { readonly forMs?: number } => filled({ forMs: timerOf(flags.for, "--for") });
+const untilText = (flags: FaultFlags): string => (flags.for === undefined ? "" : `, for ${flags.for}`);
+
+function timerOf(text: string | undefined, what: string): number | undefined {
+  const ms = durationOf(text, what);
+  if (ms !== undefined && ms > FAULT_MS_MAX) throw new CliError("TE0002", `${what} ${text} is longer than 24 days`);
+  return ms;
+}
+
+async function inject<Path extends keyof FaultRequests>(member: MemberView, path: Path, request: FaultRequests[Path]): Promise<void> {
+  if (member.state !== "running") throw new CliError("TE0203", `${member.name} is ${member.state}`, { fix: "trimast status" });
+  await controlPost(refOfMember(member).socket, path, request).catch((error: unknown) => {
+    if (!(error instanceof ControlRefused)) throw error;
+    if (!error.message.startsWith("no POST")) throw new CliError("TE0203", error.message, { fix: "trimast status" });
+    throw new CliError("TE0203", `${member.name} runs an earlier release without this fault`, { fix: fixFor("needsRestart", member.name) });
+  });
+}
+
+/** Ends every injected fault. Paused masters are resumed by `resume`, dead ones by `start`. */
+export async function heal(flags: FaultFlags, out: Out): Promise<ExitCode> {
+  const { view, dataDir } = await running(flags);
+  await Promise.all(
+    tell(
+      view,
+      view.members.map((m) => m.name),
+      { clear: true },
+    ),
+  );
+  const recovered = await pollUntil(RECOVERY_MS_MAX, async () => {
+    const now = await observe(dataDir);
+    return hasQuorum(now.quorum) && now.members.some((m) => m.status?.sickness !== undefined) ? undefined : now;
+  });
+  return reportFault("no injected faults any more", "trimast status", recovered ?? (await observe(dataDir)), out);
+}
+
+export async function running(flags: FaultFlags): Promise<{ readonly view: ClusterView; readonly dataDir: string }> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const view = await observe(dataDir);
+  if (!view.members.some((m) => m.state === "running"))
+    throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  return { view, dataDir };
+}
+
+const namesOrLeader = (view: ClusterView, names: readonly string[]): readonly string[] => [
+  ...new Set(names.flatMap((n) => (n === "leader" || n === "follower" ? [chosen(view, n).name] : masterNames(view.file.spec, [n])))),
+];
+
+function tell(view: ClusterView, names: readonly string[], request: FaultRequest): Promise<unknown>[] {
+  const answering = (m: MemberView): boolean => names.includes(m.name) && m.state === "running";
+  return view.members.filter(answering).map((m) => controlPost(m.process?.socket ?? "", "/faults", request));
+}
+
+export function durationOf(text: string | undefined, what: string): number | undefined {
+  if (text === undefined) return undefined;
+  const ms = parseDuration(text);
+  if (ms === undefined)
+    throw new CliError("TE0002", `${what} ${text} is not a duration such as 200ms, 10s or 1m`, { fix: "write 200ms, 10s or 1m" });
+  return ms;
+}

@@ -1,0 +1,49 @@
+import { VERSION } from "../../cluster/settings/index.js";
+import { FlagError, type Flags, helpText, parseFlags } from "../../compat/apiserver-flags/index.js";
+import { KUBERNETES_MAJOR, KUBERNETES_MINOR, KUBERNETES_VERSION } from "../../kube/meta/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+
+const RAW_VERSION = `version.Info{Major:"${KUBERNETES_MAJOR}", Minor:"${KUBERNETES_MINOR}", GitVersion:"${KUBERNETES_VERSION}", GitCommit:"trimast-${VERSION}"}`;
+
+/** An API server that takes kube-apiserver's own flags, so that envtest and scripts start it unchanged. Runs until a signal ends it. */
+export async function kubeApiserver(args: readonly string[], out: Out): Promise<ExitCode> {
+  try {
+    const flags = parseFlags(args);
+    if (flags.isOn("help")) out.print(helpText());
+    else if (flags.text("version") === "raw") out.print(RAW_VERSION);
+    else if (flags.isOn("version")) out.print(`Kubernetes ${KUBERNETES_VERSION}`);
+    else await serve(flags);
+    return EXIT.done;
+  } catch (error) {
+    throw explained(error);
+  }
+}
+
+async function serve(flags: Flags): Promise<void> {
+  const { serveKubeApiserver } = await import("../../compat/kube-apiserver/index.js");
+  const controllers = (process.env["TRIMAST_CONTROLLERS"] ?? "").split(",").map((name) => name.trim());
+  const running = await serveKubeApiserver(
+    flags,
+    controllers.filter((name) => name !== ""),
+  );
+  // Until here a signal ends the process by itself, and so does a second one of the same kind.
+  await new Promise<void>((signalled, fail) => {
+    for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => signalled());
+    running.ready.catch(fail);
+  });
+  await running.stop();
+}
+
+function explained(error: unknown): unknown {
+  if (error instanceof FlagError)
+    return new CliError(error.kind === "usage" ? "TE0001" : "TE0002", error.message, {
+      fix: "trimast kube-apiserver --help",
+      cause: error,
+    });
+  const { name, message, syscall } = error as NodeJS.ErrnoException;
+  if (name === "StoreAway")
+    return new CliError("TE0501", message, { fix: "start the store, or name another with --etcd-servers", cause: error });
+  if (syscall === "listen") return new CliError("TE0002", message, { fix: "choose another --bind-address or --secure-port", cause: error });
+  return error;
+}

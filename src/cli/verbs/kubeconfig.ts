@@ -1,0 +1,141 @@
+import { randomBytes, X509Certificate } from "node:crypto";
+import { pkiDirectory } from "../../cluster/directory/index.js";
+import { adminAccess, apiNames, kubeconfigPath, kubeconfigText, namesHost, readPki } from "../../cluster/pki/index.js";
+import { parseDuration } from "../../cluster/settings/index.js";
+import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../kube/client/index.js";
+import { placeOfUrl } from "../../lib/base/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { issue, privateKeyPems } from "../../lib/pki/index.js";
+import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { inDirectory } from "../hints.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { ok, warn } from "../style.js";
+import { clusterIn, runningKubeconfig } from "../view.js";
+
+export interface KubeconfigFlags {
+  readonly for?: string;
+  readonly ttl: string;
+  readonly role: string;
+  readonly namespace?: string;
+  readonly server?: string;
+  readonly dataDir?: string;
+}
+
+const RBAC = "rbac.authorization.k8s.io";
+const DAY_MS = 86_400_000;
+/** The certificate begins this much earlier, because clocks differ. Source: Kubernetes' signer. */
+const BACKDATE_MS = 5 * 60_000;
+/** A common name has at most 64 characters (RFC 5280). Without colons, no name is one of Kubernetes' own. */
+const USER = /^[A-Za-z0-9][\w.@+-]{0,63}$/;
+const ADMINISTRATOR = "kubernetes-admin";
+const GROUP_BYTES = 5;
+
+/** Prints a kubeconfig whose rights come from one binding. Only that goes to standard output, so that it can be written to a file. */
+export async function kubeconfig(flags: KubeconfigFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const user = checkUser(flags.for, dataDir);
+  const untilMs = Date.now() + parseTtl(flags.ttl);
+  if (flags.server !== undefined && !(URL.canParse(flags.server) && /^https:\/\/\S+$/.test(flags.server)))
+    throw new CliError("TE0002", `--server ${flags.server}: it is a URL such as https://192.0.2.10:6443`);
+  const access = adminAccess(dataDir, clusterIn(dataDir).spec);
+  if (access === undefined) throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+  if (flags.server !== undefined) checkServer(dataDir, flags.server);
+  const authority = readAuthority(dataDir, untilMs);
+  // Each kubeconfig has its own group: a binding of the name would also revive every earlier certificate with that name.
+  const id = randomBytes(GROUP_BYTES).toString("hex");
+  const [group, binding] = [`trimast:kubeconfig:${id}`, `trimast:kubeconfig:${user}:${id}`];
+  const notBefore = new Date(Date.now() - BACKDATE_MS);
+  const days = (untilMs - notBefore.getTime()) / DAY_MS;
+  const admin = issue(authority, { commonName: user, organizations: [group], usages: ["client"], notBefore, days });
+  const until = new Date(untilMs).toISOString();
+  await bind({ ...flags, dataDir, group, binding, until });
+  out.print(kubeconfigText({ ...access, server: flags.server ?? access.server, admin, name: `${user}@${access.name}` }).trimEnd());
+  const { role, namespace } = flags;
+  const what = namespace === undefined ? `clusterrolebinding ${binding}` : `rolebinding -n ${namespace} ${binding}`;
+  out.complain(ok(out.errorStyle, `${user} is ${role} in ${namespace ?? "all namespaces"} until ${until}`));
+  out.complain(`    to take it back: kubectl delete ${what}`);
+  if (privateKeyPems(authority.keyPem).length > 1)
+    out.complain(warn(out.errorStyle, "the CA is being rotated: create this kubeconfig again when that has finished"));
+  return EXIT.done;
+}
+
+function checkServer(dataDir: string, server: string): void {
+  const { host } = placeOfUrl(new URL(server).origin);
+  const names = new Set(apiNames(dataDir, clusterIn(dataDir).spec));
+  if (names.has(host) || namesHost(new X509Certificate(readPki(dataDir).serverCert), host)) return;
+  throw new CliError("TE0002", `--server ${server}: the API's certificates are for ${[...names].join(", ")}`, {
+    fix: `name one of these; or add ${host} to spec.tlsSan in the cluster's settings, and restart the masters`,
+  });
+}
+
+function checkUser(user: string | undefined, dataDir: string): string {
+  const fix = "trimast kubeconfig --for alice --ttl 30d > alice.kubeconfig";
+  if (user === undefined)
+    throw new CliError("TE0001", `--for names the user; the administrator's own kubeconfig is ${kubeconfigPath(dataDir)}`, { fix });
+  if (user.startsWith("system:") || user === ADMINISTRATOR)
+    throw new CliError("TE0002", `--for ${user}: the name is reserved, and may have rights that cannot be taken back`, { fix });
+  if (!USER.test(user)) throw new CliError("TE0002", `--for ${user}: a name has up to 64 letters, digits and . _ @ + -`, { fix });
+  return user;
+}
+
+function parseTtl(text: string): number {
+  const ms = /^\d+d$/.test(text) ? Number.parseInt(text, 10) * DAY_MS : parseDuration(text);
+  if (ms === undefined || ms < 1_000)
+    throw new CliError("TE0002", `--ttl ${text}: it is a duration such as 8h or 30d`, { fix: "--ttl 30d" });
+  return ms;
+}
+
+function readAuthority(dataDir: string, untilMs: number): { readonly certPem: string; readonly keyPem: string } {
+  const { ca, caKey } = readPki(dataDir);
+  if (caKey === undefined)
+    throw new CliError("TE0112", `${pkiDirectory(dataDir)} has no ca.key to sign with`, { fix: "run it on a master that has the key" });
+  const endMs = Date.parse(new X509Certificate(ca).validTo);
+  if (untilMs > endMs)
+    throw new CliError("TE0002", `--ttl: the cluster's CA expires before that, on ${new Date(endMs).toISOString()}`, {
+      fix: `--ttl ${Math.max(1, Math.floor((endMs - Date.now()) / DAY_MS))}d or less`,
+    });
+  return { certPem: ca, keyPem: caKey };
+}
+
+interface Binding extends KubeconfigFlags {
+  readonly dataDir: string;
+  readonly group: string;
+  readonly binding: string;
+  readonly until: string;
+}
+async function bind({ dataDir, role, namespace, group, binding, until }: Binding): Promise<void> {
+  const access = readKubeconfig(runningKubeconfig(dataDir));
+  const client = new RestClient({ transport: httpsTransport(access), clock: createNodeClock(), userAgent: "trimast" });
+  const mustExist = async (kind: string, collection: string, name: string): Promise<void> => {
+    const path = `${collection}/${encodeURIComponent(name)}`;
+    const found = await client.json<{ readonly metadata?: { readonly name?: string } }>({ method: "GET", path }).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+    if (found?.metadata?.name !== name) throw new CliError("TE0002", `there is no ${kind} "${name}"`, { fix: `kubectl get ${kind}s` });
+  };
+  try {
+    await mustExist("clusterrole", `/apis/${RBAC}/v1/clusterroles`, role);
+    if (namespace !== undefined) await mustExist("namespace", "/api/v1/namespaces", namespace);
+    const create = () =>
+      client.json({
+        method: "POST",
+        path: `/apis/${RBAC}/v1/${namespace === undefined ? "clusterrolebindings" : `namespaces/${namespace}/rolebindings`}`,
+        body: {
+          apiVersion: `${RBAC}/v1`,
+          kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
+          metadata: { name: binding, labels: { "trimast.dev/kubeconfig": "true" }, annotations: { "trimast.dev/expires": until } },
+          roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: role },
+          subjects: [{ apiGroup: RBAC, kind: "Group", name: group }],
+        },
+      });
+    await createOnce(create, () => undefined);
+  } catch (error) {
+    if (error instanceof CliError) throw error;
+    throw new CliError("TE0113", `cannot create the binding at ${access.server}: ${(error as Error).message}`, {
+      fix: inDirectory("trimast status", dataDir),
+    });
+  } finally {
+    client.close();
+  }
+}

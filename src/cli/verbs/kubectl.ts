@@ -1,0 +1,42 @@
+import { existsSync } from "node:fs";
+import { readClusterFile } from "../../cluster/directory/index.js";
+import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.js";
+import { placeOfUrl } from "../../lib/base/index.js";
+import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { proxyExceptions } from "../../lib/host/proxy/index.js";
+import { CliError, type ExitCode, fixFor } from "../errors.js";
+import { dataDirOf } from "../resolve.js";
+import { runningKubeconfig } from "../view.js";
+
+/** These commands of kubectl change nothing at a server, and work while the cluster is stopped. */
+const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);
+
+function apiHostsOf(dataDir: string): readonly string[] {
+  try {
+    const spec = readClusterFile(dataDir)?.spec;
+    const urls = spec?.masters.flatMap((master) => [apiAddress(spec, master), apiAddress({}, master)]) ?? [];
+    return urls.flatMap((url) => (url === undefined ? [] : [placeOfUrl(url).host]));
+  } catch {
+    // The commands that need no server also work with an unreadable cluster.json. The others have reported it by now.
+    return [];
+  }
+}
+
+/** The kubectl on the path with this cluster's kubeconfig; everything else goes through as it is. */
+export async function kubectl(args: readonly string[], flags: { readonly dataDir?: string }): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const kubeconfig = kubeconfigPath(dataDir);
+  if (!existsSync(kubeconfig)) {
+    throw new CliError("TE0201", `${dataDir} has no kubeconfig: no cluster with an API was started there`, { fix: fixFor("noApi") });
+  }
+  if (!NEED_NO_SERVER.has(args[0] ?? "")) runningKubeconfig(dataDir);
+  const env = { ...process.env, ...proxyExceptions(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
+  const child = await startProgram("kubectl", args, { stdio: "inherit", env }).catch((error: Error) => {
+    throw new CliError("TE0003", "there is no kubectl on the path", {
+      cause: error,
+      fix: "https://kubernetes.io/docs/tasks/tools, or any client with KUBECONFIG set to the file kubeconfig in the data directory",
+    });
+  });
+  await waitForEnd(child);
+  return (child.exitCode ?? 1) as ExitCode;
+}

@@ -1,0 +1,123 @@
+import { resolve } from "node:path";
+import {
+  type ClusterFile,
+  clusterKindOf,
+  controlSocketPath,
+  isSpread,
+  masterDirectory,
+  refuseUnfinishedRestore,
+  updateClusterFile,
+  withMaster,
+} from "../../cluster/directory/index.js";
+import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
+import { offLoopback } from "../../cluster/processes/index.js";
+import { type MasterSpec, provenanceOf } from "../../cluster/settings/index.js";
+import { filled, present } from "../../lib/base/index.js";
+import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
+import { refOf } from "../../lib/host/process/index.js";
+import { refuseForeignFiles, refuseForeignMember, rememberedCluster } from "../data-directory.js";
+import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
+import { quoted } from "../hints.js";
+import type { Out } from "../out.js";
+import { bare } from "../printers.js";
+import { masterName, ownDataDirOf } from "../resolve.js";
+import { keepSchedulerConfig, schedulerNotes } from "../scheduler-config.js";
+import { checkNewEncryption, type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
+import { warnAll } from "../stored-warnings.js";
+import { CLUSTER_TLS_FIX } from "./certs.js";
+
+export interface MasterFlags extends SettingFlags {
+  readonly name: string;
+  readonly dataDir?: string;
+  readonly initialClusterState: "new" | "existing";
+  readonly forceNewCluster?: boolean;
+}
+
+interface Planned extends Settled {
+  readonly mine: MasterSpec;
+  /** Other masters run on other machines. */
+  readonly spread: boolean;
+}
+
+/** One master in the foreground: how it runs under systemd, in a container, or across machines. */
+export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
+  const dataDir = ownDataDirOf(flags.dataDir, process.env);
+  refuseUnfinishedRestore(dataDir);
+  const planned = await plan(dataDir, flags);
+  const { name } = planned.mine;
+  warnAll(planned.warnings, out);
+  refuseForeignFiles(dataDir, planned.spec);
+  refuseForeignMember(masterDirectory(dataDir, name), planned.spec);
+  if (planned.spread) refuseMissingCertificates(dataDir, planned);
+  const spec = await keepSchedulerConfig(dataDir, planned.spec);
+  const { runMaster } = await import("../../master/process/index.js");
+  await waitForClock({ dataDir, clock: createNodeClock(), log: createNodeLog({}) });
+  prepareCertificates(resolve(dataDir), spec, [planned.mine]);
+  const controlSocket = controlSocketPath(dataDir, name);
+  const record = (): void =>
+    void updateClusterFile(dataDir, (file) =>
+      withMaster(fileOf(dataDir, file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
+    );
+  try {
+    const args = {
+      cluster: spec,
+      name,
+      dataDir: masterDirectory(resolve(dataDir), name),
+      initialState: flags.initialClusterState,
+      // Machines are replaced while the others keep their data: the file then names other founders than the log.
+      ...(planned.spread ? { dataDecides: true } : {}),
+      controlSocket,
+      advice: { config: flags.config },
+      service: "master" as const,
+      clusterDir: resolve(dataDir),
+      ...(flags.forceNewCluster ? { forceNewCluster: true } : {}),
+    };
+    await runMaster(args, undefined, record);
+  } catch (error) {
+    throw await startError(name, error);
+  }
+  return new Promise(() => {});
+}
+
+/** Why a master did not start in this process. */
+export async function startError(name: string, error: unknown): Promise<CliError> {
+  const known = toCliError(error);
+  if (known.code !== "TE0003") return known;
+  const { code, message } = (await import("../../master/process/index.js")).startFailureOf(error);
+  return new CliError(OF_FAILURE[code], `${name}: ${message}`, { cause: error });
+}
+
+async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
+  // The configuration is at hand: it stands in for a cluster.json that is lost.
+  const stored = rememberedCluster(dataDir, true);
+  const settled = await settingsOfMaster(flags, stored);
+  await checkNewEncryption(settled.spec, stored?.spec);
+  const { spec, origin: from } = settled;
+  if (spec.loops !== undefined) await schedulerNotes(spec.schedulerConfig);
+  const name = masterName(spec, flags.name);
+  const mine = present(
+    spec.masters.find((m) => m.name === name),
+    "a master that was found by name",
+  );
+  const outside = offLoopback([mine])[0];
+  if (outside !== undefined)
+    throw new CliError("TE0102", `${bare(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
+  return { ...settled, mine, spread: isSpread(spec, mine) };
+}
+
+/** A shared directory goes on remembering what `up` made, and is not changed by one master's flags. Its encryption is always recorded, for the next start to guard. */
+function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
+  const { spec, origin, spread, origins } = planned;
+  const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
+  if (file === undefined || spread || !(changesRoles || clusterKindOf(dataDir) === "up"))
+    return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
+  return { ...file, spec: { ...file.spec, ...filled({ encryptionConfig: spec.encryptionConfig }) } };
+}
+
+function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Planned): void {
+  const missing = missingShared(dataDir, mine);
+  if (missing === undefined) return;
+  throw new CliError("TE0114", `${mine.name} needs ${missing}, which all masters of ${from} share`, {
+    fix: `trimast certs --config ${quoted(from)} --out certs   once, on one machine; then copy certs/${mine.name}/. to ${quoted(dataDir)} here`,
+  });
+}

@@ -1,0 +1,116 @@
+import { kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { type Kind, type Phase, ROTATION_LIMITS } from "../../master/rotation/index.js";
+import { type News, RotationRefused, rotateKeys, type Wait } from "../../operations/rotate/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { inDirectory } from "../hints.js";
+import { endpointsOf, explained, type KvFlags, remotesFor } from "../kv/kv.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { ok, warn } from "../style.js";
+import { clusterIn } from "../view.js";
+import { durationOf } from "./faults.js";
+
+export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {
+  readonly until?: Phase;
+  readonly grace?: string;
+  readonly timeout: string;
+  readonly skipNode?: readonly string[];
+}
+
+const NAMES_SHOWN_MAX = 5;
+const CONFIRMED: Readonly<Record<Kind, Readonly<Record<Phase, string>>>> = {
+  tokens: {
+    trust: "all masters accept the new key, and publish it",
+    sign: "all masters sign with it, and pods and Secrets have new tokens",
+    drop: "all masters refuse the old key",
+  },
+  authority: {
+    trust: "all masters, nodes and pods have the new CAs beside the old ones",
+    sign: "all masters and nodes use certificates of the new CAs",
+    drop: "all masters and nodes refuse the old CAs",
+  },
+};
+
+/** Replaces keys in three phases. An interrupted command leaves a cluster that works, and is resumed by repeating it. */
+export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<ExitCode> {
+  const dataDir = dataDirOf(flags.dataDir, process.env);
+  const [graceMs, timeoutMs = 0] = [durationOf(flags.grace, "--grace"), durationOf(flags.timeout, "--timeout")];
+  clusterIn(dataDir);
+  const endpoints = endpointsOf(flags);
+  const again = inDirectory(`trimast rotate ${kind}`, flags.dataDir);
+  const outcome = await rotateKeys({
+    ...{ dataDir, kind, graceMs, timeoutMs, endpoints },
+    until: flags.until ?? "drop",
+    skippedNodes: flags.skipNode ?? [],
+    remote: remotesFor(flags),
+    clock: createNodeClock(),
+    tell: (news) => out.print(describeNews(news, kind, out)),
+  }).catch((error: unknown) => {
+    if (error instanceof RotationRefused) throw new CliError("TE0251", error.message, { fix: error.fix });
+    throw explained(error, endpoints, ROTATION_LIMITS.CALL_MS_MAX);
+  });
+  if (outcome.kind === "timedOut") {
+    const { what, fix } = describeWait(outcome.wait);
+    throw new CliError("TE0252", `phase ${outcome.phase} still waits for ${what}`, { fix: `${fix}; then: trimast rotate ${kind}` });
+  }
+  if (outcome.kind === "paused" && kind === "authority" && outcome.phase === "trust")
+    out.print("    now restart pods that read ca.crt only once, as client-go does: they then trust both CAs");
+  if (outcome.kind === "paused")
+    out.print(warn(out.style, `paused after ${outcome.phase}, and the old keys are still trusted; to go on: ${again}`));
+  else out.print(["", "  What is left to you:", ...listDuties(outcome.rotated, dataDir).map((duty) => `  - ${duty}`)].join("\n"));
+  return EXIT.done;
+}
+
+function describeNews(news: News, kind: Kind, { style }: Out): string {
+  switch (news.kind) {
+    case "resumed":
+      return ok(style, `resuming in phase ${news.phase}`);
+    case "confirmed":
+      return ok(style, `${news.phase}: ${CONFIRMED[kind][news.phase]}`);
+    case "grace":
+      return `    programs get ${news.ms / 1_000} s to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
+    case "waiting": {
+      const { what, fix } = describeWait(news.wait);
+      return `${warn(style, `${news.phase}: waiting for ${what}`)}\n    ${fix}`;
+    }
+  }
+}
+
+function describeWait(wait: Wait): { readonly what: string; readonly fix: string } {
+  if (wait.kind === "error") return { what: `the cluster: ${wait.message}`, fix: "trimast status" };
+  const { on, pending } = wait;
+  const shown = pending.slice(0, NAMES_SHOWN_MAX).map(({ name, problem }) => (problem === undefined ? name : `${name} (${problem})`));
+  const names = `${shown.join(", ")}${pending.length > shown.length ? ` and ${pending.length - shown.length} more` : ""}`;
+  const first = pending.length === 1 ? pending[0]?.name : "NAME";
+  const plural = pending.length > 1 ? "s" : "";
+  if (on === "objects") return { what: names, fix: "the controllers replace tokens in Secrets: check that they run" };
+  if (on === "masters")
+    return { what: `master${plural} ${names}`, fix: `start it with this release, or if it is gone for good: trimast remove ${first}` };
+  return {
+    what: `node${plural} ${names}`,
+    fix: `start it with this release, or go on without it: --skip-node ${first}, or kubectl delete node ${first}`,
+  };
+}
+
+function listDuties(rotated: readonly RingName[], dataDir: string): readonly string[] {
+  const duties: Readonly<Record<RingName, readonly string[]>> = {
+    sa: [
+      "Replace tokens that were copied out of the cluster, from Secrets or from kubectl create token.",
+      "Restart pods that read their token only once.",
+      "To lock out a former master, also run: trimast rotate authority",
+    ],
+    ca: [
+      `Replace all kubeconfigs: copy ${kubeconfigPath(dataDir)} again, or run trimast kubeconfig --for NAME.`,
+      "Create new join tokens: all earlier ones have ended. Skipped nodes need one too.",
+      "Restart pods that read ca.crt only once, as client-go does: they cannot open new connections to the API.",
+      "To lock out a former master, also run: trimast rotate tokens",
+    ],
+    "front-proxy-ca": [],
+    "etcd-ca": ["Delete the output of trimast certs, and run it again here: the store's clients need new certificates."],
+  };
+  return [
+    ...rotated.flatMap((name) => duties[name]),
+    "Save a backup: earlier ones contain the old keys. Masters with automatic backups save one now.",
+  ];
+}

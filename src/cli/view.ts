@@ -1,0 +1,85 @@
+import {
+  type ClusterFile,
+  findUnfinishedSetup,
+  givenName,
+  isMachineDirectory,
+  isStopped,
+  livingMasters,
+  namedDirectories,
+  readClusterFile,
+  readMachineFile,
+} from "../cluster/directory/index.js";
+import { askEverywhere, type ClusterView, type MemberView, observeMembers } from "../cluster/members/index.js";
+import { kubeconfigPath } from "../cluster/pki/index.js";
+import { nearest } from "../lib/base/index.js";
+import type { ProcessRef } from "../lib/host/process/index.js";
+import { CliError, fixFor } from "./errors.js";
+import { inDirectory, quoted } from "./hints.js";
+
+/** The cluster that the data directory names, or the error that nothing was started there. */
+export function clusterIn(dataDir: string): ClusterFile {
+  const file = readClusterFile(dataDir);
+  if (file !== undefined) return file;
+  if (isMachineDirectory(dataDir)) throw withoutMaster(dataDir);
+  const name = givenName(dataDir);
+  if (name === undefined) throw new CliError("TE0201", `no cluster in ${dataDir}`);
+  const known = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
+  // Every short name is near to every other.
+  const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, known);
+  throw new CliError("TE0201", `no cluster is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`, {
+    fix: near === undefined ? inDirectory("trimast up", dataDir) : "trimast ls",
+  });
+}
+const NAME_LETTERS_MIN = 4;
+
+/** The kubeconfig of a cluster that is not stopped. That of a copied directory would lead to the original's masters, which accept it. */
+export function runningKubeconfig(dataDir: string): string {
+  const file = readClusterFile(dataDir);
+  // `trimast apiserver` may serve this directory's API from a store elsewhere, so the cluster's own masters count only if they have one.
+  if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new CliError("TE0201", `no master runs in ${dataDir}`);
+  return kubeconfigPath(dataDir);
+}
+
+/** Says that a directory is a copy, and how to go on. `what` is the obstacle that was found. */
+export const copyError = (code: CliError["code"], what: string, original: string): CliError =>
+  new CliError(code, `${what}. This directory is a copy of ${original}, with the same ports`, {
+    fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
+  });
+
+/** A copy has the original's addresses and keys. Its requests would reach the original's cluster, and its masters would join it. */
+export function refuseBesideOriginal(dataDir: string): void {
+  const file = readClusterFile(dataDir);
+  if (file?.copiedFrom === undefined) return;
+  const original = readClusterFile(file.copiedFrom);
+  if (original === undefined || livingMasters(original).length === 0) return;
+  const ours = file.spec.masters.flatMap(({ peerUrls }) => peerUrls);
+  if (original.spec.masters.some(({ peerUrls }) => peerUrls.some((url) => ours.includes(url))))
+    throw copyError("TE0203", "the original's masters are running", file.copiedFrom);
+}
+
+const withoutMaster = (dataDir: string): CliError =>
+  readMachineFile(dataDir)?.role === "worker"
+    ? new CliError("TE1001", "this machine is a worker", { fix: fixFor("noApi") })
+    : new CliError("TE1001", `the master of ${dataDir} has not started yet`, {
+        fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("stopped"),
+      });
+
+export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
+
+/** Adds what the members on other machines report. gRPC is loaded only if there is one to ask. */
+export async function withRemoteMembers(dataDir: string, here: ClusterView): Promise<ClusterView> {
+  const untimelyUrls: string[] = [];
+  const untimely = (url: string): void => void untimelyUrls.push(url);
+  const view = await askEverywhere(here, async (url) => (await import("./ask-member.js")).askMemberOf(dataDir, here.file, untimely)(url));
+  return { ...view, untimelyUrls };
+}
+
+export const observeEverywhere = async (dataDir: string): Promise<ClusterView> => withRemoteMembers(dataDir, await observe(dataDir));
+
+export const refOfMember = (m: MemberView): ProcessRef & { readonly socket: string } => {
+  if (m.state === "removed") throw new CliError("TE0203", `${m.name} was removed from the cluster`);
+  if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))
+    throw new CliError("TE0203", `${m.name} runs on another machine`, { fix: "repeat the command there" });
+  if (!m.process) throw new CliError("TE0203", `${m.name} is down`, { fix: fixFor("down", m.name) });
+  return m.process;
+};

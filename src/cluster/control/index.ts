@@ -1,0 +1,26 @@
+export { ControlRefused, ControlUnreachable, controlGet, controlPost } from "./control-client.js";
+export {
+  type BackupStatus,
+  type ClusterMember,
+  type DiskFault,
+  type FaultRequest,
+  type FaultRequests,
+  type FrontStatus,
+  isHealthy,
+  type LinkState,
+  type MasterFailure,
+  type MasterMessage,
+  type MasterProgram,
+  type MasterStatus,
+  type NamesRequest,
+  type OwnFaults,
+  type PeerAddressRequest,
+  type PeerFaultView,
+  type ProbeAnswer,
+  type RivalStatus,
+  type StartOthersAnswer,
+  type StartOthersRequest,
+  type StartRefusal,
+  type StopRequest,
+} from "./control-protocol.js";
+export { type ControlServer, serveControl } from "./control-server.js";

@@ -1,0 +1,71 @@
+import { closeSync, fchmodSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { FILE_MODE, REPLACE_MS_MAX, REPLACE_PAUSE_MS } from "../limits/index.js";
+
+/** Replaces a small file whole, so that a power cut leaves the old one or the new one: the bytes are on disk before they have the name,
+ *  and the name is on disk before this returns. Without the first sync the name could survive a crash and the content not. */
+export function replaceFile(path: string, text: string): void {
+  const temporary = `${path}.${process.pid}.tmp`;
+  const fd = openSync(temporary, "w", FILE_MODE);
+  try {
+    // One that a crash left behind keeps the mode it had.
+    fchmodSync(fd, FILE_MODE);
+    writeFileSync(fd, text);
+    fsyncSync(fd);
+  } catch (error) {
+    // A full disk: what was there before stays.
+    rmSync(temporary, { force: true });
+    throw error;
+  } finally {
+    closeSync(fd);
+  }
+  withPatience(() => renameSync(temporary, path));
+  syncDirectory(dirname(path));
+}
+
+/** Windows refuses to replace a file that another program reads: a scanner of viruses does, for a moment. */
+const BUSY: ReadonlySet<string> = new Set(["EPERM", "EACCES", "EBUSY"]);
+export function withPatience(replace: () => void, platform: string = process.platform): void {
+  const untilMs = Date.now() + REPLACE_MS_MAX;
+  for (;;) {
+    try {
+      return replace();
+    } catch (error) {
+      const { code = "" } = error as NodeJS.ErrnoException;
+      if (platform !== "win32" || !BUSY.has(code) || Date.now() > untilMs) throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, REPLACE_PAUSE_MS);
+    }
+  }
+}
+
+/** Makes names that were created or replaced in it last. */
+export function syncDirectory(directory: string): void {
+  // Windows opens no directories, and keeps names with their files.
+  if (process.platform === "win32") return;
+  const fd = openSync(directory, "r");
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Makes every file and name below a directory durable, whatever wrote them. */
+export function syncTree(directory: string): void {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) syncTree(path);
+    else syncFile(path);
+  }
+  syncDirectory(directory);
+}
+
+function syncFile(path: string): void {
+  // Windows syncs only files that are open for writing.
+  const fd = openSync(path, "r+");
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}

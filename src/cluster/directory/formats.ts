@@ -1,0 +1,81 @@
+import { REQUEST_BYTES_SETTING_MAX } from "../limits/index.js";
+import type { ClusterSpec, Provenance } from "../settings/index.js";
+import { CLUSTER_WIDE, STORE } from "../settings/index.js";
+import type { NodeGroup, NodeRange } from "./node-groups.js";
+import type { ClusterProcess, DirectoryRef } from "./process-state.js";
+
+/** The formats of cluster.json that this release reads. */
+export type ClusterFormat = 1 | 2;
+const NEWEST: ClusterFormat = 2;
+
+/** Releases before 0.3.0 read format 1 alone, and ignore settings that they do not know. Without these they would admit what is refused now. */
+const NEED_SECOND_FORMAT = [
+  "admissionConfig",
+  "enableAdmissionPlugins",
+  "disableAdmissionPlugins",
+] as const satisfies readonly (keyof ClusterSpec)[];
+
+/** The oldest format will do as long as earlier releases can start the cluster. */
+export const formatFor = (spec: ClusterSpec): ClusterFormat => (NEED_SECOND_FORMAT.some((key) => spec[key] !== undefined) ? 2 : 1);
+
+const SPEC_KEYS = new Set(["name", "loops", "masters", "store", ...Object.keys(CLUSTER_WIDE)]);
+const STORE_KEYS = new Set(Object.keys(STORE));
+
+/** Why a file of a later release cannot be used; undefined when it can. A setting that is not known is never ignored. */
+export function refuseLaterFormat({
+  formatVersion,
+  spec = {},
+}: {
+  readonly formatVersion?: unknown;
+  readonly spec?: object;
+}): string | undefined {
+  if (typeof formatVersion !== "number" || formatVersion > NEWEST) return `has format ${formatVersion}; this release reads up to ${NEWEST}`;
+  const unknown = [
+    ...Object.keys(spec).filter((key) => !SPEC_KEYS.has(key)),
+    ...Object.keys((spec as Partial<ClusterSpec>).store ?? {}).filter((key) => !STORE_KEYS.has(key)),
+  ];
+  return unknown.length === 0 ? undefined : `has settings that this release does not know: ${unknown.join(", ")}`;
+}
+
+/** Releases before 0.4.0 stored any maxRequest, though a request larger than an entry of the log ended the member. */
+export function requestLimitWarning({ requestBytesMax }: ClusterSpec["store"]): string | undefined {
+  if (requestBytesMax <= REQUEST_BYTES_SETTING_MAX) return undefined;
+  return `maxRequest is ${requestBytesMax}, but the largest entry of the log has ${REQUEST_BYTES_SETTING_MAX} bytes: that limit applies`;
+}
+
+export interface MasterProcess extends ClusterProcess {
+  readonly name: string;
+  readonly socket: string;
+}
+
+/** What runs in a data directory, and with which ports: written by each command that starts or ends processes there. */
+export interface ClusterFile {
+  readonly formatVersion: ClusterFormat;
+  readonly spec: ClusterSpec;
+  /** Where the specification came from, as text for messages. */
+  readonly origin: string;
+  /** The command that runs the masters. Files of releases before 0.5.0 lack it. */
+  readonly startedBy?: "up" | "master";
+  /** Absent in files of releases before 0.5.0. */
+  readonly provenance?: Provenance | undefined;
+  /** The directory in which masters last started. Absent in files of releases before 0.6.0. */
+  readonly directory?: DirectoryRef;
+  /** The directory of which this one is a copy, until masters have started here. It is derived when the file is read, and not stored. */
+  readonly copiedFrom?: string;
+  /** The recording that this cluster replays. */
+  readonly recording?: string;
+  /** Where the dashboard was put at the last start. */
+  readonly dashboard?: string;
+  /** `up` while it is attached to its masters. */
+  readonly supervisor?: ClusterProcess & { readonly socket: string; readonly restart: boolean };
+  readonly masters: readonly MasterProcess[];
+  /** Processes of components that do not run in masters. The name is from when hollow nodes were the only ones. */
+  readonly nodes?: readonly ComponentProcess[];
+  /** Nodes that start beside those of the specification: `node add` puts them here. */
+  readonly addedNodes?: readonly NodeGroup[];
+}
+
+/** The range: of the hollow nodes that it carries. */
+export interface ComponentProcess extends ClusterProcess, Partial<NodeRange> {
+  readonly name: string;
+}

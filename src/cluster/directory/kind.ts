@@ -1,0 +1,28 @@
+import { existsSync } from "node:fs";
+import type { ClusterKind } from "../settings/index.js";
+import { readClusterFile } from "./cluster-file.js";
+import type { ClusterFile } from "./formats.js";
+import { isMachineDirectory, readMachineFile } from "./machine-file.js";
+import { isOnNetwork } from "./machines.js";
+import { holdsOurLog } from "./owned.js";
+import { argumentsPath, masterDirectory } from "./paths.js";
+
+/** The kind of cluster in a data directory; `ifNone` if it holds none. It is called to report errors, so it never throws. */
+export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
+  if (dataDir === undefined) return ifNone;
+  try {
+    if (isMachineDirectory(dataDir)) return readMachineFile(dataDir)?.role === "worker" ? "worker" : "init";
+    const file = readClusterFile(dataDir);
+    if (file !== undefined) return file.startedBy ?? inferKind(dataDir, file);
+    return holdsOurLog(dataDir) ? "etcd" : ifNone;
+  } catch {
+    return "unknown";
+  }
+}
+
+/** For files of a restore, or of a release before 0.5.0. Only `up` and `start` leave a file of arguments for each master. */
+function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
+  if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
+  const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  return masters.length > 0 || !hasAllData || isOnNetwork(spec) ? "master" : "up";
+}

@@ -1,0 +1,110 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { TlsSettings } from "../../lib/host/index.js";
+import { DIRECTORY_MODE } from "../limits/index.js";
+import type { ClusterSpec, ServingSettings } from "../settings/index.js";
+import { ClusterFileBroken, ClusterFileTooNew } from "./cluster-file.js";
+import { replaceFile } from "./durable-file.js";
+
+/** The data directory of `init` and `join`, unless they are given another. */
+export const MACHINE_DIRECTORY = "/var/lib/trimast";
+
+/** Where a machine asks to join: POST, at a master's API, with a bootstrap token. Refusals are Kubernetes' Status. */
+export const JOIN_PATH = "/trimast/v1/join";
+
+/** What all masters of a cluster have in common. It does not say which masters there are: the store knows that. */
+export interface MasterSettings {
+  readonly cluster: Omit<ClusterSpec, "masters">;
+  readonly ports: { readonly client: number; readonly peer: number; readonly api: number };
+  readonly tls: TlsSettings;
+  readonly serving?: ServingSettings;
+}
+
+/** Of the cluster's settings. A worker keeps them as they were when it joined. */
+export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "containerLogsDir">;
+
+/** The service starts only in the phase `ready`. Any other one names the command that was interrupted, or still runs. */
+export type MachinePhase =
+  | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
+  /** `backup`: the recovery's source, once it is saved. From then on the member's directory may be half replaced, so `replaces` keeps the
+   *  old cluster's id. */
+  | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
+
+/** An address at which a master of a replaced cluster may return. */
+export interface OldMaster {
+  readonly name: string;
+  readonly peerUrl: string;
+  /** It has answered that its cluster goes on in spite of the recovery. */
+  readonly goesOn?: boolean;
+}
+export interface RecoveryFacts {
+  readonly beganWallMs: number;
+  /** Ids of the replaced clusters, as far as they are known, newest first. */
+  readonly ancestors: readonly string[];
+  readonly oldMasters: readonly OldMaster[];
+}
+
+/** machine.json: what `init`, `join` or `recover` made of this machine, and all that `serve` needs to run it. */
+export interface MachineFile {
+  readonly formatVersion: typeof MACHINE_FORMAT;
+  readonly phase: MachinePhase;
+  readonly role: "master" | "worker";
+  readonly name: string;
+  readonly address: string;
+  /** The network interface of `address`. If that gets another address, the machine follows. */
+  readonly link: string;
+  /** Absent: no pods run here. */
+  readonly node?: NodeSettings & { readonly images: readonly string[] };
+  /** A master has them from its first phase `ready` on. */
+  readonly settings?: MasterSettings;
+  /** The token of the last join. The random claim lets this machine, and no other, use it again. */
+  readonly token?: { readonly id: string; readonly claim: string };
+  /** From the start of `recover` until the new cluster has stored them. */
+  readonly recovery?: RecoveryFacts;
+  /** The highest revision that `recover` has seen or given here. The next one goes above it, even if the data is lost by then. */
+  readonly knownRevision?: number;
+}
+export const MACHINE_FORMAT = 1;
+
+export const machineFilePath = (dataDir: string): string => join(dataDir, "machine.json");
+export const isMachineDirectory = (dataDir: string): boolean => existsSync(machineFilePath(dataDir));
+
+/** Undefined if neither `init` nor `join` has run with this directory. */
+export function readMachineFile(dataDir: string): MachineFile | undefined {
+  if (!isMachineDirectory(dataDir)) return undefined;
+  const path = machineFilePath(dataDir);
+  const value = parse(readFileSync(path, "utf8"));
+  if (typeof value?.formatVersion === "number" && value.formatVersion > MACHINE_FORMAT)
+    throw new ClusterFileTooNew(`${path} has format ${value.formatVersion}; this release reads ${MACHINE_FORMAT}`);
+  if (typeof value?.name !== "string" || typeof value.address !== "string" || typeof value.phase?.kind !== "string")
+    throw new MachineFileBroken(`${path} is damaged`);
+  return value as MachineFile;
+}
+export class MachineFileBroken extends ClusterFileBroken {}
+
+const VERB_OF_PHASE = { founding: "init", joining: "join", recovering: "recover", uninstalling: "uninstall" } as const;
+
+/** Returns the command that was interrupted on this machine, or still runs. The service does not start until it has ended. */
+export function findUnfinishedSetup(dataDir: string): { readonly what: string; readonly fix: string } | undefined {
+  const machine = readMachineFile(dataDir);
+  if (machine === undefined || machine.phase.kind === "ready") return undefined;
+  const phase = machine.phase.kind === "founding" && machine.recovery !== undefined ? "recovering" : machine.phase.kind;
+  return {
+    what: `${machine.name} is ${phase}`,
+    fix: `wait for that command; if it was interrupted, repeat trimast ${VERB_OF_PHASE[phase]}`,
+  };
+}
+
+function parse(text: string): Partial<MachineFile> | null {
+  try {
+    return JSON.parse(text) as Partial<MachineFile> | null;
+  } catch {
+    return null;
+  }
+}
+
+export function writeMachineFile(dataDir: string, machine: MachineFile): MachineFile {
+  mkdirSync(dataDir, { recursive: true, mode: DIRECTORY_MODE });
+  replaceFile(machineFilePath(dataDir), `${JSON.stringify(machine, undefined, 2)}\n`);
+  return machine;
+}

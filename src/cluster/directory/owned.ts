@@ -1,0 +1,206 @@
+import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, rmdirSync, rmSync, statSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
+import { OWN_PROCESSES, processName } from "../settings/index.js";
+
+/** Files by name, and the folders among them that have files of ours in turn. */
+export interface OwnedFolder {
+  readonly files: RegExp;
+  readonly folders?: readonly (readonly [name: RegExp, folder: OwnedFolder])[];
+}
+
+// Everything that Trimast writes into a data directory. Code that writes a new file adds its name here: files that are not in this table
+// count as the user's, are never deleted, and keep `up` from using a directory. test/integration/data-directory.test.ts compares the table
+// with what a running cluster has written.
+
+const LEVELDB: OwnedFolder = { files: /^(CURRENT|LOCK|LOG(\.old)?|MANIFEST-\d+|\d+\.(log|ldb|sst|dbtmp))$/ };
+const BACKEND: OwnedFolder = { files: /^(CURRENT|RUNNING)(\.tmp)?$/, folders: [[/^gen-[1-9]\d*$/, LEVELDB]] };
+const SEGMENTS = /^([0-9a-f]{16}\.wal(\.damaged-\d+(\.kept-\d+)?)?|blank-.*\.tmp|(founders|rebuilding|disk-full)(\.tmp)?)$/;
+const LOG: OwnedFolder = { files: SEGMENTS, folders: [[/^rewrite\.tmp$/, { files: SEGMENTS }]] };
+const NOTHING = /^$/;
+const NO_FILES: OwnedFolder = { files: NOTHING };
+const PAIR: OwnedFolder = { files: /^(cert|key)\.pem(\.\d+\.tmp)?$/ };
+const FIXTURES: OwnedFolder = { files: NOTHING, folders: [[/^(client|peer)$/, PAIR]] };
+
+/** The master's part of the cluster's registry. */
+const BLOBS: NonNullable<OwnedFolder["folders"]> = [
+  [/^blobs$/, { files: NOTHING, folders: [[/^sha256$/, { files: /^[0-9a-f]{64}$/ }]] }],
+  [/^partial$/, { files: /^([0-9a-f]{64}|add-\d+)$/ }],
+];
+const IMAGES: OwnedFolder = {
+  files: NOTHING,
+  folders: [
+    ...BLOBS,
+    [/^uploads$/, { files: /^[0-9a-f-]{36}$/ }],
+    [/^mirror$/, { files: NOTHING, folders: [...BLOBS, [/^tags$/, { files: /^[0-9a-f]{64}(\.new)?$/ }]] }],
+  ],
+};
+
+/** What a restore writes before it moves it into place, and what `rejoin` sets aside. */
+const MEMBER_DATA: OwnedFolder = {
+  files: /^(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?$|^(replaced|overruled)-[0-9a-f]+(\.\d+\.tmp)?$/,
+  folders: [
+    [/^wal$/, LOG],
+    [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
+  ],
+};
+
+/** One member's own directory: what `etcd --data-dir` names, and what lies below a master's name in a cluster's directory. */
+export const MEMBER_FOLDER: OwnedFolder = {
+  files:
+    /^(LOCK|control\.sock|audit\.log(\.\d+)?|(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?|(removed|restoring|(replaced|overruled)-[0-9a-f]+)(\.\d+\.tmp)?)$/,
+  folders: [
+    [/^wal$/, LOG],
+    [/^backend(\.damaged-\d+(\.kept-\d+)?)?$/, BACKEND],
+    [/^fixtures$/, FIXTURES],
+    [/^images$/, IMAGES],
+    [/^(restoring\.new|before-rejoin-\d+)$/, MEMBER_DATA],
+  ],
+};
+
+const PKI: OwnedFolder = {
+  files:
+    /^(making|((ca|etcd-ca|etcd|apiserver|admin|apiserver-kubelet-client|front-proxy-ca|front-proxy-client)\.(crt|key)|sa\.key)(\.new|\.\d+\.tmp)?)$/,
+};
+/** A master's own backup: its name, the day, hours, minutes and seconds, the reason, the release, and which of the backup's files this is. */
+export const BACKUP_FILE =
+  /^([^_]+)_(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z_(scheduled|upgrade|recovery)_([^_]{1,64})\.db((?:\.cluster)?(?:\.part)?)$/;
+const BACKUPS: OwnedFolder = { files: new RegExp(`${BACKUP_FILE.source}|^[^.]+\\.id(\\.\\d+\\.tmp)?$`) };
+const escaped = (text: string): string => text.replace(/[^\w-]/g, "\\$&");
+
+/** What `--data-dir` names. */
+export function clusterFolder(masters: readonly string[]): OwnedFolder {
+  const names = masters.map(escaped).join("|");
+  const processes = [...(names === "" ? [] : [names]), "nodes-\\d+", "container-node-\\d+", ...OWN_PROCESSES.map(processName)].join("|");
+  return {
+    files:
+      /^(audit-[^/]{1,300}-\d{1,5}\.log(\.\d{1,4})?|cluster\.json(\.lock|\.damaged|\.\d+\.tmp)?|kubeconfig(\.new|\.lock|\.\d+\.tmp)?|(scheduler-config\.yaml|restoring|machine\.json|settings\.yaml|join\.kubeconfig)(\.\d+\.tmp)?)$/,
+    folders: [
+      [/^pki$/, PKI],
+      [/^recovering$/, { files: NOTHING, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }],
+      [/^started$/, { files: /\.json(\.\d+\.tmp)?$/ }],
+      [/^logs$/, { files: new RegExp(`^(${processes})\\.log(\\.1)?$`) }],
+      [/^run$/, { files: new RegExp(`^(control\\.sock|service\\.pids(\\.\\d+\\.tmp)?|(${processes})\\.json)$`) }],
+      ...(names === "" ? [] : [[new RegExp(`^(${names})$`), MEMBER_FOLDER] as const]),
+      [/^backups$/, BACKUPS],
+    ],
+  };
+}
+
+/** Files that file systems, version control and desktops leave in directories that are otherwise empty, and shells in a service's home. */
+const IGNORED = /^(lost\+found|\.gitignore|\.gitkeep|\.keep|\.DS_Store|\.nfs\w*|\.snapshot|\.bash\w*|\.profile|\.cache)$/;
+
+export const isIgnoredFile = (name: string): boolean => IGNORED.test(name);
+
+/** Paths below `directory` that are not in the table; a folder without anything of ours is named once. `named`: absolute paths of files that the
+ *  configuration names, which belong to the cluster and are not its own. */
+export function foreignFiles(directory: string, folder: OwnedFolder, named: readonly string[] = []): readonly string[] {
+  const ours = ownOutputs();
+  const isNamed = (path: string): boolean => named.includes(resolve(directory, path));
+  const holdsNamed = (path: string): boolean => named.some((file) => file.startsWith(resolve(directory, path) + sep));
+  const look = (at: string, table: OwnedFolder): readonly string[] =>
+    entriesOf(join(directory, at)).flatMap((entry) => {
+      const path = at === "" ? entry.name : `${at}${sep}${entry.name}`;
+      const inner = folderOf(directory, path, entry, table) ?? (holdsNamed(path) ? NO_FILES : undefined);
+      if (inner !== undefined) return look(path, inner);
+      if (isNamed(path) || IGNORED.test(entry.name) || (!entry.isDirectory() && table.files.test(entry.name))) return [];
+      return ours.has(fileId(join(directory, path)) ?? "") ? [] : [entry.isDirectory() ? `${path}${sep}` : path];
+    });
+  return look("", folder);
+}
+
+/** Deletes what the table names, and each folder that is empty then; `last` goes when all else is gone, so that a deletion that was
+ *  interrupted can be repeated. Answers what is left. */
+export function removeOwned(directory: string, folder: OwnedFolder, last: string): readonly string[] {
+  const clear = (at: string, table: OwnedFolder): void => {
+    for (const entry of entriesOf(join(directory, at))) {
+      const path = join(at, entry.name);
+      const inner = folderOf(directory, path, entry, table);
+      if (inner !== undefined) {
+        clear(path, inner);
+        removeEmpty(join(directory, path));
+      } else if (path !== last && !entry.isDirectory() && table.files.test(entry.name)) rmSync(join(directory, path), { force: true });
+    }
+  };
+  clear("", folder);
+  rmSync(join(directory, last), { force: true });
+  const left = entriesOf(directory).map((entry) => entry.name);
+  // Removing the current directory would leave the caller's shell in one that does not exist.
+  if (left.length === 0 && resolve(directory) !== process.cwd()) removeEmpty(resolve(directory));
+  return left;
+}
+
+/** A link to a folder on another disk counts as the folder. */
+function folderOf(directory: string, path: string, entry: Dirent, table: OwnedFolder): OwnedFolder | undefined {
+  const inner = table.folders?.find(([name]) => name.test(entry.name))?.[1];
+  if (inner === undefined || entry.isDirectory()) return inner;
+  return entry.isSymbolicLink() && isFolder(join(directory, path)) ? inner : undefined;
+}
+
+function entriesOf(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
+}
+
+function removeEmpty(directory: string): void {
+  try {
+    rmdirSync(directory);
+  } catch {
+    // Not empty, a link, or a mount point: it stays.
+  }
+}
+
+/** `up > DIR/up.log`: the shell made that file a moment ago. */
+function ownOutputs(): ReadonlySet<string> {
+  const ids = [1, 2].flatMap((fd) => {
+    try {
+      const stats = fstatSync(fd);
+      return stats.isFile() ? [`${stats.dev} ${stats.ino}`] : [];
+    } catch {
+      return [];
+    }
+  });
+  return new Set(ids);
+}
+function fileId(path: string): string | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats && `${stats.dev} ${stats.ino}`;
+}
+
+// ---------------------------------------------------------------- whether the data is ours
+
+const SEGMENT_MAGIC = "TWAL";
+
+/** A member's directory with a log that Trimast wrote. */
+export function holdsOurLog(memberDirectory: string): boolean {
+  const log = join(memberDirectory, "wal");
+  const names = isFolder(log) ? entriesOf(log).map((entry) => entry.name) : [];
+  return names.some((name) => /^[0-9a-f]{16}\.wal$/.test(name) && headOf(join(log, name)) === SEGMENT_MAGIC);
+}
+
+/** The directory of a real etcd: it keeps everything in `member`. */
+export const holdsEtcdData = (directory: string): boolean =>
+  isFolder(join(directory, "member", "wal")) || isFolder(join(directory, "member", "snap"));
+
+function isFolder(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    // Not there, or below a file.
+    return false;
+  }
+}
+
+function headOf(file: string): string {
+  const head = Buffer.alloc(SEGMENT_MAGIC.length);
+  const fd = openSync(file, "r");
+  try {
+    readSync(fd, head, 0, head.length, 0);
+    return head.toString("latin1");
+  } finally {
+    closeSync(fd);
+  }
+}

@@ -1,0 +1,50 @@
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import type { TlsFiles } from "../../lib/host/index.js";
+import { SOCKET_PATH_BYTES_MAX } from "../limits/index.js";
+
+/** Where things lie in a data directory. */
+export const clusterFilePath = (dataDir: string): string => join(dataDir, "cluster.json");
+export const schedulerCopyPath = (dataDir: string): string => resolve(dataDir, "scheduler-config.yaml");
+/** Whether this is the copy that a cluster keeps of its scheduler's configuration, and not a user's file of that name. */
+export const isSchedulerCopy = (file: string): boolean =>
+  resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
+export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
+export { IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
+/** In a cluster's or a member's directory while a restore has not finished there. */
+export const RESTORE_MARK = "restoring";
+/** In a member's directory: where a restore writes before it moves the files into place. */
+export const STAGING_FOLDER = "restoring.new";
+export const logDirectory = (dataDir: string): string => join(dataDir, "logs");
+export const logPath = (dataDir: string, name: string): string => join(dataDir, "logs", `${name}.log`);
+export const argumentsPath = (dataDir: string, name: string): string => join(dataDir, "run", `${name}.json`);
+/** Where etcd keeps certificates that it made itself, in a member's directory. */
+export const ownCertificate = (directory: string, use: "client" | "peer"): { readonly certFile: string; readonly keyFile: string } => ({
+  certFile: join(directory, "fixtures", use, "cert.pem"),
+  keyFile: join(directory, "fixtures", use, "key.pem"),
+});
+
+/** File name of the authority for the store's members and clients. It is separate from the API's authority, which also signs certificates of
+ *  users and nodes that must not have access to the store. */
+export const STORE_AUTHORITY = "etcd-ca";
+export const STORE_MEMBER = "etcd";
+export const pkiDirectory = (dataDir: string): string => join(dataDir, "pki");
+/** Certificate files of the store's members with `spec.tls.cluster`. */
+export function clusterCertificate(dataDir: string): TlsFiles {
+  const file = (name: string): string => join(resolve(pkiDirectory(dataDir)), name);
+  const [certFile, keyFile] = [file(`${STORE_MEMBER}.crt`), file(`${STORE_MEMBER}.key`)];
+  return { kind: "files", certFile, keyFile, trustedCaFile: file(`${STORE_AUTHORITY}.crt`) };
+}
+
+/** A Unix socket in the master's directory; a short path in the temporary directory when that is too long for the system; a named pipe
+ *  on Windows. */
+export function controlSocketPath(dataDir: string, name: string, platform: string = process.platform): string {
+  const inside = join(resolve(dataDir), name, "control.sock");
+  const short = createHash("sha256").update(inside).digest("hex").slice(0, 16);
+  if (platform === "win32") return `\\\\.\\pipe\\trimast-${short}`;
+  return Buffer.byteLength(inside) <= SOCKET_PATH_BYTES_MAX ? inside : join(tmpdir(), `trimast-${short}.sock`);
+}
+/** The supervisor's own channel. */
+export const supervisorSocketPath = (dataDir: string): string => controlSocketPath(dataDir, "run");

@@ -1,0 +1,187 @@
+import { existsSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { refOf } from "../../lib/host/process/index.js";
+import { DIRECTORY_MODE } from "../limits/index.js";
+import { syncDirectory, syncTree } from "./durable-file.js";
+import { isIgnoredFile } from "./owned.js";
+import { RESTORE_MARK, STAGING_FOLDER } from "./paths.js";
+import { createMark, EMPTY_MARK, isInProgress, markPath, type RestoreMark, readMark, replaceMark } from "./restore-mark.js";
+
+/** A restore writes into an empty directory only. */
+export class DirectoryNotEmpty extends Error {
+  override readonly name = "DirectoryNotEmpty";
+}
+
+const LOG = "wal";
+/** Left by a start that was refused, or by the restore itself. None of them holds data. */
+const NO_DATA = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
+
+/**
+ * One restore, import or replay into a directory. The steps, each durable before the next:
+ *
+ *   begin     mark the directory; discard what an interrupted attempt left
+ *   (caller)  write each member, and the volumes, into staging folders
+ *   publish   note what is about to be moved in the mark, then move it out of the staging folders
+ *   (caller)  put volumes, keys and cluster.json into place
+ *   finish    remove the mark
+ *
+ * Every start refuses a marked directory. The staging folder is inside the member's directory because that may be a mount point, which
+ * cannot be renamed over.
+ */
+export class Restoration {
+  readonly #root: string;
+  #mark: RestoreMark;
+  /** An earlier attempt was interrupted: the directory stays marked even if this one fails. */
+  readonly #isRepeat: boolean;
+  /** Directories that this attempt created, outermost first. */
+  readonly #created: string[] = [];
+
+  private constructor(root: string, earlier: RestoreMark | undefined) {
+    this.#root = root;
+    this.#mark = earlier ?? EMPTY_MARK;
+    this.#isRepeat = earlier !== undefined;
+  }
+
+  /** `members`: their directories below `root`; "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
+  static begin(root: string, { command, members }: Pick<RestoreMark, "command" | "members">): Restoration {
+    const earlier = interruptedAttempt(root);
+    for (const member of new Set([...members, ...(earlier?.members ?? [])])) refuseData(join(root, member), earlier?.logs[member]);
+    const restoration = new Restoration(root, earlier);
+    try {
+      restoration.#markDirectory({ ...(command === undefined ? {} : { command }), members });
+    } catch (error) {
+      // Another restore was faster, and the mark is its own.
+      if ((error as NodeJS.ErrnoException).code !== "EEXIST") restoration.abandon();
+      throw error;
+    }
+    return restoration;
+  }
+
+  #markDirectory(attempt: Pick<RestoreMark, "command" | "members">): void {
+    const owner = refOf(process.pid);
+    if (this.#isRepeat) {
+      this.#note({ ...this.#mark, owner });
+      this.#discardMembers();
+      this.#note({ ...attempt, owner, logs: {}, volumes: this.#mark.volumes });
+    } else {
+      this.#createDirectory(this.#root);
+      this.#mark = { ...EMPTY_MARK, ...attempt, owner };
+      createMark(this.#root, this.#mark);
+    }
+    for (const member of attempt.members) this.#createDirectory(join(this.#root, member, STAGING_FOLDER));
+  }
+
+  /** Volumes that this or an interrupted attempt has moved into place. The caller discards them. */
+  get volumes(): RestoreMark["volumes"] {
+    return this.#mark.volumes;
+  }
+  noteVolumes(volumes: RestoreMark["volumes"]): void {
+    if (Object.keys({ ...volumes, ...this.#mark.volumes }).length > 0) this.#note({ ...this.#mark, volumes });
+  }
+
+  publish(): void {
+    const stagingOf = (member: string): string => join(this.#root, member, STAGING_FOLDER);
+    const { members } = this.#mark;
+    for (const member of members) syncTree(stagingOf(member));
+    this.#note({ ...this.#mark, logs: Object.fromEntries(members.map((member) => [member, fingerprintOf(stagingOf(member))])) });
+    for (const staging of members.map(stagingOf)) {
+      // The log moves last: a directory with a log counts as a member's.
+      const names = [...readdirSync(staging).filter((name) => name !== LOG), LOG];
+      for (const name of names) renameSync(join(staging, name), join(dirname(staging), name));
+      syncDirectory(dirname(staging));
+      rmdirSync(staging);
+      syncDirectory(dirname(staging));
+    }
+  }
+
+  finish(): void {
+    syncDirectory(this.#root);
+    rmSync(markPath(this.#root));
+    syncDirectory(this.#root);
+  }
+
+  /** After an error: takes back what this attempt wrote. If that fails too, the mark stays and protects the directory. */
+  abandon(): void {
+    try {
+      this.#discardMembers();
+      const { owner: _owner, ...mark } = this.#mark;
+      if (this.#isRepeat || Object.keys(mark.volumes).length > 0) return this.#note({ ...mark, logs: {} });
+      rmSync(markPath(this.#root), { force: true });
+      for (const directory of this.#created.toReversed()) removeIfUnused(directory);
+    } catch {
+      // The caller reports the first error.
+    }
+  }
+
+  #discardMembers(): void {
+    for (const member of this.#mark.members) {
+      const directory = join(this.#root, member);
+      if (!existsSync(directory)) continue;
+      const staging = join(directory, STAGING_FOLDER);
+      const log = this.#mark.logs[member];
+      if (log !== undefined) unpublish(directory, log);
+      rmSync(staging, { recursive: true, force: true });
+      syncDirectory(directory);
+    }
+  }
+
+  #note(mark: RestoreMark): void {
+    replaceMark(this.#root, mark);
+    this.#mark = mark;
+  }
+
+  #createDirectory(path: string): void {
+    const directory = resolve(path);
+    if (existsSync(directory)) return;
+    this.#createDirectory(dirname(directory));
+    // Recursive only so that a restore next door may create a common parent at the same time.
+    mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
+    this.#created.push(directory);
+    syncDirectory(dirname(directory));
+  }
+}
+
+function interruptedAttempt(root: string): RestoreMark | undefined {
+  const mark = readMark(root);
+  if (mark === "absent") return undefined;
+  if (mark === "unreadable") throw new DirectoryNotEmpty(`${markPath(root)} is in the way, and is not the mark of a restore`);
+  if (isInProgress(mark)) throw new DirectoryNotEmpty(`process ${mark.owner?.pid} is restoring ${root}`);
+  return mark;
+}
+
+const PUBLISHED = ["backend", "identity.json", LOG];
+
+/** `log`: the fingerprint that an interrupted attempt noted for this member, if it got as far as moving files into place. */
+function refuseData(directory: string, log: string | undefined): void {
+  if (!existsSync(directory)) return;
+  const leftovers = [STAGING_FOLDER, ...(log !== undefined && isUntouched(directory, log) ? PUBLISHED : [])];
+  const isData = (name: string): boolean => !leftovers.includes(name) && !NO_DATA.test(name) && !isIgnoredFile(name);
+  if (readdirSync(directory).some(isData)) throw new DirectoryNotEmpty(`${directory} is not empty`);
+}
+
+/** The proof that files may be deleted: no member has written to the log. Releases before 0.4.0 do not know the mark and may have. */
+const isUntouched = (directory: string, log: string): boolean => !existsSync(join(directory, LOG)) || fingerprintOf(directory) === log;
+
+function fingerprintOf(memberDirectory: string): string {
+  const log = join(memberDirectory, LOG);
+  const describe = (name: string): string => {
+    const { size, mtimeNs } = statSync(join(log, name), { bigint: true });
+    return `${name} ${size} ${mtimeNs}`;
+  };
+  return readdirSync(log).sort().map(describe).join("\n");
+}
+
+/** Back into the staging folder: a log that was half deleted in place would no longer match its fingerprint. */
+function unpublish(directory: string, log: string): void {
+  if (!isUntouched(directory, log)) throw new DirectoryNotEmpty(`${directory} is not empty`);
+  const staging = join(directory, STAGING_FOLDER);
+  mkdirSync(staging, { recursive: true, mode: DIRECTORY_MODE });
+  for (const name of PUBLISHED.toReversed()) if (existsSync(join(directory, name))) renameSync(join(directory, name), join(staging, name));
+  syncDirectory(directory);
+}
+
+function removeIfUnused(directory: string): void {
+  if (!existsSync(directory) || readdirSync(directory).some((name) => name !== "LOCK")) return;
+  rmSync(join(directory, "LOCK"), { force: true });
+  rmdirSync(directory);
+}

@@ -1,0 +1,97 @@
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import type { ProcessRef } from "../../lib/host/process/index.js";
+import { FILE_MODE } from "../limits/index.js";
+import { replaceFile, syncDirectory } from "./durable-file.js";
+import { RESTORE_MARK, STAGING_FOLDER } from "./paths.js";
+import { isAlive } from "./process-state.js";
+import { StartRefused } from "./start-failures.js";
+
+/** The file `restoring`: a restore, import or replay began in this directory and has not finished. */
+export interface RestoreMark {
+  /** What to type to repeat it. Absent when a program called the library. */
+  readonly command?: string;
+  readonly owner?: ProcessRef;
+  /** The members' directories, relative to the mark. "." is the mark's own directory. */
+  readonly members: readonly string[];
+  /** By member: a fingerprint of the log that was moved into place. */
+  readonly logs: Readonly<Record<string, string>>;
+  /** By path relative to the mark: a fingerprint of each volume that was moved into place. */
+  readonly volumes: Readonly<Record<string, string>>;
+}
+export const EMPTY_MARK: RestoreMark = { members: [], logs: {}, volumes: {} };
+
+export const markPath = (directory: string): string => join(directory, RESTORE_MARK);
+
+export function readMark(directory: string): RestoreMark | "absent" | "unreadable" {
+  let text: string;
+  try {
+    text = readFileSync(markPath(directory), "utf8");
+  } catch (error) {
+    // The mark is a file, so a directory of that name is not ours.
+    if (["ENOENT", "ENOTDIR", "EISDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "absent";
+    throw error;
+  }
+  // The restore was interrupted before the mark had its contents, so it wrote nothing else.
+  return text.replaceAll("\0", "") === "" ? EMPTY_MARK : parse(text);
+}
+
+function parse(text: string): RestoreMark | "unreadable" {
+  try {
+    const mark = JSON.parse(text) as RestoreMark;
+    const isWhole = mark.members.every(isOneName) && [mark.logs, mark.volumes].every((map) => typeof map === "object" && map !== null);
+    return isWhole ? mark : "unreadable";
+  } catch {
+    return "unreadable";
+  }
+}
+const isOneName = (name: string): boolean => name !== ".." && name === basename(name);
+
+/** Created under its final name, so that the directory is marked from the first system call and only one of two restores gets it. */
+export function createMark(directory: string, mark: RestoreMark): void {
+  const fd = openSync(markPath(directory), "wx", FILE_MODE);
+  try {
+    writeFileSync(fd, JSON.stringify(mark));
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+  syncDirectory(directory);
+}
+
+export const replaceMark = (directory: string, mark: RestoreMark): void => replaceFile(markPath(directory), JSON.stringify(mark));
+
+export const isInProgress = ({ owner }: RestoreMark): boolean => owner !== undefined && isAlive(owner);
+
+/** Throws StartRefused if a restore has not finished in this directory, which is a cluster's or a member's. */
+export function refuseUnfinishedRestore(directory: string): void {
+  const own = readMark(directory);
+  if (own !== "absent") throw refusal(directory, own === "unreadable" ? EMPTY_MARK : own);
+  const parent = markOfCluster(directory);
+  if (parent !== undefined) throw refusal(dirname(resolve(directory)), parent);
+  // A member's directory may be reached without its cluster's, through a link or a mount.
+  if (existsSync(join(directory, STAGING_FOLDER))) throw refusal(directory, EMPTY_MARK);
+}
+
+/** The parent may be any directory, so only a mark that names this member counts. */
+function markOfCluster(memberDirectory: string): RestoreMark | undefined {
+  const path = resolve(memberDirectory);
+  try {
+    const mark = readMark(dirname(path));
+    return typeof mark === "object" && mark.members.includes(basename(path)) ? mark : undefined;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return undefined;
+    throw error;
+  }
+}
+
+function refusal(directory: string, mark: RestoreMark): StartRefused {
+  const repeat = mark.command ?? "repeat the restore, import or replay that wrote this directory";
+  if (isInProgress(mark))
+    return new StartRefused({
+      reason: "restoring",
+      what: `process ${mark.owner?.pid} is restoring ${directory}`,
+      fix: "wait until it has finished",
+    });
+  return new StartRefused({ reason: "restoring", what: `a restore into ${directory} did not finish`, fix: repeat });
+}

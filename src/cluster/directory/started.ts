@@ -1,0 +1,100 @@
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { DIRECTORY_MODE } from "../limits/index.js";
+import type { ClusterSpec } from "../settings/index.js";
+import { advise, quoted } from "../settings/index.js";
+import { replaceFile, syncDirectory } from "./durable-file.js";
+import { clusterKindOf } from "./kind.js";
+import { isSpread } from "./machines.js";
+import { holdsOurLog } from "./owned.js";
+import { IDENTITY_FILE, masterDirectory, REMOVED_FILE } from "./paths.js";
+import { StartRefused } from "./start-failures.js";
+
+/**
+ * `started/NAME.json` in the cluster's directory: this master has had a log. It lies outside the master's directory, so that a wiped
+ * directory does not pass for a new one. Ids are hexadecimal, and absent if the file is damaged: its existence is evidence all the same.
+ */
+export interface StartRecord {
+  readonly id?: string;
+  readonly clusterId?: string;
+  /** Repeats the file `removed`, so that the directory of a removed master can be deleted. */
+  readonly removed?: boolean;
+}
+
+export function startRecordPath(memberDirectory: string): string {
+  const path = resolve(memberDirectory);
+  return join(dirname(path), "started", `${basename(path)}.json`);
+}
+
+export function readStartRecord(memberDirectory: string): StartRecord | undefined {
+  const path = startRecordPath(memberDirectory);
+  if (!existsSync(path)) return undefined;
+  const text = readFileSync(path, "utf8");
+  try {
+    return { ...(JSON.parse(text) as StartRecord) };
+  } catch {
+    return {};
+  }
+}
+
+/** Writes only if the record changes, so that later starts cost no sync. */
+export function writeStartRecord(memberDirectory: string, record: StartRecord): void {
+  const existing = readStartRecord(memberDirectory);
+  if (JSON.stringify(existing) === JSON.stringify(record)) return;
+  const path = startRecordPath(memberDirectory);
+  mkdirSync(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
+  replaceFile(path, JSON.stringify(record));
+  if (existing === undefined) syncDirectory(dirname(dirname(path)));
+}
+
+/** Whether there is anything of a log or a state, sound or not. Throws if it cannot tell. */
+export const holdsMemberData = (memberDirectory: string): boolean =>
+  ["wal", "backend"]
+    .map((name) => join(memberDirectory, name))
+    .some((path) => statSync(path, { throwIfNoEntry: false }) !== undefined && readdirSync(path).length > 0);
+
+/** With --wal-dir a member's directory has a link to the log. */
+export const hasLogDisk = (memberDirectory: string): boolean =>
+  lstatSync(join(memberDirectory, "wal"), { throwIfNoEntry: false })?.isSymbolicLink() === true;
+
+/** A master that is about to join has an identity and no data yet. */
+function isBlank(memberDirectory: string): boolean {
+  try {
+    return !holdsMemberData(memberDirectory) && !existsSync(join(memberDirectory, IDENTITY_FILE));
+  } catch {
+    // A directory that cannot be read is not known to be empty. Its master reports the error.
+    return false;
+  }
+}
+
+export function isRemovedMaster(dataDir: string, name: string): boolean {
+  const directory = masterDirectory(dataDir, name);
+  return existsSync(join(directory, REMOVED_FILE)) || (readStartRecord(directory)?.removed === true && isBlank(directory));
+}
+
+export function hasLostData(dataDir: string, name: string): boolean {
+  const directory = masterDirectory(dataDir, name);
+  const record = readStartRecord(directory);
+  return record !== undefined && record.removed !== true && isBlank(directory);
+}
+
+/** For commands that start masters as other processes; each master checks again, and more. */
+export function refuseLostData(dataDir: string, spec: ClusterSpec, names: readonly string[]): void {
+  const lost = names.find((name) => hasLostData(dataDir, name));
+  if (lost !== undefined) throw lostDataRefusal(dataDir, spec, lost);
+}
+
+export function lostDataRefusal(dataDir: string, spec: ClusterSpec, name: string, config?: string): StartRefused {
+  const directory = masterDirectory(dataDir, name);
+  const mine = spec.masters.find((m) => m.name === name);
+  const hasOtherCopies =
+    (mine !== undefined && isSpread(spec, mine)) || spec.masters.some((m) => holdsOurLog(masterDirectory(dataDir, m.name)));
+  const kind = clusterKindOf(dataDir, "master");
+  const startAfresh = kind === "init" ? "" : `; for a new, empty cluster delete ${quoted(dirname(startRecordPath(directory)))}`;
+  const alone = `${advise("allDataLost", kind, { dataDir })}${startAfresh}`;
+  return new StartRefused({
+    reason: "lostData",
+    what: `${name} has run before, but ${directory} holds no data`,
+    fix: `put the directory back, or: ${hasOtherCopies ? advise("memberLost", kind, { name, dataDir, config }) : alone}`,
+  });
+}

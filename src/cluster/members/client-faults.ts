@@ -1,0 +1,96 @@
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { resolve } from "node:path";
+import { type ClientsView, mergeFaults, viewOfClients } from "../../faults/conduct/index.js";
+import type { InjectorAnswer, InjectorRequest } from "../../faults/injector/index.js";
+import {
+  type ClientFault,
+  type FaultKind,
+  type FaultView,
+  faultText,
+  isFaultKind,
+  problemOf,
+  rowOf,
+  timesOf,
+} from "../../faults/table/index.js";
+import { ControlRefused, controlPost } from "../control/index.js";
+import type { ClusterView, MemberView } from "./view.js";
+
+/** The fault is not set on any master. */
+export class ClientFaultRefused extends Error {
+  override readonly name = "ClientFaultRefused";
+}
+
+const USER_UNKNOWN = "a master would have to refuse a connection before it knows the user";
+const USER_UNTRACKED = "masters know the users of requests, not of connections";
+/** Why masters cannot aim each fault of connections at one user, and what comes closest. */
+const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
+  "server-away": `${USER_UNKNOWN}. For all clients: trimast kill NAME for each master, then trimast start --all`,
+  "endpoint-down": `${USER_UNKNOWN}. For all clients: trimast kill NAME`,
+  "connection-dead": `${USER_UNTRACKED}. For all clients of a master: trimast pause NAME`,
+  goaway: `${USER_UNTRACKED}. For all clients of a master: trimast partition NAME (its API sends GOAWAY), or trimast restart NAME`,
+};
+
+const ask = ({ process }: MemberView, request: InjectorRequest): Promise<InjectorAnswer> =>
+  controlPost<InjectorAnswer>(process?.socket ?? "", "/clients", request);
+const running = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
+
+/** The faults that are aimed at clients now, each once. */
+export const clientFaultsIn = ({ members }: Pick<ClusterView, "members">): readonly FaultView[] =>
+  mergeFaults(members.flatMap(({ status }) => status?.clientFaults ?? []));
+
+export function describeClientFault(fault: FaultView): string {
+  const left = fault.leftMs === undefined ? "" : `, ${Math.ceil(fault.leftMs / 1_000)} s left`;
+  return `fault for ${fault.user}: ${faultText(fault)} (${fault.hits} ${fault.hits === 1 ? "hit" : "hits"}${left})`;
+}
+
+/** Sets it on all masters that run on this machine, or on none. */
+export async function setClientFault(view: ClusterView, asked: ClientFault): Promise<FaultView> {
+  const revision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
+  const fault = isFaultKind(asked.kind) && rowOf(asked.kind).needs === "revision" ? { revision, ...asked } : asked;
+  const problem = problemOf(fault) ?? ((fault.revision ?? 0) > revision ? `the store is only at revision ${revision}` : undefined);
+  if (problem !== undefined) throw new ClientFaultRefused(problem);
+  if (rowOf(fault.kind).at === "connection")
+    throw new ClientFaultRefused(`${fault.kind} is only in trimast try and trimast/testing: ${CONNECTION_ADVICE[fault.kind]}`);
+  const hasSide = ({ name }: MemberView): boolean =>
+    fault.side === "store" || view.file.spec.masters.some((m) => m.name === name && m.apiUrl !== undefined);
+  const masters = running(view).filter(hasSide);
+  if (masters.length === 0) throw new ClientFaultRefused("no master with an API runs here; clients of the store need a fault of the store");
+  // The same fault, set again, replaces the earlier one.
+  const id = [fault.kind, fault.side, fault.user, fault.target, fault.verb, fault.name].filter(Boolean).join(" ");
+  const file = masters.length > 1 && view.dataDir !== undefined ? resolve(view.dataDir, `fault-${randomUUID()}.tally`) : undefined;
+  const answers = await Promise.allSettled(
+    masters.map((master, seat) => ask(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),
+  );
+  // The masters keep it open until the fault ends.
+  if (file !== undefined) await rm(file, { force: true });
+  const failed = answers.findIndex(({ status }) => status === "rejected");
+  const [set] = mergeFaults(answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value.set ?? []) : [])));
+  if (failed >= 0 || set === undefined) {
+    await endClientFault(view, id);
+    throw new ClientFaultRefused(refusalText(masters[failed]?.name ?? "", (answers[failed] as PromiseRejectedResult).reason));
+  }
+  // Masters of earlier releases count for themselves: those without the client's watch would hit it again when it comes back.
+  if (set.hits >= timesOf(set) && !rowOf(set.kind).holds) await endClientFault(view, id);
+  return set;
+}
+
+function refusalText(master: string, error: unknown): string {
+  const { message } = error as Error;
+  if (!(error instanceof ControlRefused)) return `${master} does not answer: ${message}`;
+  return message.startsWith("no POST") ? `${master} runs an earlier release without this fault` : message;
+}
+
+export async function endClientFault(view: ClusterView, id: string): Promise<void> {
+  await Promise.allSettled(running(view).map((master) => ask(master, { kind: "end", id })));
+}
+
+/** The clients' identities and requests. The masters observe them from the first call on, for some minutes after the last. */
+export async function observeClients(view: ClusterView): Promise<ClientsView> {
+  const masters = view.members.filter(({ state }) => state !== "removed");
+  const reports = masters.map(async (master) => {
+    const answer = master.state === "running" ? await ask(master, { kind: "report" }).catch(() => undefined) : undefined;
+    return { master: master.name, reports: answer?.reports };
+  });
+  return viewOfClients(await Promise.all(reports));
+}

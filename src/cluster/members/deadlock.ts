@@ -1,0 +1,24 @@
+import { advise, type ClusterKind } from "../settings/index.js";
+import { isUnknown } from "./quorum.js";
+import type { Broken, ClusterView } from "./view.js";
+
+/** As the member that hears the most others reports it. */
+function deadlockOf({ quorum, members }: ClusterView) {
+  const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
+  return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];
+}
+
+export function deadlockFaults(view: ClusterView, kind: ClusterKind): readonly Broken[] {
+  const deadlock = deadlockOf(view);
+  if (deadlock === undefined) return [];
+  const { why, waitsFor } = deadlock;
+  // The silent members may be the majority, and have a leader.
+  const isUnsure = view.members.some((m) => waitsFor.includes(m.name) && isUnknown(m));
+  const what = `no leader can be elected${isUnsure ? " here" : ""}: ${why}`;
+  if (waitsFor.length > 0) {
+    const areDown = waitsFor.every((name) => view.members.some((m) => m.name === name && m.state === "down"));
+    return [{ what, fix: areDown ? advise("mastersDown", kind) : `start ${waitsFor.join(", ")}, or restore the connection` }];
+  }
+  const fix = `go on with the master that has the newest data, and lose the writes that it lacks: ${advise("majorityLost", kind)}`;
+  return [{ what, fix }];
+}

@@ -1,0 +1,52 @@
+import type { ClusterMember, MasterStatus } from "../control/index.js";
+import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
+import type { ClusterView, MemberView } from "./view.js";
+
+/** A member's status from its client port; undefined without an answer. Never rejects. */
+export type AskMember = (clientUrl: string) => Promise<MasterStatus | undefined>;
+
+/** The masters of the file, then those that their lists add, then those that only the latter know. */
+const ROUNDS_MAX = 3;
+
+const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);
+
+/** Completes the view of this machine by asking every other member of the cluster's own list. */
+export async function askEverywhere(view: ClusterView, ask: AskMember): Promise<ClusterView> {
+  const asked = new Set<string>();
+  const answerOf = async (m: MemberView): Promise<MemberView> => {
+    if (!isRemote(m) || m.clientUrl === "" || asked.has(m.clientUrl)) return m;
+    asked.add(m.clientUrl);
+    const status = await ask(m.clientUrl);
+    // An address such as localhost may lead to another member from here.
+    return status?.name === m.name ? { ...m, state: "connected", status, rssBytes: status.rssBytes } : m;
+  };
+  let members = withListed(await withClientUrls(view.members, ask));
+  for (let round = 0; round < ROUNDS_MAX; round++) members = withListed(await Promise.all(members.map(answerOf)));
+  return { ...view, members, quorum: quorumOf(members) };
+}
+
+/** Masters before 0.4.0 leave client addresses out of their list on the control socket. Their client port has them. */
+async function withClientUrls(members: readonly MemberView[], ask: AskMember): Promise<readonly MemberView[]> {
+  const isMissing = clusterMembers(members)?.some((one) => one.clientUrls === undefined && !members.some((m) => isSame(m, one)));
+  const here = isMissing ? members.find((m) => m.state === "running") : undefined;
+  const listed = here && (await ask(here.clientUrl))?.members;
+  return members.map((m) => (listed === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: listed } }));
+}
+
+/** The rows as the cluster has its members, which the file of this machine may not know. */
+function withListed(members: readonly MemberView[]): readonly MemberView[] {
+  const listed = clusterMembers(members);
+  if (listed === undefined) return members;
+  const added = listed.filter((one) => !members.some((m) => isSame(m, one))).map(rowOf);
+  return [...members, ...added].map((m): MemberView => {
+    const own = listed.find((one) => isSame(m, one));
+    if (own === undefined) return { ...m, state: "removed" };
+    if (!isRemote(m) || m.status !== undefined) return m;
+    const isSeen = members.some((other) => other.status?.peers.some((p) => p.name === m.name && p.up && !p.isSilent));
+    return { ...m, clientUrl: own.clientUrls?.[0] ?? m.clientUrl, state: isSeen ? "connected" : "unreachable" };
+  });
+}
+
+function rowOf({ name, peerUrls: [peerUrl = ""] }: ClusterMember): MemberView {
+  return { name: name || peerUrl, process: undefined, state: "unreachable", status: undefined, clientUrl: "", peerUrl, rssBytes: 0 };
+}

@@ -1,0 +1,63 @@
+import { isLoopback } from "../settings/index.js";
+import type { MemberView } from "./view.js";
+
+export interface LinkTrouble {
+  readonly from: string;
+  readonly to: string;
+  /** `noConnection`: `from` cannot connect; `silent`: nothing arrives at `to`; `slow` has no direction. */
+  readonly kind: "noConnection" | "silent" | "slow";
+  readonly roundTripMs?: number;
+}
+
+const peerOf = (one: MemberView, other: MemberView) => one.status?.peers.find((peer) => peer.name === other.name);
+
+/** Why what `from` sends does not reach `to`, as they have measured it. A member that does not answer is a fault of its own, not of a link. */
+export function brokenLink(from: MemberView, to: MemberView): LinkTrouble["kind"] | undefined {
+  if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;
+  if (peerOf(from, to)?.cannotConnect) return "noConnection";
+  return peerOf(to, from)?.isSilent ? "silent" : undefined;
+}
+
+/** Each broken direction, and each slow pair once. */
+export function linkTroubles(members: readonly MemberView[]): readonly LinkTrouble[] {
+  return members.flatMap((from, at) =>
+    members.flatMap((to, toAt): LinkTrouble[] => {
+      const ends = { from: from.name, to: to.name };
+      const kind = from === to ? undefined : brokenLink(from, to);
+      if (kind !== undefined) return [{ ...ends, kind }];
+      const slow = at < toAt ? [peerOf(from, to), peerOf(to, from)].find((peer) => peer?.isSlow) : undefined;
+      return slow === undefined ? [] : [{ ...ends, kind: "slow", roundTripMs: slow.roundTripMs ?? 0 }];
+    }),
+  );
+}
+
+const isLocal = ({ peerUrl }: MemberView): boolean =>
+  peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
+
+/** One line for each master and kind of broken link, and one for each slow pair. */
+export function linkFaults(
+  troubles: readonly LinkTrouble[],
+  members: readonly MemberView[],
+): readonly { readonly what: string; readonly fix: string }[] {
+  return troubles.flatMap((link) => {
+    const alike = link.kind === "slow" ? [link] : troubles.filter(({ from, kind }) => from === link.from && kind === link.kind);
+    if (alike[0] !== link) return [];
+    const names = alike.map(({ to }) => to);
+    const to = names.join(", ");
+    if (!members.filter(({ name }) => names.includes(name)).every(isLocal))
+      return [{ what: describeLink({ ...link, to }), fix: "check the network and the firewalls between them" }];
+    const what = link.kind === "noConnection" ? `${link.from} is still connecting to ${to}` : describeLink({ ...link, to });
+    return [{ what, fix: `wait, if the machine is busy; otherwise see the log of ${link.from}` }];
+  });
+}
+
+function describeLink({ from, to, kind, roundTripMs }: LinkTrouble): string {
+  switch (kind) {
+    case "noConnection":
+      return `${from} cannot connect to ${to}`;
+    case "silent":
+      return `nothing that ${from} sends reaches ${to}`;
+    case "slow":
+      return `a round trip between ${from} and ${to} takes ${roundTripMs} ms`;
+  }
+}

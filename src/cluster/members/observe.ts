@@ -1,0 +1,176 @@
+import { freeBytesAt } from "../../lib/host/folders/index.js";
+import { rssBytesOf } from "../../lib/host/process/index.js";
+import { controlGet, type MasterStatus } from "../control/index.js";
+import {
+  type ClusterFile,
+  clusterKindOf,
+  findUnfinishedSetup,
+  hasLostData,
+  isElsewhere,
+  isRemovedMaster,
+  livingMasters,
+  livingProcesses,
+  livingSupervisor,
+  processState,
+} from "../directory/index.js";
+import { containerNodes, type ProcessPlan, processPlans, viewOfNode } from "../processes/index.js";
+import { advise, type ClusterKind, type ClusterSpec } from "../settings/index.js";
+import { backupFaults } from "./backup-faults.js";
+import { clientFaultsIn, describeClientFault } from "./client-faults.js";
+import { clockFaults } from "./clock-faults.js";
+import { deadlockFaults } from "./deadlock.js";
+import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
+import { linkFaults, linkTroubles } from "./links.js";
+import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
+import { rivalFaults } from "./rival-faults.js";
+import { storeFaults } from "./store-faults.js";
+import type { Broken, ClusterView, MemberView } from "./view.js";
+
+/** Asks all masters of this machine how they are. */
+export async function observeMembers(dataDir: string, file: ClusterFile): Promise<ClusterView> {
+  const views = await Promise.all(file.spec.masters.map((m) => memberView(file, m)));
+  const reported = clusterMembers(views);
+  const elsewhere = new Set(file.spec.masters.filter((m) => isElsewhere(dataDir, m)).map((m) => m.name));
+  const members = views.map((m): MemberView => {
+    const isRemoved = reported === undefined ? isRemovedMaster(dataDir, m.name) : !reported.some((member) => isSame(m, member));
+    if (isRemoved) return { ...m, state: "removed" };
+    return elsewhere.has(m.name) ? { ...m, state: isSeenBy(views, m.name) ? "connected" : "unreachable" } : m;
+  });
+  const nodes = containerNodes(dataDir, file.spec).map((node) => viewOfNode(file, node));
+  const freeBytes = freeBytesAt(dataDir);
+  return { dataDir, file, members, quorum: quorumOf(members), nodes, ...(freeBytes === undefined ? {} : { freeBytes }) };
+}
+
+const isSeenBy = (views: readonly MemberView[], name: string): boolean =>
+  views.some((m) => m.status?.peers.some((peer) => peer.name === name && peer.up && !peer.isSilent) === true);
+
+async function memberView(file: ClusterFile, spec: ClusterSpec["masters"][number]): Promise<MemberView> {
+  const entry = file.masters.find((m) => m.name === spec.name);
+  const at = { name: spec.name, clientUrl: spec.advertiseClientUrls[0] ?? "", peerUrl: spec.advertisePeerUrls[0] ?? "" };
+  const alive = entry === undefined ? "gone" : processState(entry);
+  if (entry === undefined || alive === "gone") return { ...at, process: undefined, state: "down", status: undefined, rssBytes: 0 };
+  const rssBytes = rssBytesOf(entry.pid);
+  if (alive === "paused") return { ...at, process: entry, state: "paused", status: undefined, rssBytes };
+  const status = await statusOf(entry);
+  return { ...at, process: entry, state: status ? "running" : "unreachable", status, rssBytes: status?.rssBytes ?? rssBytes };
+}
+
+export const statusOf = (process: { readonly socket: string }, timeoutMs = STATUS_TIMEOUT_MS): Promise<MasterStatus | undefined> =>
+  controlGet<MasterStatus>(process.socket, "/status", { timeoutMs }).catch(() => undefined);
+
+export interface Fault {
+  readonly members: readonly [string, string];
+  readonly drop: boolean;
+  readonly delayMs: number;
+  /** Only what this one sends is lost. */
+  readonly onlyFrom?: string;
+}
+
+/** Injected faults, each pair once. */
+export function faultsIn(view: ClusterView): readonly Fault[] {
+  const faults = new Map<string, Fault>();
+  for (const m of view.members) {
+    for (const f of m.status?.faults ?? []) {
+      const pair = [m.name, f.peer].sort() as [string, string];
+      const before = faults.get(pair.join());
+      const drop = f.drop || before?.drop === true;
+      const onlyFrom = f.drop ? (f.isOneWay && !before?.drop ? m.name : undefined) : before?.onlyFrom;
+      const delayMs = Math.max(f.delayMs, before?.delayMs ?? 0);
+      faults.set(pair.join(), { members: pair, drop, delayMs, ...(onlyFrom === undefined ? {} : { onlyFrom }) });
+    }
+  }
+  return [...faults.values()];
+}
+
+function describeFault({ members, drop, delayMs, onlyFrom }: Fault): string {
+  if (onlyFrom !== undefined) return `what ${onlyFrom} sends to ${members.find((name) => name !== onlyFrom)} is lost`;
+  return `${members.join(" and ")} are ${drop ? "cut off from each other" : `slowed by ${delayMs} ms`}`;
+}
+
+function describeOwnFaults({ name, status }: MemberView): readonly string[] {
+  const { disk, clockOffsetMs: ms } = status?.ownFaults ?? {};
+  return [
+    ...(disk === undefined ? [] : [`the disk of ${name} ${disk.kind === "hang" ? "hangs" : `is slowed by ${disk.delayMs} ms`}`]),
+    ...(ms === undefined ? [] : [`the clock of ${name} is ${Math.abs(ms) / 1_000} s ${ms > 0 ? "ahead" : "behind"}`]),
+  ];
+}
+
+/** Components with processes of their own that do not run, while masters do. Nodes with containers are known by their own names. */
+function processesDown(file: ClusterFile): readonly ProcessPlan[] {
+  if (livingMasters(file).length === 0) return [];
+  const running = new Set(livingProcesses(file).map(({ name }) => name));
+  return processPlans(file).filter(({ name, component }) => component !== "container node" && !running.has(name));
+}
+
+function downMaster({ dataDir, certificatesBegin }: ClusterView, kind: ClusterKind, name: string): Broken {
+  if (dataDir !== undefined && hasLostData(dataDir, name))
+    return { what: `${name} is down, and its data is gone`, fix: advise("memberLost", kind, { name }) };
+  return { what: `${name} is down`, fix: certificatesBegin === undefined ? advise("down", kind, { name }) : "set the clock first" };
+}
+
+function rotationFaults({ members }: ClusterView): readonly Broken[] {
+  const [newest] = members.flatMap(({ status }) => status ?? []).sort((a, b) => b.appliedIndex - a.appliedIndex);
+  if (newest?.rotation === undefined) return [];
+  const { kind, phase } = newest.rotation;
+  const what = `a rotation of the ${kind} is unfinished, in phase ${phase}: the old keys may still be trusted`;
+  return [{ what, fix: `unless that command still runs: trimast rotate ${kind}` }];
+}
+
+const MEGABYTE = 1024 * 1024;
+/** Every fault, each with its fix. */
+export function brokenNow(view: ClusterView): readonly { readonly what: string; readonly fix: string }[] {
+  const broken: { what: string; fix: string }[] = [];
+  const { freeBytes = Number.POSITIVE_INFINITY, dataDir = "" } = view;
+  const kind = clusterKindOf(view.dataDir);
+  const isService = kind === "init";
+  const isFull = freeBytes < FREE_DISK_BYTES_MIN;
+  if (isFull) {
+    const what = `the disk of ${dataDir} is full: ${Math.floor(freeBytes / MEGABYTE)} MB free`;
+    broken.push({ what, fix: isService ? advise("diskFull", kind) : `free some space there; then ${advise("mastersDown", kind)}` });
+  }
+  const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
+  if (unfinished !== undefined) broken.push(unfinished);
+  broken.push(...rotationFaults(view), ...clockFaults(view), ...deadlockFaults(view, kind));
+  // Without a leader in sight, the fault may be this machine's, and no member can be removed.
+  const mayRemove = (m: MemberView): boolean => isService && view.quorum.leader !== null && !view.untimelyUrls?.includes(m.clientUrl);
+  for (const m of view.members) {
+    if (m.state === "down" && unfinished === undefined) broken.push(downMaster(view, kind, m.name));
+    // After --force-new-cluster its directory may have the only copy of some writes.
+    if (m.state === "removed")
+      broken.push({
+        what: `${m.name} was removed from the cluster`,
+        fix: `none needed; to bring it back: ${advise("memberLost", kind, m)}`,
+      });
+    if (m.state === "paused") broken.push({ what: `${m.name} is paused`, fix: `trimast resume ${m.name}` });
+    if (isUnknown(m))
+      broken.push({
+        what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
+        fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${mayRemove(m) ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
+      });
+    else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
+    broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));
+    if (m.status?.front?.failure !== undefined)
+      broken.push({
+        what: `${m.name} cannot hold the front: ${m.status.front.failure}`,
+        fix: "check the links of its machine: ip address",
+      });
+  }
+  for (const { component } of processesDown(view.file))
+    broken.push({
+      what: `the process of ${component} is down`,
+      fix: livingSupervisor(view.file) ? "trimast up --restart" : advise("mastersDown", kind),
+    });
+  if (livingMasters(view.file).length > 0)
+    for (const { name, state } of view.nodes ?? [])
+      if (state === "down") broken.push({ what: `${name} is down`, fix: advise("down", kind, { name }) });
+  for (const what of [
+    ...faultsIn(view).map(describeFault),
+    ...view.members.flatMap(describeOwnFaults),
+    ...clientFaultsIn(view).map(describeClientFault),
+  ])
+    broken.push({ what, fix: "trimast heal" });
+  const isInjected = (...pair: readonly string[]): boolean => faultsIn(view).some((f) => f.members.every((name) => pair.includes(name)));
+  const troubles = linkTroubles(view.members).filter(({ from, to }) => !isInjected(from, to));
+  broken.push(...linkFaults(troubles, view.members));
+  return broken.filter((b, i) => broken.findIndex((x) => x.what === b.what) === i);
+}

@@ -1,0 +1,110 @@
+import type { ClusterMember } from "../control/index.js";
+import { brokenLink } from "./links.js";
+import type { MemberView, Quorum } from "./view.js";
+
+export const majority = (members: number): number => Math.floor(members / 2) + 1;
+export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
+
+/** It is not on this machine, and neither it nor a member that is connected to it has answered. It may run all the same. */
+export const isUnknown = ({ state, process }: MemberView): boolean => state === "unreachable" && process === undefined;
+
+/** `unknown`: with the members that nothing is known of, there may be a majority. `stopped`: all are on this machine, and none runs. */
+export function verdictOf({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): Verdict {
+  if (hasQuorum(quorum)) return "quorum";
+  if (members.every((m) => m.state === "down" || m.state === "removed")) return "stopped";
+  return quorum.up + members.filter(isUnknown).length >= majority(quorum.members) ? "unknown" : "noQuorum";
+}
+export type Verdict = "quorum" | "noQuorum" | "unknown" | "stopped";
+
+/** Up to this number of voters, every combination of losses is tried. With more that would take too long. */
+const VOTERS_EXACT_MAX = 12;
+
+interface Voter {
+  readonly name: string;
+  readonly view: MemberView | undefined;
+  readonly isUp: boolean;
+}
+
+export function quorumOf(members: readonly MemberView[]): Quorum {
+  const reported = clusterMembers(members);
+  const voters = votersOf(members, reported);
+  const up = voters.filter((v) => v.isUp);
+  const needed = majority(voters.length);
+  const statuses = members.flatMap((m) => (isUp(m) && m.status !== undefined ? [m.status] : []));
+  // A leader without a quorum may still report itself as leader.
+  const leading = up
+    .filter((v) => v.view?.status?.role === "leader" && groupOf(v, up) >= needed)
+    .sort((a, b) => (b.view?.status?.term ?? 0) - (a.view?.status?.term ?? 0))[0];
+  // A leader on another machine that was not asked is only visible in the reports of the others.
+  const elsewhere = up.find(
+    (v) => v.view?.state === "connected" && v.view.status === undefined && statuses.some((s) => s.leader === v.name),
+  );
+  return {
+    members: voters.length,
+    up: largest(up),
+    canLose: margin(up.filter(isWhole), (left) => largest(left) >= needed),
+    leader: (leading ?? elsewhere)?.name ?? null,
+    term: Math.max(0, ...statuses.map((s) => s.term)),
+  };
+}
+
+const groupOf = (one: Voter, among: readonly Voter[]): number => among.filter((other) => other === one || reaches(one, other)).length;
+const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((one) => groupOf(one, among)));
+
+/** What stopping this master does to the quorum. `notYet`: enough others may run, but are not known to be healthy and connected. */
+export function judgeStop(members: readonly MemberView[], name: string): "safe" | "onlyVoter" | "notYet" | "losesQuorum" {
+  const voters = votersOf(members, clusterMembers(members));
+  const running = voters.filter(({ view }) => view?.state !== "down" && view?.state !== "paused");
+  const others = running.filter((voter) => voter.name !== name);
+  if (others.length === running.length) return "safe";
+  if (voters.length === 1) return "onlyVoter";
+  if (others.length < majority(voters.length)) return "losesQuorum";
+  return largest(others.filter((voter) => voter.isUp && isWhole(voter))) >= majority(voters.length) ? "safe" : "notYet";
+}
+
+/** The cluster's members, from the master that has applied the most entries; undefined while none answers. */
+export function clusterMembers(members: readonly MemberView[]): readonly ClusterMember[] | undefined {
+  const answering = members.filter((m) => isUp(m) && (m.status?.members?.length ?? 0) > 0);
+  return answering.sort((a, b) => (b.status?.appliedIndex ?? 0) - (a.status?.appliedIndex ?? 0))[0]?.status?.members;
+}
+
+export const isSame = (m: MemberView, member: ClusterMember): boolean => m.name === member.name || member.peerUrls.includes(m.peerUrl);
+
+const isWhole = ({ view }: Voter): boolean =>
+  view?.status?.repairing === undefined && view?.status?.outOfService === undefined && view?.status?.sickness === undefined;
+/** It acknowledges no entry, so it is in no majority. */
+const hasNoDisk = ({ view }: Voter): boolean => view?.status?.sickness === "diskStalled" || view?.status?.ownFaults?.disk?.kind === "hang";
+
+const isUp = ({ state }: MemberView): boolean => state === "running" || state === "connected";
+
+function votersOf(members: readonly MemberView[], reported: readonly ClusterMember[] | undefined): readonly Voter[] {
+  if (reported === undefined)
+    return members.filter((m) => m.state !== "removed").map((view) => ({ name: view.name, view, isUp: isUp(view) }));
+  return reported
+    .filter((member) => !member.isLearner)
+    .map((member) => {
+      const view = members.find((m) => isSame(m, member));
+      // A member that was added by hand has no process in cluster.json: use its peers' connections.
+      const isSeen = members.some((m) => m.state === "running" && m.status?.peers.some((p) => p.name === member.name && p.up));
+      return { name: view?.name ?? member.name, view, isUp: view === undefined ? isSeen : isUp(view) };
+    });
+}
+
+function reaches(one: Voter, other: Voter): boolean {
+  const cuts = ({ view }: Voter, to: Voter): boolean =>
+    view !== undefined &&
+    (view.status?.faults.some((f) => f.drop && f.peer === to.name) === true ||
+      (to.view !== undefined && brokenLink(view, to.view) !== undefined));
+  return !cuts(one, other) && !cuts(other, one) && !hasNoDisk(one) && !hasNoDisk(other);
+}
+
+/** How many may be lost, whichever they are, while `holds` stays true. */
+function margin(up: readonly Voter[], holds: (left: readonly Voter[]) => boolean): number {
+  if (up.length > VOTERS_EXACT_MAX || !holds(up)) return 0;
+  let worst = up.length;
+  for (let lost = 1; lost < 1 << up.length; lost++) {
+    const left = up.filter((_, i) => (lost & (1 << i)) === 0);
+    if (!holds(left)) worst = Math.min(worst, up.length - left.length);
+  }
+  return worst - 1;
+}

@@ -1,0 +1,59 @@
+import { clusterKindOf } from "../directory/index.js";
+import { advise } from "../settings/index.js";
+import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
+import type { Broken, ClusterView, MemberView } from "./view.js";
+
+/** What a master that answers reports of its store, each with its fix. */
+export function storeFaults(
+  member: MemberView,
+  { view, isFull }: { readonly view: ClusterView; readonly isFull: boolean },
+): readonly Broken[] {
+  const { name, status } = member;
+  if (status === undefined) return [];
+  const noSpaceFix = isFull ? "ends when there is room" : "compact and defragment, then disarm the alarm";
+  const alarms = status.alarms.map((alarm) => ({
+    what: `alarm ${alarm}`,
+    fix: alarm.endsWith(":corrupt") ? "trimast verify" : noSpaceFix,
+  }));
+  if (status.outOfService === "corrupt")
+    return [{ what: `${name} is out of service: its data differs from the others'`, fix: "trimast verify" }, ...alarms];
+  if (status.repairing === undefined) return [...diskFaults(member), ...serviceFaults(member, view), ...alarms];
+  const what =
+    status.repairing === "state"
+      ? `${name} has no state, and serves no client until it has one from the others`
+      : `${name} may lack entries that it acknowledged, and gets them from the others`;
+  return [{ what, fix: repairFix(view) }, ...alarms];
+}
+
+/** Entries that are committed somewhere and not applied at this member; undefined if it did not answer. */
+export const lagOf = ({ status }: MemberView, { members }: Pick<ClusterView, "members">): number | undefined =>
+  status && Math.max(0, ...members.map((m) => (m.status?.commitIndex ?? 0) - status.appliedIndex));
+
+/** An injected fault has a line of its own. */
+function diskFaults({ name, status }: MemberView): readonly Broken[] {
+  const { syncMs = 0, sickness, ownFaults } = status ?? {};
+  const fix = "check that disk, and what else writes to it";
+  if (ownFaults?.disk !== undefined) return [];
+  if (sickness === "diskStalled") return [{ what: `the disk of ${name} does not answer: a sync has waited for ${syncMs} ms`, fix }];
+  return syncMs > SLOW_SYNC_MS ? [{ what: `the disk of ${name} is slow: a sync takes ${syncMs} ms`, fix }] : [];
+}
+
+function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[] {
+  const { name, status } = member;
+  const lag = lagOf(member, view) ?? 0;
+  const lags = lag > 0 ? `, and lags by ${lag} ${lag === 1 ? "entry" : "entries"}` : "";
+  const fix = "it recovers by itself when its links and its disk work";
+  // Without any leader, the line about the quorum says it for all.
+  if (view.quorum.leader === null) return [];
+  if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lags}`, fix }];
+  if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads do not end in time${lags}`, fix }];
+  return lag > LAG_ENTRIES_MAX ? [{ what: `${name} lags by ${lag} entries`, fix }] : [];
+}
+
+function repairFix({ quorum, members, dataDir }: ClusterView): string {
+  if (quorum.leader !== null) return "none needed";
+  if (members.some((m) => m.status?.deadlock !== undefined)) return "ends when there is a leader";
+  const kind = clusterKindOf(dataDir);
+  if (members.some((m) => m.state === "down")) return advise("mastersDown", kind);
+  return `if no leader is elected: ${advise("running", kind)}, then trimast verify`;
+}

@@ -1,0 +1,18 @@
+export { type FrontProxy, temporaryFrontProxy } from "./front-proxy.js";
+export { KeyRing, type RingKey, type RingName } from "./key-ring.js";
+export { type Access, accessParts, contextName, kubeconfigPath, kubeconfigText } from "./kubeconfig.js";
+export {
+  adminAccess,
+  apiAddress,
+  apiNames,
+  makeMachineFolders,
+  missingShared,
+  placeSharedKeys,
+  prepareCertificates,
+  type SharedKeys,
+  sharedKeys,
+  storeClient,
+} from "./machine-pki.js";
+export { ensurePki, type Pki, readPki, signerOf, temporaryPki } from "./pki.js";
+export { isTimely, KeyDamaged, namesHost } from "./pki-files.js";
+export { firstExpiry, futureBeginning, keepCertificates, prepareOwnCertificates, renewIfDue, SET_CLOCK, waitForClock } from "./renewal.js";

@@ -1,0 +1,117 @@
+import type { X509Certificate } from "node:crypto";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { keyPemOf, makeCa, newKeyPair, privateKeyPems, publicKeyHash, readBundle, writeBundle } from "../../lib/pki/index.js";
+import { pkiDirectory, replaceFile, STORE_AUTHORITY } from "../directory/index.js";
+import { alone } from "./pki.js";
+import { AUTHORITY, readText } from "./pki-files.js";
+
+/** The keys that all masters share, by the name of their files, with the name of their CA. Tokens' key has no certificate. */
+const COMMON_NAMES = {
+  sa: undefined,
+  ca: AUTHORITY.commonName,
+  "front-proxy-ca": "front-proxy-ca",
+  [STORE_AUTHORITY]: STORE_AUTHORITY,
+} as const;
+export type RingName = keyof typeof COMMON_NAMES;
+
+export interface RingKey {
+  readonly keyPem: string;
+  /** A CA's certificate. */
+  readonly certPem?: string;
+}
+
+/**
+ * A key file and its certificate file. Both may hold several entries: the first key signs, and all are trusted. So the files alone tell how far a
+ * rotation has come, and whatever copies them, such as a join or a backup, copies that too. Each change can be repeated, and writes its two files in an
+ * order that leaves a usable pair after a crash. Keys are named by `publicKeyHash`.
+ */
+export class KeyRing {
+  readonly name: RingName;
+  readonly keyFile: string;
+  readonly #directory: string;
+  readonly #certFile: string | undefined;
+
+  constructor(dataDir: string, name: RingName) {
+    this.name = name;
+    this.#directory = pkiDirectory(dataDir);
+    this.keyFile = join(this.#directory, `${name}.key`);
+    this.#certFile = COMMON_NAMES[name] === undefined ? undefined : join(this.#directory, `${name}.crt`);
+  }
+
+  get isUsed(): boolean {
+    return existsSync(this.#certFile ?? this.keyFile);
+  }
+  /** False if the CA's key is kept on another machine. */
+  get canSign(): boolean {
+    return this.#keys().length > 0;
+  }
+  certificates(): readonly X509Certificate[] {
+    return readBundle((this.#certFile && readText(this.#certFile)) ?? "");
+  }
+  /** Undefined unless it is here with its certificate. */
+  find(id: string): RingKey | undefined {
+    const keyPem = this.#keys().find((pem) => publicKeyHash(pem) === id);
+    if (keyPem === undefined || this.#certFile === undefined) return keyPem === undefined ? undefined : { keyPem };
+    const certificate = this.certificates().find((one) => publicKeyHash(one) === id);
+    return certificate && { keyPem, certPem: certificate.toString() };
+  }
+
+  /** A key for `trust`. A CA gets a new name too: some clients look for an issuer by its name alone. */
+  generate(): RingKey {
+    const commonName = COMMON_NAMES[this.name];
+    if (commonName === undefined) return { keyPem: keyPemOf(newKeyPair()) };
+    return makeCa({ commonName: `${commonName}@${Math.floor(Date.now() / 1_000)}` });
+  }
+  trust({ keyPem, certPem = "" }: RingKey): void {
+    const id = publicKeyHash(keyPem);
+    alone(this.#directory, () => {
+      this.#writeKeys((keys) => (keys.some(hasId(id)) ? keys : [...keys, keyPem]));
+      this.#writeCertificates((all) => (all.some(hasId(id)) ? all : [...all, ...readBundle(certPem)]));
+    });
+  }
+  signWith(id: string): void {
+    alone(this.#directory, () => {
+      this.#writeKeys((keys) => moveToFront(keys, id));
+      this.#writeCertificates((all) => moveToFront(all, id));
+    });
+  }
+  /** After `signWith`. */
+  dropOthers(id: string): void {
+    alone(this.#directory, () => {
+      this.#writeCertificates((all) => all.filter(hasId(id)));
+      this.#writeKeys((keys) => keys.filter(hasId(id)));
+    });
+  }
+  /** Uses another certificate of the same key. */
+  replaceCertificate(renewed: X509Certificate): void {
+    const isRenewed = hasId(publicKeyHash(renewed));
+    alone(this.#directory, () => this.#writeCertificates((all) => all.map((one) => (isRenewed(one) ? renewed : one))));
+  }
+
+  #keys(): readonly string[] {
+    return privateKeyPems(readText(this.keyFile) ?? "");
+  }
+  #writeKeys(change: (keys: readonly string[]) => readonly string[]): void {
+    const before = this.#keys();
+    writeIfChanged(this.keyFile, before.join(""), change(before).join(""));
+  }
+  #writeCertificates(change: (all: readonly X509Certificate[]) => readonly X509Certificate[]): void {
+    const before = this.certificates();
+    if (this.#certFile !== undefined) writeIfChanged(this.#certFile, writeBundle(before), writeBundle(change(before)));
+  }
+}
+
+const hasId =
+  (id: string) =>
+  (entry: string | X509Certificate): boolean =>
+    publicKeyHash(entry) === id;
+const moveToFront = <T extends string | X509Certificate>(entries: readonly T[], id: string): readonly T[] => [
+  ...entries.filter(hasId(id)),
+  ...entries.filter((entry) => !hasId(id)(entry)),
+];
+function writeIfChanged(file: string, before: string, after: string): void {
+  if (after === before) return;
+  if (after === "") throw new Error(`${file} lacks the new key, and would be empty`);
+  replaceFile(file, after);
+}

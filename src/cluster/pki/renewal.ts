@@ -1,0 +1,106 @@
+import type { X509Certificate } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
+import { masterDirectory, pkiDirectory, readClusterFile } from "../directory/index.js";
+import { CERTIFICATE_LOOK_MS, CLOCK_JUMP_MS, CLOCK_LOOK_MS, CLOCK_WAIT_MS_MAX, RENEW_BEFORE_MS } from "../limits/index.js";
+import type { ClusterSpec } from "../settings/index.js";
+import { prepareCertificates } from "./machine-pki.js";
+import { isTimely, readCertificate } from "./pki-files.js";
+
+/**
+ * Makes certificates anew that end soon, for a cluster that goes on for a year without a start. Processes read the files again; all masters of a
+ * directory may do this. `cluster`: what this process was started with.
+ */
+export function renewIfDue(dataDir: string, cluster: ClusterSpec): boolean {
+  const due = endingSoon(pkiDirectory(dataDir));
+  if (due === 0) return false;
+  prepareOwnCertificates(dataDir, cluster);
+  // The directory may have files of former settings, which nothing renews.
+  return endingSoon(pkiDirectory(dataDir)) < due;
+}
+/** For the masters that have their data in this directory. */
+export function prepareOwnCertificates(dataDir: string, cluster: ClusterSpec): void {
+  const now = readClusterFile(dataDir)?.spec ?? cluster;
+  const own = now.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
+  prepareCertificates(dataDir, now, own);
+}
+/** Undefined for one that is damaged. */
+function certificatesIn(directory: string): readonly (X509Certificate | undefined)[] {
+  const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".crt")) : [];
+  return files.map((file) => readCertificate(readFileSync(join(directory, file), "utf8")));
+}
+/** Also those that are damaged: they are made anew too. */
+const endingSoon = (directory: string): number =>
+  certificatesIn(directory).filter((one) => one === undefined || !isTimely(one, RENEW_BEFORE_MS)).length;
+
+/** Undefined without certificates, or if they cannot be read. */
+export function firstExpiry(dataDir: string): Date | undefined {
+  try {
+    const ends = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validTo)]));
+    return ends.length === 0 ? undefined : new Date(Math.min(...ends));
+  } catch {
+    return undefined;
+  }
+}
+
+/** When the last of this machine's certificates begins, if the clock is behind that. Undefined also if they cannot be read. */
+export function futureBeginning(dataDir: string): Date | undefined {
+  try {
+    const beginnings = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validFrom)]));
+    const lastMs = Math.max(...beginnings);
+    return lastMs > Date.now() ? new Date(lastMs) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const SET_CLOCK = "set the clock: timedatectl set-ntp true";
+
+/** A machine without a clock battery boots in the past, and NTP corrects that soon. Changes nothing on disk. */
+export async function waitForClock({ dataDir, clock, log }: Omit<KeepCertificates, "cluster">, signal?: AbortSignal): Promise<void> {
+  const validFrom = futureBeginning(dataDir)?.toISOString();
+  if (validFrom === undefined) return;
+  log.warn("waiting for the clock: the certificates are not valid yet", { validFrom, atMostMs: CLOCK_WAIT_MS_MAX, fix: SET_CLOCK });
+  for (const untilMs = clock.monotonicMs() + CLOCK_WAIT_MS_MAX; clock.monotonicMs() < untilMs; ) {
+    await new Promise<void>((resolve) => clock.after(CLOCK_LOOK_MS, resolve));
+    if (signal?.aborted) return;
+    if (futureBeginning(dataDir) === undefined) return log.info("the clock has reached the certificates");
+  }
+  log.warn("the clock was not set: reissuing the certificates for both dates", { validFrom, fix: SET_CLOCK });
+}
+
+export interface KeepCertificates {
+  readonly dataDir: string;
+  readonly cluster: ClusterSpec;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+export function keepCertificates({ dataDir, cluster, clock, log }: KeepCertificates): { stop(): void } {
+  const stopped = new AbortController();
+  const readOffsetMs = (): number => clock.wallMs() - clock.monotonicMs();
+  let checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
+  const renewing = new DelayedTask({
+    clock,
+    // Where another machine has the authority's key, people make them: the reason says how.
+    failed: (error) => log.warn("certificates end soon and cannot be renewed", { why: error.message, fix: fixOf(error) }),
+    againMs: CLOCK_LOOK_MS,
+    run: async () => {
+      const jumpMs = Math.round(readOffsetMs() - checked.offsetMs);
+      if (Math.abs(jumpMs) > CLOCK_JUMP_MS) log.warn("the clock has jumped", { byMs: jumpMs });
+      else if (clock.monotonicMs() - checked.atMs < CERTIFICATE_LOOK_MS) return false;
+      checked = { atMs: clock.monotonicMs(), offsetMs: readOffsetMs() };
+      await waitForClock({ dataDir, clock, log }, stopped.signal);
+      if (!stopped.signal.aborted && renewIfDue(dataDir, cluster)) log.info("certificates renewed", { directory: pkiDirectory(dataDir) });
+      return false;
+    },
+  });
+  renewing.after(CLOCK_LOOK_MS);
+  return {
+    stop: () => {
+      stopped.abort();
+      renewing.stop();
+    },
+  };
+}
+const fixOf = (error: Error): string | undefined => ("fix" in error && typeof error.fix === "string" ? error.fix : undefined);

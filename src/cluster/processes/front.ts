@@ -1,0 +1,23 @@
+import { createServer } from "node:net";
+import { descriptorOf, endpointOf } from "../../lib/host/index.js";
+
+/** A listening socket for children to inherit. Closed here in the same turn in which they are started, nothing is accepted here. */
+export interface FrontSocket {
+  readonly fd: number;
+  close(): void;
+}
+
+/** undefined where sockets cannot be inherited by number (Windows), or when the address is taken: the port check reports its owner. */
+export function openFront(url: string): Promise<FrontSocket | undefined> {
+  const at = endpointOf(url);
+  if (at.kind !== "tcp" || process.platform === "win32") return Promise.resolve(undefined);
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once("error", () => resolve(undefined));
+    server.listen({ host: at.host, port: at.port, exclusive: true }, () => {
+      const fd = descriptorOf(server);
+      if (fd === undefined) server.close(() => resolve(undefined));
+      else resolve({ fd, close: () => void server.close() });
+    });
+  });
+}

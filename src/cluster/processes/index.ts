@@ -1,0 +1,27 @@
+export { clientEnvironment } from "./client-environment.js";
+export type { ContainerNode, NodeView } from "./container-nodes.js";
+export { containerNodeNames, containerNodes, NODES_FOLDER, viewOfNode } from "./container-nodes.js";
+export { DASHBOARD_URL, dashboardLink } from "./dashboard.js";
+export { type Links, linksOf, mastersDown } from "./links.js";
+export { NODE_ANNOTATIONS, WORKER_VARIABLE } from "./node-reports.js";
+export { addNodeGroup, forgetNodeGroups, type NodesArguments, nodeGroupsOf, nodesPlan } from "./nodes.js";
+export { keepOwnLogShort } from "./own-log.js";
+export { endForSuccessors, endPods, endProcesses, ProcessLate, processPlans, type StartedProcess, startProcess } from "./own-processes.js";
+export { describePortOwner, isPortOfOthers, ownerOfPort } from "./port-owner.js";
+export {
+  answersAt,
+  freePorts,
+  frontTaken,
+  isOwnAddress,
+  offLoopback,
+  type PortTaken,
+  portsOfCluster,
+  portsTaken,
+  withFreeApiPorts,
+  withFreePorts,
+  withoutApi,
+  withoutTakenPorts,
+} from "./ports.js";
+export type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
+export { bundled, ENGINE_FLAGS, MASTER_ENVIRONMENT, ownProgram } from "./spawn.js";
+export { type Lent, Supervisor, type SupervisorEvent } from "./supervisor.js";

@@ -1,0 +1,195 @@
+import { closeSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { refOf } from "../../lib/host/process/index.js";
+import { type Child, signalChild, startChild, waitForEnd } from "../../lib/host/programs/index.js";
+import type { ClusterFile, ComponentProcess } from "../directory/index.js";
+import {
+  argumentsPath,
+  controlSocketPath,
+  isAlive,
+  killGroup,
+  livingProcesses,
+  logPath,
+  signal,
+  updateClusterFile,
+  updateIfRoom,
+} from "../directory/index.js";
+import { DIRECTORY_MODE, EXIT_POLL_MS, FILE_MODE, PROCESS_STOP_MS_MAX, READY_TIMEOUT_MS } from "../limits/index.js";
+import { kubeconfigPath } from "../pki/index.js";
+import { COMPONENTS, type Component, OWN_PROCESSES, type OwnProcess, processName } from "../settings/index.js";
+import { containerNodeProcess } from "./container-nodes.js";
+import { nodeGroupsOf, nodesPlan } from "./nodes.js";
+import type { ProcessArguments, ProcessMessage, ProcessPlan } from "./process-plan.js";
+import { bundled, ENGINE_FLAGS, isDetached, ONE_ARENA, openLog } from "./spawn.js";
+
+type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
+/** Components that do not have exactly one process. */
+const PLANS: Partial<Readonly<Record<OwnProcess, (cluster: Cluster) => readonly ProcessPlan[]>>> = {
+  "hollow nodes": (cluster) => nodeGroupsOf(cluster).map(nodesPlan),
+  "container node": (cluster) => onePlan("container node", cluster).flatMap((plan) => nodePlans(plan, cluster)),
+};
+/** The first is as it was when there was only one. */
+const nodePlans = (plan: ProcessPlan, { spec: { containerNodes = 1 } }: Cluster): readonly ProcessPlan[] =>
+  Array.from({ length: containerNodes }, (_, i) => i + 1).map((number) => ({
+    ...plan,
+    name: containerNodeProcess(number),
+    args: { ...plan.args, number },
+    ready: number === 1 ? plan.ready : `container node ${number} started`,
+  }));
+
+/** The processes that belong to the cluster beside its masters. All of them use the API, so there are none without it. */
+export function processPlans(cluster: Cluster): readonly ProcessPlan[] {
+  if (cluster.spec.front === undefined) return [];
+  return OWN_PROCESSES.flatMap((component) => PLANS[component]?.(cluster) ?? onePlan(component, cluster));
+}
+
+/** A component runs when the cluster's file asks for it by one of its keys; their values are its arguments. */
+function onePlan(component: OwnProcess, { spec }: Cluster): readonly ProcessPlan[] {
+  const row: Component | undefined = COMPONENTS.find(({ name }) => name === component);
+  const keys = row?.config ?? [];
+  const args = Object.fromEntries(Object.entries(spec).filter(([key]) => keys.includes(key)));
+  if (!(row?.runsFor ?? keys).some((key) => key in args)) return [];
+  const isEarly = row?.startsEarly === true;
+  return [{ component, name: processName(component), args, ready: `${component} started`, readyMs: READY_TIMEOUT_MS, isEarly }];
+}
+
+/** It is not ready in time, but runs and keeps trying. */
+export class ProcessLate extends Error {
+  override readonly name = "ProcessLate";
+}
+
+export interface StartedProcess {
+  readonly pid: number;
+  /** Rejects with the reason why it cannot work, or with ProcessLate. */
+  readonly ready: Promise<void>;
+  /** Resolves when the process has ended, for whatever reason. */
+  readonly ended: Promise<void>;
+  stop(): void;
+  /** Lets go of a daemon, so that this process can end. */
+  release(): void;
+}
+export interface StartProcess {
+  readonly dataDir: string;
+  readonly plan: ProcessPlan;
+  readonly attached: boolean;
+  /** Its time to be ready begins when the masters are. Default: they are. */
+  readonly masters?: Promise<unknown>;
+}
+
+interface Spawned {
+  readonly dataDir: string;
+  readonly name: string;
+  /** Of the file with its arguments. */
+  readonly path: string;
+  readonly attached: boolean;
+}
+export function startProcess({ dataDir, plan, attached, masters = Promise.resolve() }: StartProcess): StartedProcess {
+  const { component, name } = plan;
+  const proof = refOf(process.pid).startedAt === "" ? { socket: controlSocketPath(dataDir, name) } : {};
+  const args: ProcessArguments = { component, kubeconfig: kubeconfigPath(dataDir), ...plan.args, attached, ...proof };
+  const path = argumentsPath(dataDir, name);
+  mkdirSync(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
+  writeFileSync(path, JSON.stringify(args), { mode: FILE_MODE });
+  const child = spawnProcess({ dataDir, name, path, attached });
+  const { pid } = child;
+  if (pid !== undefined) {
+    const entry: ComponentProcess = { ...refOf(pid), name, ...plan.nodes, ...proof };
+    try {
+      updateClusterFile(dataDir, (now) => now && { ...now, nodes: [...livingProcesses(now), entry] });
+    } catch (error) {
+      // "down" would not find it.
+      signalChild(child, "SIGKILL");
+      throw error;
+    }
+  }
+  return {
+    pid: pid ?? 0,
+    ready: readyOf(child, plan, { log: logPath(dataDir, name), masters }),
+    ended: waitForEnd(child),
+    stop: () => signalChild(child, "SIGTERM"),
+    release: () => {
+      if (child.connected) child.disconnect();
+      child.unref();
+    },
+  };
+}
+
+/** Returns those that did not end by themselves. */
+export async function endProcesses(ending: readonly ComponentProcess[]): Promise<readonly ComponentProcess[]> {
+  for (const running of ending) signal(running, "SIGTERM");
+  await untilGone(ending);
+  const killed = ending.filter((running) => isAlive(running));
+  for (const running of killed) signal(running, "SIGKILL");
+  return killed;
+}
+
+/** Ends what a node's process left when it was killed. The node's log says why it cannot. */
+export async function endPods(dataDir: string, plan: ProcessPlan): Promise<void> {
+  const ending = startProcess({ dataDir, plan: { ...plan, args: { ...plan.args, endsPods: true } }, attached: false });
+  try {
+    await ending.ready;
+    await ending.ended;
+  } finally {
+    ending.release();
+    updateIfRoom(dataDir, (file) => file && { ...file, nodes: livingProcesses(file) });
+  }
+}
+
+/**
+ * Ends these processes so that others can go on with what they carried. They are killed, because a node that is told to end shuts its pods down;
+ * containers have groups of their own, and the next process finds them.
+ */
+export async function endForSuccessors({ nodes = [] }: Pick<ClusterFile, "nodes">): Promise<void> {
+  for (const running of nodes) killGroup(running);
+  await untilGone(nodes);
+}
+
+async function untilGone(processes: readonly ComponentProcess[]): Promise<void> {
+  const deadline = performance.now() + PROCESS_STOP_MS_MAX;
+  while (processes.some((one) => isAlive(one)) && performance.now() < deadline)
+    await new Promise((resolve) => setTimeout(resolve, EXIT_POLL_MS));
+}
+
+function spawnProcess({ dataDir, name, path, attached }: Spawned): Child {
+  const log = openLog(dataDir, name);
+  // The child has its own copy by the time the loop turns.
+  setImmediate(() => closeSync(log));
+  return startChild(process.execPath, [...ENGINE_FLAGS, bundled("component-process.js"), path], {
+    stdio: ["ignore", log, log, "ipc"],
+    detached: isDetached(attached),
+    windowsHide: true,
+    env: { ...ONE_ARENA, ...process.env },
+  });
+}
+
+/** A process that cannot reach the API retries without end. After a while the wait ends with the last line of its log. */
+function readyOf(
+  child: Child,
+  { component, readyMs }: ProcessPlan,
+  { log, masters }: { readonly log: string; readonly masters: Promise<unknown> },
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const late = (): void => reject(new ProcessLate(`not ready within ${Math.round(readyMs / 1_000)} s: ${lastLine(log)}`));
+    let timer: NodeJS.Timeout | undefined;
+    const count = (): void => {
+      timer = setTimeout(late, readyMs).unref();
+    };
+    // Without masters nothing waits for it.
+    masters.then(count, () => {});
+    child.on("message", (message: ProcessMessage) => {
+      clearTimeout(timer);
+      if (message.kind === "ready") resolve();
+      else reject(new Error(message.message));
+    });
+    child.on("error", reject);
+    child.on("exit", (code, by) => reject(new Error(`the process of ${component} ended with ${by ?? `code ${code}`}`)));
+  });
+}
+
+function lastLine(file: string): string {
+  try {
+    return readFileSync(file, "utf8").trimEnd().split("\n").at(-1) || `see ${file}`;
+  } catch {
+    return `see ${file}`;
+  }
+}

@@ -1,0 +1,56 @@
+import { createSocket, type Socket } from "node:dgram";
+import { FREE_PORTS, FREE_PORTS_FROM, PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../limits/index.js";
+
+/**
+ * A port is bound some time after it is chosen, and by another process, so a port without a listener may still be taken. Processes therefore
+ * choose from blocks that they reserve. The reservation is a UDP socket at the block's first port: the system gives it to one process, on
+ * every platform, and releases it when that process ends in any way.
+ */
+
+const BLOCKS = FREE_PORTS / PORT_BLOCK_SIZE;
+/** The oldest reservation is first. */
+const reservations: Socket[] = [];
+/** Starting from the pid makes it unlikely that a new cluster gets the ports of one that was just stopped. */
+let nextBlock = process.pid;
+
+/** Reserves a block in which all ports are free, and returns them. A cluster thus keeps the ports of a dead master while another one runs. */
+export async function reservePortBlock(isFree: (port: number) => Promise<boolean>): Promise<readonly number[]> {
+  for (let tried = 0; tried < BLOCKS; tried++) {
+    const first = FREE_PORTS_FROM + (nextBlock++ % BLOCKS) * PORT_BLOCK_SIZE;
+    const reservation = await bindUdp(first);
+    if (reservation === "taken") continue;
+    const ports = Array.from({ length: PORT_BLOCK_SIZE - 1 }, (_, i) => first + 1 + i);
+    if (await areAllFree(ports, isFree)) {
+      if (reservation !== "unavailable") hold(reservation);
+      return ports;
+    }
+    if (reservation !== "unavailable") reservation.close();
+  }
+  throw new Error(`no ${PORT_BLOCK_SIZE} consecutive free ports from ${FREE_PORTS_FROM} to ${FREE_PORTS_FROM + FREE_PORTS - 1}`);
+}
+
+async function areAllFree(ports: readonly number[], isFree: (port: number) => Promise<boolean>): Promise<boolean> {
+  for (const port of ports) if (!(await isFree(port))) return false;
+  return true;
+}
+
+function hold(reservation: Socket): void {
+  reservations.push(reservation);
+  if (reservations.length > PORT_BLOCKS_HELD_MAX) reservations.shift()?.close();
+}
+
+/** A sandbox may forbid UDP. A cluster needs none, so it then starts without a reservation. */
+function bindUdp(port: number): Promise<Socket | "taken" | "unavailable"> {
+  return new Promise((resolve) => {
+    const socket = createSocket("udp4").unref();
+    const fail = (error: NodeJS.ErrnoException): void => {
+      socket.close();
+      resolve(error.code === "EADDRINUSE" ? "taken" : "unavailable");
+    };
+    socket.once("error", fail);
+    socket.bind({ address: "127.0.0.1", port, exclusive: true }, () => {
+      socket.off("error", fail).on("error", () => {});
+      resolve(socket);
+    });
+  });
+}

@@ -1,0 +1,159 @@
+import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import type { Readable } from "node:stream";
+import { type Child, signalChild, startChild } from "../../lib/host/programs/index.js";
+import type { MasterMessage, MasterProgram } from "../control/index.js";
+import { argumentsPath, controlSocketPath, isSpread, logDirectory, logPath, masterDirectory } from "../directory/index.js";
+import { DIRECTORY_MODE, FILE_MODE } from "../limits/index.js";
+import type { ClusterSpec, MasterArguments } from "../settings/index.js";
+import { turnOver } from "./own-log.js";
+
+export interface SpawnOptions {
+  readonly dataDir: string;
+  readonly cluster: ClusterSpec;
+  /** Attached: its log comes through pipes and it ends with this process. Otherwise it is a daemon that writes its own log file. */
+  readonly attached: boolean;
+  readonly forceNewCluster?: boolean;
+  /** An open listening socket that the process shares. */
+  readonly frontFd?: number;
+  /** Others answer there already. */
+  readonly joinsFront?: boolean;
+  readonly dashboard?: { readonly url: string; readonly fd?: number | undefined } | undefined;
+  /** Default: that of this process. */
+  readonly program?: MasterProgram | undefined;
+}
+
+export interface SpawnHandlers {
+  message(message: MasterMessage): void;
+  line(text: string): void;
+  exit(code: number | null, signal: NodeJS.Signals | null): void;
+}
+
+/** glibc gives each thread a part of memory of its own, and what was free in one when it was last used stays there: 60 MB a master. */
+export const ONE_ARENA = { MALLOC_ARENA_MAX: "1" };
+/** The log's syncs share libuv's threads with the backend's batches: four are too few (a sync of 0.1 ms waits 2 ms). */
+export const MASTER_ENVIRONMENT = { UV_THREADPOOL_SIZE: "8", ...ONE_ARENA };
+export const ENGINE_FLAGS = [
+  // V8 begins with 1 MB for new objects, and collecting that took a sixth of the CPU time of a start.
+  "--min-semi-space-size=4",
+  // By default a heap may grow fourfold between full collections: a used master took 385 MB instead of 323. At 50, puts are a tenth slower.
+  "--heap-growing-percent=70",
+  // Node.js aborts at its start if it has a hidden console without a title (nodejs/node#58695).
+  ...(process.platform === "win32" ? ["--title=trimast"] : []),
+] as const;
+
+export interface SpawnedMaster {
+  readonly name: string;
+  readonly pid: number;
+  readonly socket: string;
+  kill(signal: NodeJS.Signals): void;
+  /** Lets go of a daemon, so that this process can end. */
+  release(): void;
+}
+
+export const masterProgram = (): string => bundled("master-process.js");
+/** What this process starts masters with. */
+export const ownProgram = (): MasterProgram => ({ node: process.execPath, file: masterProgram(), environment: process.env });
+
+/**
+ * A group of its own: Ctrl-C in the terminal is for `up`, which stops its masters in order. Windows has no groups, and ends what is not detached together
+ * with the command that started it: right for those that belong to `up`.
+ */
+export const isDetached = (isAttached: boolean, platform: string = process.platform): boolean => platform !== "win32" || !isAttached;
+
+/** A bundled program lies beside the bundle that this code is in, or in dist when it runs from source. */
+export function bundled(program: string): string {
+  for (let at = import.meta.dirname; ; at = dirname(at)) {
+    const file = [join(at, program), join(at, "dist", program)].find((p) => existsSync(p));
+    if (file !== undefined) return file;
+    if (dirname(at) === at) throw new Error(`${program} is missing: npm run build`);
+  }
+}
+
+export function spawnMaster(name: string, options: SpawnOptions, handlers: SpawnHandlers): SpawnedMaster {
+  const socket = controlSocketPath(options.dataDir, name);
+  const file = writeArguments(name, socket, options);
+  const program = options.program ?? ownProgram();
+  const child = startChild(program.node, [...ENGINE_FLAGS, program.file, file], {
+    stdio: stdioOf(name, options),
+    detached: isDetached(options.attached),
+    windowsHide: true,
+    env: { ...MASTER_ENVIRONMENT, ...program.environment },
+  });
+  child.on("message", (message) => handlers.message(message as MasterMessage));
+  child.on("exit", (code, signal) => handlers.exit(code, signal));
+  child.on("error", (error) => {
+    handlers.line(String(error));
+    handlers.exit(1, null);
+  });
+  for (const stream of [child.stdout, child.stderr]) if (stream) eachLine(stream, handlers.line);
+  return {
+    name,
+    pid: child.pid ?? 0,
+    socket,
+    kill: (signal) => signalChild(child, signal),
+    release: () => release(child),
+  };
+}
+
+function writeArguments(name: string, controlSocket: string, options: SpawnOptions): string {
+  const file = argumentsPath(options.dataDir, name);
+  mkdirSync(dirname(file), { recursive: true, mode: DIRECTORY_MODE });
+  const args: MasterArguments = {
+    cluster: options.cluster,
+    name,
+    dataDir: masterDirectory(options.dataDir, name),
+    initialState: "new",
+    controlSocket,
+    attached: options.attached,
+    clusterDir: options.dataDir,
+    startedIn: resolve(options.dataDir),
+    // Machines are replaced while the others keep their data: the cluster's file then names other founders than the log.
+    ...(options.cluster.masters.some((m) => m.name === name && isSpread(options.cluster, m)) ? { dataDecides: true } : {}),
+    ...(options.frontFd === undefined ? {} : { frontFd: FRONT_FD }),
+    ...(options.joinsFront ? { joinsFront: true } : {}),
+    ...(options.dashboard === undefined ? {} : { dashboard: options.dashboard.url }),
+    ...(options.dashboard?.fd === undefined ? {} : { dashboardFd: DASHBOARD_FD }),
+    ...(options.forceNewCluster ? { forceNewCluster: true } : {}),
+  };
+  writeFileSync(file, JSON.stringify(args), { mode: FILE_MODE });
+  return file;
+}
+
+/** Where the child finds the front socket: behind the three streams and the channel. */
+const FRONT_FD = 4;
+const DASHBOARD_FD = 5;
+
+/** For a process that outlives this one. Logs may quote keys and values. */
+export function openLog(dataDir: string, name: string): number {
+  mkdirSync(logDirectory(dataDir), { recursive: true, mode: DIRECTORY_MODE });
+  turnOver(logPath(dataDir, name));
+  return openSync(logPath(dataDir, name), "a", FILE_MODE);
+}
+
+function stdioOf(name: string, options: SpawnOptions): ("ignore" | "pipe" | "ipc" | number)[] {
+  const inherited = [options.frontFd, options.dashboard?.fd].map((fd) => fd ?? ("ignore" as const));
+  if (options.attached) return ["ignore", "pipe", "pipe", "ipc", ...inherited];
+  const log = openLog(options.dataDir, name);
+  // The child has its own copy by the time the loop turns.
+  setImmediate(() => closeSync(log));
+  return ["ignore", log, log, "ipc", ...inherited];
+}
+
+function release(child: Child): void {
+  if (child.connected) child.disconnect();
+  child.unref();
+}
+
+function eachLine(stream: Readable, take: (line: string) => void): void {
+  let rest = "";
+  stream.setEncoding("utf8");
+  stream.on("data", (text: string) => {
+    const lines = (rest + text).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) take(line);
+  });
+  stream.on("end", () => {
+    if (rest !== "") take(rest);
+  });
+}

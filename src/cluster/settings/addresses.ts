@@ -1,0 +1,44 @@
+import { filled } from "../../lib/base/index.js";
+import { isSecure } from "../../lib/host/index.js";
+import { SettingsRefused } from "./error.js";
+import type { Provenance } from "./layers.js";
+import { shippedCluster } from "./shipped.js";
+import type { ClusterSpec, MasterSpec } from "./spec.js";
+
+export const peersOf = ({ masters }: ClusterSpec): string =>
+  masters.map((m) => `${m.name} ${m.advertisePeerUrls.join().replaceAll("http://", "")}`).join(", ");
+
+export interface Addresses extends Pick<Provenance, "ports"> {
+  readonly masters: readonly MasterSpec[];
+}
+interface Restart extends Pick<Provenance, "ports"> {
+  readonly stored: ClusterSpec;
+  readonly wanted: ClusterSpec;
+  readonly isFile: boolean;
+  readonly wantsAuto: boolean;
+}
+
+/** The masters of another start of `up`. Their names and peer addresses are the cluster's identity, and automatic ports replace a file's. */
+export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: recorded }: Restart): Addresses {
+  const isAsInFile = isFile && peersOf(stored) === peersOf(wanted);
+  const isWellKnown = peersOf(shippedCluster(5)).startsWith(peersOf(stored));
+  const ports = recorded ?? (isAsInFile || isWellKnown ? "fixed" : isFile && wantsAuto ? "auto" : undefined);
+  const refusal = new SettingsRefused("identity", `the cluster was made with ${peersOf(stored)}, not with ${peersOf(wanted)}`);
+  if (stored.masters.length !== wanted.masters.length) throw refusal;
+  if (!isFile) return { masters: stored.masters, ports };
+  if (stored.store.token !== wanted.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
+  if (ports === "fixed" && !wantsAuto) {
+    if (!isAsInFile) throw refusal;
+    return { masters: wanted.masters, ports };
+  }
+  const masters = stored.masters.map(({ tls: storedTls, ...master }, i) => {
+    const now = wanted.masters[i];
+    if (now?.name !== master.name) throw refusal;
+    if (Boolean(now.tls?.peer) !== Boolean(storedTls?.peer) && now.peerUrls.some(isSecure) !== master.peerUrls.some(isSecure))
+      throw refusal;
+    // A port that was given TLS must not go on in plain text.
+    const clientUrls = master.clientUrls.map((url) => url.replace(/^https?:/, now.clientUrls.some(isSecure) ? "https:" : "http:"));
+    return { ...master, clientUrls, advertiseClientUrls: clientUrls, ...filled({ tls: now.tls }) };
+  });
+  return { masters, ports };
+}

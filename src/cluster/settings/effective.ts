@@ -1,0 +1,87 @@
+import { isDeepStrictEqual } from "node:util";
+import type { TlsSettings, TlsSide } from "../../lib/host/index.js";
+import type { Keys } from "./key.js";
+import { DEFAULT_STORE, MASTER, SPEC } from "./keys.js";
+import type { ClusterSpec, MasterSpec } from "./spec.js";
+import { rolesIn } from "./spec.js";
+import { duration } from "./values.js";
+
+/** A key of the cluster's file below `spec`, with its effective value. */
+export interface EffectiveKey {
+  readonly key: string;
+  /** As a file would have it; null if the key is unset and has no fixed default. */
+  readonly value: unknown;
+  readonly isDefault: boolean;
+  /** What applies while it is unset, if that depends on circumstances. */
+  readonly note?: string | undefined;
+}
+type Values = Readonly<Record<string, unknown>>;
+
+const UNITS = Object.entries({ h: 3_600_000, m: 60_000, s: 1_000 });
+function formatDuration(ms: number): string {
+  const [unit, size] = ms === 0 ? ["s", 1] : (UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1]);
+  return `${ms / size}${unit}`;
+}
+
+/** The keys of a section that is not in use are not listed one by one. */
+function listKeys(keys: Keys, values: Values, prefix: string): readonly EffectiveKey[] {
+  return Object.entries(keys).flatMap(([setting, { type, ...row }]): readonly EffectiveKey[] => {
+    const [key, value] = [`${prefix}${row.key ?? setting}`, values[setting]];
+    if ("items" in type) return [];
+    if (value === undefined) return [{ key, value: row.default ?? row.assumed ?? null, isDefault: true, note: row.defaultNote }];
+    if ("keys" in type) return listKeys(type.keys, value as Values, `${key}.`);
+    if (row.default !== undefined && type.read(row.default, "") === value) return [{ key, value: row.default, isDefault: true }];
+    return [{ key, value: type.schema === duration.schema ? formatDuration(value as number) : value, isDefault: false }];
+  });
+}
+
+function compactionValues({ store: { autoCompaction: setting } }: ClusterSpec): Values | undefined {
+  if (setting.kind === "off") return undefined;
+  return { mode: setting.kind, retention: setting.kind === "revision" ? setting.retention : formatDuration(setting.retentionMs) };
+}
+
+function sideValues(side: TlsSide | undefined): Values | undefined {
+  if (side?.kind === "auto") return { auto: true, validityDays: side.days };
+  return side?.kind === "files" ? { ...side } : undefined;
+}
+const tlsValues = ({ client, peer, minVersion, maxVersion, cipherSuites }: TlsSettings): Values => ({
+  cluster: client?.kind === "cluster" || peer?.kind === "cluster",
+  client: sideValues(client),
+  peer: sideValues(peer),
+  minVersion: minVersion?.replace("TLSv", ""),
+  maxVersion: maxVersion?.replace("TLSv", ""),
+  cipherSuites,
+});
+
+function masterKeys(master: MasterSpec): readonly EffectiveKey[] {
+  const { name: _name, ...keys } = MASTER;
+  const urls = {
+    client: master.clientUrls,
+    peer: master.peerUrls,
+    advertiseClient: master.advertiseClientUrls,
+    advertisePeer: master.advertisePeerUrls,
+  };
+  const addresses = Object.entries(urls).map(([key, list]) => [key, list.map((url) => url.replace(/^https?:\/\//, "")).join()]);
+  return listKeys(keys, { ...Object.fromEntries(addresses), apiUrl: master.apiUrl }, `masters.${master.name}.`);
+}
+
+/** Every key under its name in the file. Paths of certificates are the first master's. */
+export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
+  const [first] = spec.masters;
+  const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };
+  const values = { ...spec, ...first?.serving, roles: spec.roles ?? rolesIn(spec), store, tls: first?.tls && tlsValues(first.tls) };
+  return [{ key: "name", value: spec.name, isDefault: false }, ...spec.masters.flatMap(masterKeys), ...listKeys(SPEC, values, "")];
+}
+
+/** The keys of `after` that have another value in `before`. */
+export function changedKeys(before: ClusterSpec, after: ClusterSpec): readonly EffectiveKey[] {
+  const old = effectiveKeys(before);
+  const values = new Map(old.map(({ key, value }) => [key, value]));
+  const wasSection = (key: string): boolean => old.some((row) => row.key.startsWith(`${key}.`));
+  return effectiveKeys(after).filter(({ key, value, isDefault }) =>
+    values.has(key) ? !isDeepStrictEqual(values.get(key), value) : !isDefault || wasSection(key),
+  );
+}
+
+export const effectiveText = ({ value, note }: EffectiveKey): string =>
+  value === null ? `(unset${note === undefined ? "" : `: ${note.replaceAll("`", "")}`})` : String(value);

@@ -1,0 +1,50 @@
+export { peersOf } from "./addresses.js";
+export { advise, type ClusterKind, type Problem } from "./advice.js";
+export type { AuditWebhookSettings } from "./audit-webhook.js";
+export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
+export { AUTO_COMPACTION } from "./compaction.js";
+export { COMPONENTS, type Component, LOOPS, type Loop, OWN_PROCESSES, type OwnProcess, processName, ROLES } from "./components.js";
+export { parseDuration, parseGoDuration } from "./duration.js";
+export { changedKeys, effectiveKeys, effectiveText } from "./effective.js";
+export { ConfigError, SettingsRefused } from "./error.js";
+export { type FlagKind, type Keys, Refusal, type Settings } from "./key.js";
+export {
+  CLUSTER_WIDE,
+  DEFAULT_STORE,
+  namedSettingFiles,
+  nameInFile,
+  SERVING,
+  STORE,
+  type StoreSettings,
+  TLS,
+  TLS_CLIENT,
+  TLS_PEER,
+} from "./keys.js";
+export { type Layer, type Provenance, provenanceOf, storedLayer } from "./layers.js";
+export { isLoopback } from "./loopback.js";
+export { quoted } from "./quoted.js";
+export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
+export {
+  CLUSTER_NAMES,
+  isMastersCount,
+  type MastersCount,
+  readClusterConfig,
+  readSettingsFile,
+  shippedCluster,
+  shippedPath,
+} from "./shipped.js";
+export {
+  type ClusterSpec,
+  componentSettings,
+  GRPC_ADAPTERS,
+  type GrpcAdapter,
+  isOpenToAll,
+  type MasterArguments,
+  type MasterSpec,
+  rolesIn,
+  type ServiceCommand,
+  type ServingSettings,
+} from "./spec.js";
+export { tlsFiles } from "./tls-files.js";
+export { oneOf } from "./values.js";
+export { VERSION } from "./version.js";

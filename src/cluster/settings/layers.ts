@@ -1,0 +1,75 @@
+import { isDeepStrictEqual } from "node:util";
+import { filled } from "../../lib/base/index.js";
+import { LOOPS } from "./components.js";
+import { DEFAULT_STORE } from "./keys.js";
+import type { ClusterSpec, GrpcAdapter, ServingSettings } from "./spec.js";
+import { rolesIn } from "./spec.js";
+
+/** The settings of one source, flat, so that a source overrides another key by key. Names, store addresses and TLS stay with the masters. */
+export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
+  /** In the order of the masters; null for one without. */
+  readonly apiUrls?: readonly (string | null)[];
+  readonly serving?: ServingSettings;
+  readonly grpcServer?: GrpcAdapter;
+}
+export type LayerKey = keyof Layer;
+export const keysOf = (layer: Layer): readonly LayerKey[] => Object.keys(layer) as LayerKey[];
+export const only = (layer: Layer, isKept: (key: LayerKey) => boolean): Layer =>
+  Object.fromEntries(Object.entries(layer).filter(([key]) => isKept(key as LayerKey)));
+
+export function layerOf({ name: _name, loops: _loops, unset: _unset, masters, ...settings }: ClusterSpec): Layer {
+  const { grpcServer, ...serving } = masters[0]?.serving ?? {};
+  const apiUrls = masters.map(({ apiUrl }) => apiUrl ?? null);
+  return {
+    ...settings,
+    ...filled({ grpcServer }),
+    ...(apiUrls.some((url) => url !== null) && { apiUrls }),
+    ...(Object.keys(serving).length > 0 && { serving }),
+  };
+}
+
+/** A started cluster has its roles as addresses and loops. An API without a list of loops is from a restore of release 0.1.0, which lost it. */
+export function storedLayer(spec: ClusterSpec): Layer {
+  const roles = rolesIn(spec);
+  return { ...layerOf(spec), ...((spec.loops !== undefined || !roles.includes("apiserver")) && { roles }) };
+}
+
+export function specFrom({ name, masters }: Pick<ClusterSpec, "name" | "masters">, layer: Layer): ClusterSpec {
+  const { roles = [], front, apiUrls = [], serving, grpcServer, store = DEFAULT_STORE, ...settings } = layer;
+  const hasApi = roles.includes("apiserver");
+  return {
+    name,
+    ...settings,
+    ...(hasApi && filled({ front, loops: LOOPS.filter((loop) => roles.includes(loop)) })),
+    masters: masters.map(({ apiUrl: _url, serving: _serving, ...master }, i) => ({
+      ...master,
+      ...(hasApi && filled({ apiUrl: apiUrls[i] ?? undefined })),
+      ...((serving ?? grpcServer) && { serving: { ...serving, ...filled({ grpcServer }) } }),
+    })),
+    store,
+  };
+}
+
+/** `chosen`: by a flag of an earlier start, or as the default of a new cluster. */
+export type Origin = "flag" | "file" | "chosen" | "default" | "unknown";
+export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
+
+/** Where a stored specification came from. It repeats the values, because an earlier release may change the specification and leave this as it is. */
+export interface Provenance {
+  readonly file: Layer;
+  readonly chosen: Layer;
+  /** Absent: not on record. */
+  readonly ports?: "auto" | "fixed" | undefined;
+}
+
+export function provenanceOf(spec: ClusterSpec, { origins, ports }: Pick<Provenance, "ports"> & { readonly origins: Origins }): Provenance {
+  const from = (...kinds: readonly Origin[]): Layer => only(storedLayer(spec), (key) => kinds.includes(origins[key] ?? "chosen"));
+  return { file: from("file"), chosen: from("flag", "chosen", "default"), ports };
+}
+
+export function storedOrigin(key: LayerKey, stored: Layer, provenance: Provenance | undefined): Origin {
+  // No flag sets these, and a grant must never outlive its line in the file.
+  if (key === "store" || key === "serving") return "file";
+  if (key === "grpcServer") return "chosen";
+  return (["chosen", "file"] as const).find((origin) => isDeepStrictEqual(provenance?.[origin][key], stored[key])) ?? "unknown";
+}

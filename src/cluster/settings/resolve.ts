@@ -1,0 +1,178 @@
+import { isDeepStrictEqual } from "node:util";
+import { placeOfUrl } from "../../lib/base/index.js";
+import { isSecure } from "../../lib/host/index.js";
+import { type Addresses, restartAddresses } from "./addresses.js";
+import { COMPONENTS, ROLES } from "./components.js";
+import { changedKeys } from "./effective.js";
+import { SettingsRefused } from "./error.js";
+import { nameInFile } from "./keys.js";
+import {
+  keysOf,
+  type Layer,
+  type LayerKey,
+  layerOf,
+  type Origin,
+  type Origins,
+  only,
+  type Provenance,
+  specFrom,
+  storedLayer,
+  storedOrigin,
+} from "./layers.js";
+import { isLoopback } from "./loopback.js";
+import type { ClusterSpec } from "./spec.js";
+
+export interface SpecSources {
+  /** `up` remembers flags, and chooses addresses and nodes. A `master` that is given a file follows it alone. */
+  readonly way: "up" | "master";
+  /** The cluster file. Without `isFile`, only its masters count. */
+  readonly wanted: ClusterSpec;
+  readonly isFile: boolean;
+  /** Flags and variables. */
+  readonly flags?: Layer;
+  readonly wantsAuto?: boolean;
+  /** Settings from the cluster's founding, or from its backup. */
+  readonly inherited?: Layer;
+  /** The last start in the data directory. */
+  readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
+}
+export interface Resolution extends Pick<Provenance, "ports"> {
+  /** New automatic ports are not chosen yet. */
+  readonly spec: ClusterSpec;
+  readonly origins: Origins;
+  readonly warnings: readonly string[];
+}
+
+const API_PORT = 6443;
+const NODES_BY_DEFAULT = 3;
+const isAddress = (key: LayerKey): boolean => key === "front" || key === "apiUrls";
+
+/** Flags override the file, which overrides the data directory, which overrides the defaults. Pure; throws SettingsRefused. */
+export function resolveSpec(input: SpecSources): Resolution {
+  const sources = { ...input, wanted: withFoundingToken(input) };
+  const { way, wanted, isFile, flags = {}, wantsAuto = false, inherited = {}, stored } = sources;
+  const { masters, ports } = addressesOf(sources);
+  const ignoresAddresses = wantsAuto || ports !== "fixed";
+  const file = isFile ? only(layerOf(wanted), (key) => !(ignoresAddresses && isAddress(key))) : {};
+  const before = stored ? storedLayer(stored.spec) : {};
+  const originBefore = (key: LayerKey): Origin => storedOrigin(key, before, stored?.provenance);
+  const isUnset = (key: LayerKey): boolean => wanted.unset?.includes(nameInFile(key)) === true;
+  const isLasting = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isAddress(key));
+  const kept = only(before, (key) => !isFile || (way === "up" && (isLasting(key) || (!isUnset(key) && originBefore(key) !== "file"))));
+  const stated = { ...only(inherited, (key) => !isUnset(key)), ...kept, ...file, ...flags };
+  const defaults = defaultsFor(sources, stated, before);
+  const apiUrls = masters.map((_, i) => stated.apiUrls?.[i] ?? defaults.apiUrls?.[i] ?? null);
+  const layer = { ...defaults, ...stated, apiUrls };
+  if (layer.roles?.includes("apiserver") && apiUrls.includes(null))
+    throw new SettingsRefused(
+      "file",
+      `${masters[apiUrls.indexOf(null)]?.name} has no \`apiserver\` address, and roles are ${layer.roles.join(", ")}`,
+      "add `apiserver: HOST:6443` to each master, or start stores alone: --roles store",
+    );
+  const spec = specFrom({ name: (way === "up" ? stored?.spec.name : undefined) ?? wanted.name, masters }, layer);
+  const originOf = (key: LayerKey): Origin =>
+    key in flags ? "flag" : key in file ? "file" : key in kept ? originBefore(key) : key in stated ? "chosen" : "default";
+  const isLeftOver = (key: LayerKey): boolean =>
+    isFile && originOf(key) === "unknown" && !isLasting(key) && !isDeepStrictEqual(kept[key], newCluster(sources, {})[key]);
+  const warnings = [
+    ...keysOf(kept).filter(isLeftOver).map(nameInFile).map(leftOverWarning),
+    ...(isFile ? keysOf(kept).filter(isUnset).map(nameInFile).map(lastingWarning) : []),
+    ...(isFile
+      ? removalWarnings(
+          sources,
+          spec,
+          keysOf(before).filter((key) => !(key in stated)),
+        )
+      : []),
+    ...unusedWarnings(way, { ...(isFile && layerOf(wanted)), ...flags }, layer),
+    ...(isFile ? addressWarnings(wanted, spec, ports) : []),
+  ];
+  return { spec, ports, warnings, origins: Object.fromEntries(keysOf(layer).map((key) => [key, originOf(key)])) };
+}
+
+/** Releases before 0.6.0 read `token: 0010` as "10". A cluster that was founded so keeps that token, because its IDs follow from it. */
+function withFoundingToken({ wanted, stored }: SpecSources): ClusterSpec {
+  const token = stored?.spec.store.token;
+  const isSameNumber = token !== undefined && Number.isFinite(Number(token)) && token === String(Number(wanted.store.token));
+  if (!isSameNumber || token === wanted.store.token) return wanted;
+  return { ...wanted, store: { ...wanted.store, token } };
+}
+
+function addressesOf({ way, wanted, isFile, wantsAuto = false, stored }: SpecSources): Addresses {
+  if (way === "master" || stored === undefined) return { masters: wanted.masters, ports: wantsAuto ? "auto" : "fixed" };
+  return restartAddresses({ stored: stored.spec, wanted, isFile, wantsAuto, ports: stored.provenance?.ports });
+}
+
+const newCluster = ({ wanted }: SpecSources, { runtime }: Layer): Layer => ({
+  roles: ROLES,
+  front: `https://127.0.0.1:${API_PORT}`,
+  apiUrls: wanted.masters.map((_, i) => `https://127.0.0.1:${(i + 1) * 10_000 + API_PORT}`),
+  nodes: runtime === undefined ? NODES_BY_DEFAULT : 0,
+  seccompDefault: true,
+});
+
+/** An existing cluster gets a default only in place of a value that was taken out: its pods may need what seccomp forbids, for example. */
+function defaultsFor(sources: SpecSources, stated: Layer, before: Layer): Layer {
+  const { way, wanted, flags, stored, inherited } = sources;
+  if (way === "master") return { roles: stated.apiUrls?.includes(null) === false ? ROLES : ["store"] };
+  const hasNodes = "nodes" in before ? (flags?.roles ?? wanted.roles) === undefined : stated.roles === undefined;
+  const applies: Partial<Record<LayerKey, boolean>> = {
+    front: "front" in before || !("apiUrls" in before),
+    nodes: hasNodes,
+    seccompDefault: "seccompDefault" in before || ((stored ?? inherited) === undefined && stated.roles?.includes("apiserver") !== false),
+  };
+  return only(newCluster(sources, stated), (key) => applies[key] ?? true);
+}
+
+const leftOverWarning = (name: string): string =>
+  `${name} stays as in the data directory, which has no record of what set it   fix: set it in the file, or list it in spec.unset`;
+
+const lastingWarning = (name: string): string =>
+  `spec.unset: ${name} stays, as the cluster's addresses depend on it   fix: take it out of spec.unset`;
+
+/** What must not be lost by deleting a line, or by naming the wrong file. */
+const PROTECTIONS: Readonly<Record<string, (spec: ClusterSpec) => readonly boolean[]>> = {
+  encryptionConfig: (spec) => [spec.encryptionConfig !== undefined],
+  tls: ({ masters }) => [masters.some((m) => m.clientUrls.some(isSecure)), masters.some((m) => m.peerUrls.some(isSecure))],
+};
+
+function removalWarnings({ way, wanted, stored }: SpecSources, spec: ClusterSpec, removed: readonly LayerKey[]): readonly string[] {
+  if (stored === undefined) return [];
+  // Earlier releases stored only the first start of `master`, so the protection may have ended long ago.
+  const isCurrent = way === "up" || stored.provenance !== undefined;
+  for (const [name, read] of Object.entries(PROTECTIONS))
+    if (isCurrent && !wanted.unset?.includes(name) && read(stored.spec).some((had, i) => had && !read(spec)[i]))
+      throw new SettingsRefused(
+        "file",
+        `the cluster has ${name}, and would go on in plain text without it`,
+        `put spec.${name} back; if that is meant, add \`unset: [${name}]\` to spec`,
+      );
+  const reset = changedKeys(stored.spec, spec).filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key));
+  return reset.length === 0 ? [] : [`back to the default, as the file no longer has it: ${reset.map(({ key }) => key).join(", ")}`];
+}
+
+/** Earlier releases accepted these, so they are not refused. */
+function unusedWarnings(way: SpecSources["way"], stated: Layer, { roles = [] }: Layer): readonly string[] {
+  return COMPONENTS.flatMap((component) => {
+    const role = component.runsOn === "master" ? component.name : "apiserver";
+    const unused = component.config.filter(
+      (key) => key !== "front" && stated[key] && (!roles.includes(role) || (way !== "up" && ONLY_UP.includes(key))),
+    );
+    const why = roles.includes(role) ? "a master that is started alone starts no nodes" : `the masters lack the role ${role}`;
+    return unused.length === 0 ? [] : [`without effect, as ${why}: ${unused.map(nameInFile).join(", ")}`];
+  });
+}
+const ONLY_UP: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
+
+function addressWarnings({ front, masters: { length } }: ClusterSpec, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
+  const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : placeOfUrl(url).host);
+  return [
+    ports === undefined &&
+      "the masters keep the data directory's addresses, which differ from the file's   fix: add --ports auto, if that is meant",
+    ports === "auto" &&
+      !isLoopback(hostOf(front)) &&
+      hostOf(front) !== hostOf(spec.front) &&
+      "automatic ports replace front   fix: --listen ADDRESS",
+    length % 2 === 0 && `${length} masters survive no more failures than ${length - 1}: add another one`,
+  ].filter((warning) => warning !== false);
+}

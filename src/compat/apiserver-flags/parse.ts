@@ -1,0 +1,148 @@
+import { parseGoDuration } from "../../cluster/settings/index.js";
+import { parseIp } from "../../lib/base/ip/index.js";
+import { FlagError } from "./error.js";
+import { gateSwitch, type Switch } from "./gates.js";
+import { FLAGS, type FlagRow, type FlagType } from "./table.js";
+
+/** The flags that have an effect: no other can be read. */
+export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
+
+/** A command line whose values have their types. What it does not set has kube-apiserver's default. */
+export interface Flags {
+  has(name: FlagName): boolean;
+  text(name: FlagName): string;
+  list(name: FlagName): readonly string[];
+  /** A duration in milliseconds. */
+  number(name: FlagName): number;
+  isOn(name: FlagName): boolean;
+  /** For the log: the accepted flags that were given, and what happens instead. */
+  readonly notes: readonly { readonly flag: string; readonly instead: string }[];
+}
+
+const ROWS: ReadonlyMap<string, FlagRow> = new Map(Object.entries(FLAGS));
+const SHORTHANDS: Readonly<Record<string, string>> = { h: "help", v: "v" };
+
+/** As Go's strconv.ParseBool; undefined if it is neither. */
+export function readBoolean(text: string): boolean | undefined {
+  if (["1", "t", "T", "true", "TRUE", "True"].includes(text)) return true;
+  return ["0", "f", "F", "false", "FALSE", "False"].includes(text) ? false : undefined;
+}
+
+/** One line of CSV: a field in double quotes may contain commas, and "" for a quote. Undefined if a quote stays open. */
+export function splitCsv(line: string): readonly string[] | undefined {
+  if (line === "") return [];
+  const fields: string[] = [];
+  let field = "";
+  let isQuoted = false;
+  for (let i = 0; i < line.length; i++) {
+    const character = line[i];
+    if (character === '"' && isQuoted && line[i + 1] === '"') field += line[++i];
+    else if (character === '"') isQuoted = !isQuoted;
+    else if (character === "," && !isQuoted) {
+      fields.push(field);
+      field = "";
+    } else field += character;
+  }
+  return isQuoted ? undefined : [...fields, field];
+}
+
+const toNumber = (text: string): number => (text.trim() === "" ? Number.NaN : Number(text));
+/** What a value of each type looks like, and its test. */
+const TYPES: Readonly<Record<FlagType, readonly [expected: string, fits: (text: string) => boolean]>> = {
+  bool: ["true or false", (text) => readBoolean(text) !== undefined],
+  int: ["a whole number", (text) => Number.isSafeInteger(toNumber(text))],
+  float: ["a number", (text) => Number.isFinite(toNumber(text))],
+  duration: ["a duration such as 30s or 1h30m", (text) => !Number.isNaN(parseGoDuration(text))],
+  ip: ["an IP address", (text) => text === "" || parseIp(text) !== undefined],
+  strings: ["a list with commas and closed quotes", (text) => splitCsv(text) !== undefined],
+  string: ["", () => true],
+  stringArray: ["", () => true],
+};
+
+/** The flag that an argument names, and the value that is attached to it. */
+function splitArgument(argument: string): readonly [name: string, value: string | undefined] {
+  if (argument.startsWith("--")) {
+    const at = argument.indexOf("=");
+    // Kubernetes' programs take _ for -.
+    const name = argument.slice(2, at < 0 ? undefined : at).replaceAll("_", "-");
+    if (!ROWS.has(name)) throw new FlagError(`unknown flag: --${name}`, "usage");
+    return [name, at < 0 ? undefined : argument.slice(at + 1)];
+  }
+  const name = SHORTHANDS[argument.charAt(1)];
+  if (name === undefined) throw new FlagError(`unknown shorthand flag: '${argument.charAt(1)}' in ${argument}`, "usage");
+  return [name, argument.slice(argument[2] === "=" ? 3 : 2) || undefined];
+}
+
+/** All values of each flag, in order. */
+function collect(args: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const values = new Map<string, readonly string[]>();
+  const others: string[] = [];
+  const rest = [...args];
+  for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
+    if (argument === "--") others.push(...rest.splice(0));
+    else if (!argument.startsWith("-") || argument === "-") others.push(argument);
+    else {
+      const [name, attached] = splitArgument(argument);
+      const value = attached ?? (ROWS.get(name)?.type === "bool" ? "true" : rest.shift());
+      if (value === undefined) throw new FlagError(`flag needs an argument: --${name}`, "usage");
+      values.set(name, [...(values.get(name) ?? []), value]);
+    }
+  }
+  // envtest's templates leave empty arguments, which kube-apiserver allows.
+  if (others.some((other) => other !== ""))
+    throw new FlagError(`"kube-apiserver" does not take any arguments, got ${JSON.stringify(others)}`, "usage");
+  return values;
+}
+
+function check(name: string, row: FlagRow, values: readonly string[]): void {
+  const [expected, fits] = TYPES[row.type];
+  const wrong = values.find((value) => !fits(value) && !(name === "version" && value === "raw"));
+  if (wrong !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(wrong)} for "--${name}" flag: expected ${expected}`);
+  if (row.fate !== "refused") return;
+  // Of a flag that is no list, the last value counts.
+  for (const value of row.type === "strings" || row.type === "stringArray" ? values : values.slice(-1))
+    if (!row.except.includes(row.type === "bool" ? String(readBoolean(value)) : value))
+      throw new FlagError(`--${name}=${value} is not supported: ${row.text}`);
+}
+
+/** What the entries "NAME=VALUE" of a flag ask for that there is not. Throws FlagError for one that is refused. */
+export function missingOf(
+  flag: FlagName,
+  entries: readonly string[],
+  switchOf: (name: string, value: string) => Switch,
+): readonly string[] {
+  const missing = entries
+    .filter((entry) => entry !== "")
+    .flatMap((entry) => {
+      const [name = "", value = ""] = entry.split("=").map((part) => part.trim());
+      const found = switchOf(name, value);
+      if (found.kind === "refused") throw new FlagError(`--${flag}=${entry}: ${found.why}`);
+      return found.kind === "missing" ? [found.what] : [];
+    });
+  return [...new Set(missing)];
+}
+/** The gates that are switched on in vain. */
+export function missingGates(flags: Flags): readonly string[] {
+  const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
+  return missingOf("feature-gates", entries, (name, value) => gateSwitch(name, readBoolean(value)));
+}
+
+/** Reads arguments as pflag does. Throws FlagError. */
+export function parseFlags(args: readonly string[]): Flags {
+  const values = collect(args);
+  const rows = [...values].map(([name, all]) => ({ name, all, row: ROWS.get(name) as FlagRow }));
+  for (const { name, row, all } of rows) check(name, row, all);
+  const valuesOf = (name: FlagName): readonly string[] => values.get(name) ?? (FLAGS[name].byDefault === "" ? [] : [FLAGS[name].byDefault]);
+  const text = (name: FlagName): string => valuesOf(name).at(-1) ?? "";
+  const flags: Flags = {
+    has: (name) => values.has(name),
+    text,
+    list: (name) => (FLAGS[name].type === "strings" ? valuesOf(name).flatMap((value) => splitCsv(value) ?? []) : valuesOf(name)),
+    number: (name) => (FLAGS[name].type === "duration" ? parseGoDuration(text(name)) : Number(text(name))),
+    isOn: (name) => readBoolean(text(name)) === true,
+    notes: rows.filter(({ row }) => row.fate === "accepted").map(({ name, row }) => ({ flag: `--${name}`, instead: row.text })),
+  };
+  // For its refusals.
+  missingGates(flags);
+  return flags;
+}

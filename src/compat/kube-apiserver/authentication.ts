@@ -1,0 +1,155 @@
+import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
+import {
+  type ApiServerOptions,
+  parseAuthentication,
+  type StaticToken,
+  type TokenTerms,
+  tokenAlgorithmOf,
+} from "../../control-plane/apiserver/index.js";
+import { readKubeconfig } from "../../kube/client/index.js";
+import { readText } from "../../lib/host/text/index.js";
+import { certificatePems } from "../../lib/pki/codec/index.js";
+import { FLAGS, FlagError, type FlagName, type Flags, splitCsv } from "../apiserver-flags/index.js";
+import { between, blame, fromFile, oneOf, readCertificates } from "./values.js";
+
+type AuthenticationConfig = NonNullable<ApiServerOptions["authentication"]>;
+
+/** The authenticators. `file`: what --authentication-config says. */
+export function authenticationOf(flags: Flags, file: AuthenticationConfig | undefined) {
+  if (file?.anonymous !== undefined && flags.has("anonymous-auth"))
+    throw new FlagError("--anonymous-auth cannot be set when --authentication-config has the field anonymous");
+  const caPem = fromFile(flags, "client-ca-file", readCertificates) ?? "";
+  const oidc = oidcOf(flags);
+  if (oidc !== undefined && file !== undefined)
+    throw new FlagError("--authentication-config and the --oidc-* flags are mutually exclusive");
+  const authentication = file ?? oidc;
+  const tokenTerms = tokenTermsOf(flags);
+  const own = authentication?.issuers.find(({ url }) => tokenTerms.issuers.includes(url));
+  if (own !== undefined) throw new FlagError(`--service-account-issuer=${own.url}: an OpenID issuer has this URL too`);
+  return {
+    caPem,
+    authentication,
+    tokenTerms,
+    tokenKey: signingKeyOf(flags),
+    staticTokens: fromFile(flags, "token-auth-file", readTokens),
+    refusesBootstrapTokens: !flags.isOn("enable-bootstrap-token-auth"),
+    requestHeader: requestHeaderOf(flags, caPem),
+    tokenReviewer: fromFile(flags, "authentication-token-webhook-config-file", (path) => ({
+      ...readKubeconfig(path),
+      reviewVersion: oneOf(flags, "authentication-token-webhook-version", ["v1", "v1beta1"]),
+      ttlMs: flags.number("authentication-token-webhook-cache-ttl"),
+    })),
+  } satisfies Partial<ApiServerOptions>;
+}
+
+function signingKeyOf(flags: Flags): string {
+  const pem = fromFile(flags, "service-account-signing-key-file", (path) => {
+    const text = readText(path);
+    if (!text.includes("PRIVATE KEY-----") || tokenAlgorithmOf(createPrivateKey(text)) === undefined)
+      throw new Error(`${path} contains no RSA or ECDSA private key`);
+    return text;
+  });
+  if (pem === undefined) throw new FlagError("--service-account-signing-key-file is a required flag");
+  return pem;
+}
+
+const PEM_BEGIN = "-----BEGIN ";
+/** A file may have public keys, private keys and certificates, and blocks that are none of these. */
+function readPublicKeys(path: string): readonly KeyObject[] {
+  const blocks = readText(path).split(PEM_BEGIN).slice(1);
+  const keys = blocks.flatMap((block) => {
+    try {
+      return [createPublicKey(PEM_BEGIN + block)];
+    } catch {
+      return [];
+    }
+  });
+  const usable = keys.filter((key) => tokenAlgorithmOf(key) !== undefined);
+  if (usable.length === 0) throw new Error(`${path} contains no RSA or ECDSA key`);
+  return usable;
+}
+
+/** Source: Kubernetes. */
+const [LIFE_SECONDS_MIN, LIFE_SECONDS_MAX] = [3_600, 2 ** 32];
+function tokenTermsOf(flags: Flags): TokenTerms {
+  const [first, ...others] = flags.list("service-account-issuer");
+  if (first === undefined) throw new FlagError("--service-account-issuer is a required flag");
+  const issuers = [first, ...others] as const;
+  const wrong = issuers.find((one, i) => one === "" || issuers.indexOf(one) !== i || (one.includes(":") && !URL.canParse(one)));
+  if (wrong !== undefined)
+    throw new FlagError(`--service-account-issuer=${wrong}: write a URL or a name without a colon, and each only once`);
+  const audiences = flags.list("api-audiences");
+  const isLimited = flags.number("service-account-max-token-expiration") !== 0;
+  const lifeMs = () => between(flags, "service-account-max-token-expiration", LIFE_SECONDS_MIN * 1_000, LIFE_SECONDS_MAX * 1_000);
+  return {
+    issuers,
+    audiences: audiences.length === 0 ? issuers : audiences,
+    publicKeys: blame("service-account-key-file", () => flags.list("service-account-key-file").flatMap(readPublicKeys)),
+    secondsMax: isLimited ? Math.floor(lifeMs() / 1_000) : undefined,
+    extendsInjected: flags.isOn("service-account-extend-token-expiration"),
+  };
+}
+
+/** Lines without a token are skipped, as in Kubernetes. */
+function readTokens(path: string): readonly StaticToken[] {
+  const lines = readText(path).replaceAll("\r\n", "\n").split("\n");
+  return lines.flatMap((line, i) => {
+    if (line === "") return [];
+    const [token, name, uid, groups = ""] = splitCsv(line) ?? [];
+    if (token === undefined || name === undefined || uid === undefined)
+      throw new Error(`${path}, line ${i + 1}: write token,user,uid,"group,group"`);
+    return token === "" ? [] : [{ token, name, uid, groups: groups === "" ? [] : groups.split(",") }];
+  });
+}
+
+const OIDC_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter((name) => name.startsWith("oidc-"));
+const OIDC_ALGORITHMS = ["RS", "ES", "PS"].flatMap((kind) => ["256", "384", "512"].map((bits) => kind + bits));
+/** The --oidc-* flags stand for an AuthenticationConfiguration with one issuer, and are checked as one. */
+function oidcOf(flags: Flags): AuthenticationConfig | undefined {
+  if (!OIDC_FLAGS.some((name) => flags.has(name) && flags.text(name) !== "")) return undefined;
+  const [url, audience] = [flags.text("oidc-issuer-url"), flags.text("oidc-client-id")];
+  if (url === "" || audience === "")
+    throw new FlagError("--oidc-issuer-url and --oidc-client-id must be specified when any --oidc-* flag is set");
+  const algorithms = flags.list("oidc-signing-algs");
+  if (algorithms.length === 0 || !algorithms.every((one) => OIDC_ALGORITHMS.includes(one)))
+    throw new FlagError(`--oidc-signing-algs: choose from ${OIDC_ALGORITHMS.join(", ")}`);
+  const [claim, groups] = [flags.text("oidc-username-claim"), flags.text("oidc-groups-claim")];
+  const prefix = flags.text("oidc-username-prefix") || (claim === "email" ? "" : `${url}#`);
+  const jwt = {
+    issuer: { url, audiences: [audience], certificateAuthority: fromFile(flags, "oidc-ca-file", readCertificates) },
+    claimMappings: {
+      username: { claim, prefix: prefix === "-" ? "" : prefix },
+      groups: groups === "" ? undefined : { claim: groups, prefix: flags.text("oidc-groups-prefix") },
+    },
+    claimValidationRules: flags.list("oidc-required-claim").map((pair) => {
+      const [name = "", ...value] = pair.split("=");
+      return { claim: name.trim(), requiredValue: value.join("=").trim() };
+    }),
+  };
+  const text = JSON.stringify({ apiVersion: "apiserver.config.k8s.io/v1", kind: "AuthenticationConfiguration", jwt: [jwt] });
+  const config = blame("oidc-issuer-url", () => parseAuthentication(text, "the --oidc-* flags"));
+  return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
+}
+
+/** Other names are refused: only these are removed from a client's request before it goes to an aggregated server. */
+const HEADERS = [
+  { part: "user", flag: "requestheader-username-headers", header: "X-Remote-User" },
+  { part: "uid", flag: "requestheader-uid-headers", header: "X-Remote-Uid" },
+  { part: "group", flag: "requestheader-group-headers", header: "X-Remote-Group" },
+  { part: "extra", flag: "requestheader-extra-headers-prefix", header: "X-Remote-Extra-" },
+] as const;
+function requestHeaderOf(flags: Flags, usersCa: string): ApiServerOptions["requestHeader"] {
+  for (const { flag, header } of HEADERS)
+    if (flags.list(flag).some((name) => name.toLowerCase() !== header.toLowerCase()))
+      throw new FlagError(`--${flag}: only ${header} is supported`);
+  const ca = fromFile(flags, "requestheader-client-ca-file", readCertificates);
+  if (ca === undefined) return undefined;
+  const names = flags.list("requestheader-allowed-names");
+  if (names.length === 0 && certificatePems(ca).some((pem) => usersCa.includes(pem)))
+    throw new FlagError(
+      "--requestheader-client-ca-file and --client-ca-file overlap, so any user could name another: set --requestheader-allowed-names",
+    );
+  const unset = HEADERS.filter(({ flag }) => flags.list(flag).length === 0).map(({ part }) => part);
+  if (unset.includes("user")) throw new FlagError("--requestheader-client-ca-file needs --requestheader-username-headers=X-Remote-User");
+  return { ca, names, ignored: unset.filter((part) => part !== "user") };
+}

@@ -1,0 +1,1 @@
+export { serveKubeApiserver } from "./serve.js";

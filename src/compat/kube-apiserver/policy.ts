@@ -1,0 +1,137 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import {
+  type Admission,
+  Auditor,
+  type AuditWebhook,
+  type Configured,
+  PLUGIN_NAMES,
+  parsePolicy,
+} from "../../control-plane/apiserver/index.js";
+import { readKubeconfig } from "../../kube/client/index.js";
+import type { Host } from "../../lib/host/index.js";
+import { readText } from "../../lib/host/text/index.js";
+import { admissionOf } from "../../master/process/index.js";
+import { FLAGS, FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
+import { between, blame, fromFile, oneOf } from "./values.js";
+
+const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
+  (name) => name === "authorization-mode" || name.startsWith("authorization-webhook-"),
+);
+/** Source: Kubernetes. */
+const WEBHOOK_MS_MAX = 30_000;
+
+/** The authorizers in their order. `file`: those of --authorization-config. */
+export function authorizersOf(flags: Flags, file: readonly Configured[] | undefined): readonly Configured[] {
+  if (file !== undefined) {
+    const other = MODE_FLAGS.find((name) => flags.has(name));
+    if (other !== undefined) throw new FlagError(`--authorization-config and --${other} are mutually exclusive`);
+    return file;
+  }
+  const modes = flags.list("authorization-mode");
+  if (modes.length === 0 || new Set(modes).size < modes.length)
+    throw new FlagError("--authorization-mode: name at least one mode, and each only once");
+  if (modes.includes("Webhook") !== (flags.text("authorization-webhook-config-file") !== ""))
+    throw new FlagError("--authorization-mode=Webhook and --authorization-webhook-config-file must be specified together");
+  return modes.map((kind) => {
+    if (kind === "Webhook") return webhookAuthorizerOf(flags);
+    if (kind === "AlwaysAllow" || kind === "AlwaysDeny" || kind === "Node" || kind === "RBAC") return { kind };
+    throw new FlagError(`--authorization-mode=${kind} is not supported: there are AlwaysAllow, AlwaysDeny, Node, RBAC and Webhook`);
+  });
+}
+function webhookAuthorizerOf(flags: Flags): Configured {
+  const kubeconfig = flags.text("authorization-webhook-config-file");
+  return {
+    kind: "Webhook",
+    name: "default",
+    kubeconfig,
+    at: blame("authorization-webhook-config-file", () => readKubeconfig(kubeconfig)),
+    reviewVersion: oneOf(flags, "authorization-webhook-version", ["v1", "v1beta1"]),
+    timeoutMs: WEBHOOK_MS_MAX,
+    allowedMs: flags.number("authorization-webhook-cache-authorized-ttl"),
+    refusedMs: flags.number("authorization-webhook-cache-unauthorized-ttl"),
+    deniesWithoutAnswer: false,
+    conditions: [],
+  };
+}
+
+function pluginsIn(flags: Flags, name: FlagName): readonly string[] {
+  const unknown = flags.list(name).find((plugin) => !PLUGIN_NAMES.includes(plugin));
+  if (unknown !== undefined) throw new FlagError(`--${name}: plugin "${unknown}" is unknown; there are ${PLUGIN_NAMES.join(", ")}`);
+  return flags.list(name);
+}
+function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; readonly disabled: readonly string[] } {
+  const [enabled, disabled] = [pluginsIn(flags, "enable-admission-plugins"), pluginsIn(flags, "disable-admission-plugins")];
+  if (flags.has("admission-control")) {
+    if (enabled.length + disabled.length > 0)
+      throw new FlagError("--admission-control and --enable-admission-plugins or --disable-admission-plugins are mutually exclusive");
+    const only = pluginsIn(flags, "admission-control");
+    return { enabled: only, disabled: PLUGIN_NAMES.filter((name) => !only.includes(name)) };
+  }
+  const both = enabled.find((name) => disabled.includes(name));
+  if (both !== undefined) throw new FlagError(`--enable-admission-plugins and --disable-admission-plugins both name ${both}`);
+  // Trimast's clusters run it by default, as kubeadm's do; kube-apiserver does not.
+  return { enabled, disabled: enabled.includes("NodeRestriction") ? disabled : [...disabled, "NodeRestriction"] };
+}
+export function admissionFrom(flags: Flags): Admission {
+  const config = flags.text("admission-control-config-file");
+  const { enabled, disabled } = chosenPlugins(flags);
+  const admission = blame("admission-control-config-file", () =>
+    admissionOf({
+      enableAdmissionPlugins: enabled,
+      disableAdmissionPlugins: disabled,
+      ...(config === "" ? {} : { admissionConfig: config }),
+    }),
+  );
+  const tolerationSeconds = {
+    "not-ready": flags.number("default-not-ready-toleration-seconds"),
+    unreachable: flags.number("default-unreachable-toleration-seconds"),
+  };
+  return { ...admission, settings: { ...admission.settings, tolerationSeconds, refusesPrivileged: !flags.isOn("allow-privileged") } };
+}
+
+/** For --audit-log-maxbackup=0, which means no limit: each rotation tries to rename that many files. */
+const OLD_FILES_MAX = 10_000;
+const MEGABYTE = 1024 * 1024;
+
+/** Undefined unless there is both a policy and a place for events, as in Kubernetes. */
+export function auditorOf(flags: Flags, host: Pick<Host, "clock" | "log" | "random">): Auditor | undefined {
+  const policy = fromFile(flags, "audit-policy-file", (path) => parsePolicy(readText(path), path));
+  const webhook = fromFile(flags, "audit-webhook-config-file", (path) => auditWebhookOf(flags, path));
+  const hasPlace = webhook !== undefined || flags.text("audit-log-path") !== "";
+  if ((policy !== undefined) !== hasPlace)
+    host.log.warn("no audit events are recorded: that needs --audit-policy-file, and --audit-log-path or --audit-webhook-config-file");
+  if (policy === undefined || !hasPlace) return undefined;
+  const rotation = {
+    bytesMax: between(flags, "audit-log-maxsize", 0) * MEGABYTE || Number.POSITIVE_INFINITY,
+    oldFilesMax: between(flags, "audit-log-maxbackup", 0, OLD_FILES_MAX) || OLD_FILES_MAX,
+  };
+  const file = fromFile(flags, "audit-log-path", (path) => {
+    if (path === "-" || path === "/dev/stdout") return (line: string) => void process.stdout.write(line);
+    // A log that cannot be written stops the start, instead of losing every event.
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, "", { flag: "a", mode: 0o600 });
+    return path;
+  });
+  return new Auditor({ ...host, policy, file, rotation, webhook });
+}
+function auditWebhookOf(flags: Flags, path: string): AuditWebhook {
+  const backoff = flags.has("audit-webhook-batch-initial-backoff")
+    ? "audit-webhook-batch-initial-backoff"
+    : "audit-webhook-initial-backoff";
+  const rate = () => ({
+    perSecond: between(flags, "audit-webhook-batch-throttle-qps", Number.MIN_VALUE),
+    burst: between(flags, "audit-webhook-batch-throttle-burst", 1),
+  });
+  return {
+    at: readKubeconfig(path),
+    mode: oneOf(flags, "audit-webhook-mode", ["batch", "blocking", "blocking-strict"]),
+    backoffMs: between(flags, backoff, 0),
+    batches: {
+      bufferSize: between(flags, "audit-webhook-batch-buffer-size", 1),
+      sizeMax: between(flags, "audit-webhook-batch-max-size", 1),
+      waitMs: between(flags, "audit-webhook-batch-max-wait", 0),
+      rate: flags.isOn("audit-webhook-batch-throttle-enable") ? rate() : undefined,
+    },
+  };
+}

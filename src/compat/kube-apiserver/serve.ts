@@ -1,0 +1,172 @@
+import { posix } from "node:path";
+import { type ApiServerOptions, parseTracing, prefixedStore, type RunningApiServer } from "../../control-plane/apiserver/index.js";
+import { RESOURCES, type ServiceCIDR } from "../../kube/api/index.js";
+import { pause } from "../../kube/client/index.js";
+import { DelayedTask, type Disposers, endpointOf, type Log, startOrUnwind } from "../../lib/host/index.js";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+import { readText } from "../../lib/host/text/index.js";
+import { type ApiConfig, assembleApi } from "../../master/process/api-assembly/index.js";
+import type { ApiHost } from "../../master/process/index.js";
+import { connectStore, type Files, readFiles } from "../../master/process/index.js";
+import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
+import { authenticationOf } from "./authentication.js";
+import { admissionFrom, auditorOf, authorizersOf } from "./policy.js";
+import { addressesOf, checkSwitches, nodePortsOf, protocolOf, serviceCidrsOf, servingCertificate } from "./serving.js";
+import { privilegedClient, standaloneControllers } from "./standalone.js";
+import { between, blame, fromFile, type KeyPair, oneOf, pairOf, readCertificates } from "./values.js";
+
+export interface KubeApiserver {
+  readonly ready: Promise<void>;
+  /** Waits for --shutdown-delay-duration first. */
+  stop(): Promise<void>;
+}
+
+/** klog's level from which Kubernetes' components write debug lines. */
+const DEBUG_LEVEL = 4;
+/** Between two reads of the serving certificate. */
+const CERTIFICATE_LOOK_MS = 5_000;
+const EVENT_TTL_MS_MIN = 1_000;
+/** Controllers release their Lease when they stop, which never ends if the store has gone first. */
+const RELEASE_MS_MAX = 2_000;
+
+function logOf(flags: Flags): Log {
+  const level = flags.number("v") >= DEBUG_LEVEL ? "debug" : "info";
+  const log = createNodeLog({ level, format: oneOf(flags, "logging-format", ["text", "json"]) });
+  for (const note of flags.notes) log.warn("flag has no effect", note);
+  return log;
+}
+
+function storeOf(flags: Flags) {
+  const endpoints = flags.list("etcd-servers");
+  if (endpoints.length === 0) throw new FlagError("--etcd-servers must be specified");
+  blame("etcd-servers", () => endpoints.map(endpointOf));
+  const pems = { ca: fromFile(flags, "etcd-cafile", readCertificates), ...pairOf(flags, "etcd-certfile", "etcd-keyfile") };
+  const files = Object.entries(pems).flatMap(([name, pem]) => (pem === undefined ? [] : [[name, Buffer.from(pem)] as const]));
+  return { endpoints, ...(files.length === 0 ? {} : { tls: Object.fromEntries(files) }) };
+}
+
+/** Undefined: the usual one. */
+function prefixOf(flags: Flags): string | undefined {
+  const prefix = posix.resolve("/", flags.text("etcd-prefix"));
+  if (prefix === "/registry") return undefined;
+  if (prefix === "/") throw new FlagError("--etcd-prefix: write a folder, such as /registry");
+  // Encryption signs each value with its key, and would sign the key below /registry.
+  if (flags.text("encryption-provider-config") !== "")
+    throw new FlagError(
+      "--etcd-prefix other than /registry is not supported with --encryption-provider-config: kube-apiserver could not read the values",
+    );
+  return prefix;
+}
+
+function filesOf(flags: Flags): Files {
+  const none = { authentication: undefined, authorization: undefined, encryption: undefined };
+  const read = <K extends keyof typeof none>(kind: K, name: FlagName) =>
+    fromFile(flags, name, (path) => readFiles({ ...none, [kind]: path })[kind]);
+  return {
+    authentication: read("authentication", "authentication-config"),
+    authorization: read("authorization", "authorization-config"),
+    encryption: read("encryption", "encryption-provider-config"),
+  };
+}
+
+/** Reads and checks all that the flags name. The first file is written only after that. */
+function configure(flags: Flags, host: ApiHost) {
+  checkSwitches(flags, host.log);
+  const files = filesOf(flags);
+  const addresses = addressesOf(flags);
+  const authentication = authenticationOf(flags, files.authentication?.value);
+  const authorization = authorizersOf(flags, files.authorization?.value);
+  const allowsAll = authorization.some(({ kind }) => kind === "AlwaysAllow");
+  if (allowsAll && flags.isOn("anonymous-auth"))
+    host.log.warn("anonymous requests are refused, because the authorization mode is AlwaysAllow");
+  const kubeletClient = pairOf(flags, "kubelet-client-certificate", "kubelet-client-key");
+  const frontProxy = pairOf(flags, "proxy-client-cert-file", "proxy-client-key-file");
+  const checked = {
+    ...addresses.options,
+    ...authentication,
+    ...(kubeletClient && { kubeletClient }),
+    ...(frontProxy && { frontProxy }),
+    authorization,
+    refusesAnonymous: allowsAll || !flags.isOn("anonymous-auth"),
+    admission: admissionFrom(flags),
+    files,
+    followsEncryption: flags.isOn("encryption-provider-config-automatic-reload"),
+    tracing: fromFile(flags, "tracing-config-file", (path) => parseTracing(readText(path), path)),
+    serviceCidrs: serviceCidrsOf(flags),
+    nodePorts: nodePortsOf(flags),
+    historyMs: between(flags, "etcd-compaction-interval", 0),
+    eventTtlMs: between(flags, "event-ttl", EVENT_TTL_MS_MIN, Number.MAX_SAFE_INTEGER),
+    pages: { hosts: [addresses.host], origins: [] },
+  } satisfies Partial<ApiConfig>;
+  const protocol = protocolOf(flags);
+  const audit = auditorOf(flags, host);
+  const readServing = servingCertificate(flags, [addresses.at.host, addresses.host, checked.advertise.ip], checked.serviceCidrs);
+  const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
+  const tls = { ...readServing(), ca, protocol };
+  // Without a CA of users, the serving certificate stands in as that of nodes: it has signed none.
+  return { readServing, at: addresses.at, options: { ...checked, audit, tls, nodeCaPem: authentication.caPem || tls.cert } };
+}
+
+/** New connections get a serving certificate that was replaced on disk. */
+function followCertificate(read: () => KeyPair, tls: ApiServerOptions["tls"], api: RunningApiServer, { clock, log }: ApiHost): DelayedTask {
+  let { cert } = tls;
+  const look = new DelayedTask({
+    clock,
+    againMs: CERTIFICATE_LOOK_MS,
+    failed: ({ message }) => log.warn("cannot read the serving certificate again", { why: message }),
+    run: async () => {
+      const pair = read();
+      if (pair.cert !== cert) for (const listener of api.listeners) listener.setTls({ ...tls, ...pair });
+      cert = pair.cert;
+      return false;
+    },
+  });
+  look.after(CERTIFICATE_LOOK_MS);
+  return look;
+}
+
+/** As in Kubernetes, a cluster keeps the ranges that it began with. */
+async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[], { clock, log }: ApiHost): Promise<void> {
+  const ranges = privilegedClient(api, clock, "system:apiserver").resource<ServiceCIDR>(RESOURCES.serviceCidrs);
+  const stored = (await ranges.get("kubernetes").catch(() => undefined))?.spec?.cidrs?.join();
+  if (stored !== undefined && stored !== cidrs.join())
+    log.warn("flag has no effect", {
+      flag: "--service-cluster-ip-range",
+      instead: `the ServiceCIDR kubernetes in the store has ${stored}`,
+    });
+}
+
+/**
+ * An API server that kube-apiserver's flags configure, on a store elsewhere. `controllers`: names of those that run in it.
+ * Throws FlagError, or StoreAway.
+ */
+export const serveKubeApiserver = (flags: Flags, controllers: readonly string[]): Promise<KubeApiserver> =>
+  startOrUnwind((disposers) => start(flags, controllers, disposers));
+
+async function start(flags: Flags, controllers: readonly string[], disposers: Disposers): Promise<KubeApiserver> {
+  const host = { clock: createNodeClock(), log: logOf(flags), random: createNodeRandom() };
+  const { clock, log } = host;
+  const startControllers = standaloneControllers(controllers);
+  const store = storeOf(flags);
+  const prefix = prefixOf(flags);
+  const delayMs = between(flags, "shutdown-delay-duration", 0);
+  const { readServing, at, options } = configure(flags, host);
+  const remote = await connectStore(store, { clock, waits: (why) => log.warn("waiting for the store", { why }) }, disposers);
+  const etcd = prefix === undefined ? remote : prefixedStore(remote, prefix);
+  let isStopping = false;
+  const api = await assembleApi({ ...options, etcd, clock, log, isSick: () => isStopping }, disposers);
+  disposers.use(followCertificate(readServing, options.tls, api, host));
+  const running = startControllers(api, host);
+  disposers.defer(() => Promise.race([running.stop(), pause(clock, RELEASE_MS_MAX, new AbortController().signal)]));
+  const ready = api.ready.then(async () => {
+    await warnOfOtherRanges(api, options.serviceCidrs, host);
+    log.info("serving securely", { ...at, controllers: controllers.join() || "none" });
+  });
+  const stop = async (): Promise<void> => {
+    isStopping = true;
+    log.info("shutting down", { delayMs });
+    await pause(clock, delayMs, new AbortController().signal);
+    await disposers.dispose();
+  };
+  return { ready, stop };
+}

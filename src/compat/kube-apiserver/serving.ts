@@ -1,0 +1,136 @@
+import { existsSync, mkdirSync } from "node:fs";
+import { isIP } from "node:net";
+import { join } from "node:path";
+import { replaceFile } from "../../cluster/directory/index.js";
+import { type Advertised, type ApiServerOptions, apiAddressIn, builtinRows } from "../../control-plane/apiserver/index.js";
+import { formatIp, isV6, masked, parseCidr } from "../../lib/base/ip/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { CIPHER_SUITES, opensslCiphers } from "../../lib/host/index.js";
+import { hostPort } from "../../lib/http/index.js";
+import { selfSigned } from "../../lib/pki/index.js";
+import { advertisedBy, identityOf } from "../../master/process/index.js";
+import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switch } from "../apiserver-flags/index.js";
+import { between, blame, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
+
+const PORT_MAX = 65_535;
+/** Source: Kubernetes, which wants eight addresses. */
+const HOST_BITS_MIN = 3;
+
+/** Where the server listens, and where others are told to find it. */
+export function addressesOf(flags: Flags) {
+  const at = { host: flags.text("bind-address") || "0.0.0.0", port: between(flags, "secure-port", 1, PORT_MAX) };
+  const usual = advertisedBy({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
+  if (isIP(usual.ip) === 6) throw new FlagError(`${usual.ip} cannot be advertised, since Services are IPv4 first: set --advertise-address`);
+  // A server that listens on all addresses is reached at the machine's own.
+  const isEverywhere = ["0.0.0.0", "::"].includes(at.host) && flags.text("advertise-address") === "";
+  const advertise: Advertised = isEverywhere ? { ...usual, scope: "own" } : usual;
+  const host = flags.text("external-hostname") || (advertise.scope === "none" ? at.host : advertise.ip);
+  const address = `https://${hostPort({ host, port: at.port })}`;
+  const jwksUri = flags.text("service-account-jwks-uri") || undefined;
+  if (jwksUri !== undefined && !(URL.canParse(jwksUri) && jwksUri.startsWith("https://")))
+    throw new FlagError(`--service-account-jwks-uri=${jwksUri}: write an https URL`);
+  const identity = identityOf(advertise, `https://${hostPort(at)}`);
+  return { at, host, options: { listen: [at], advertise, identity, published: { address, jwksUri } } satisfies Partial<ApiServerOptions> };
+}
+
+export function serviceCidrsOf(flags: Flags): readonly string[] {
+  const text = flags.text("service-cluster-ip-range");
+  const cidrs = text.split(",").map((cidr) => cidr.trim());
+  const fits = (cidr: string, i: number): boolean => {
+    const block = parseCidr(cidr);
+    return block !== undefined && isV6(block.ip) === (i === 1) && block.ip.bytes.length * 8 - block.bits >= HOST_BITS_MIN;
+  };
+  if (cidrs.length > 2 || !cidrs.every(fits))
+    throw new FlagError(
+      `--service-cluster-ip-range=${text}: write an IPv4 range of at least 8 addresses, and optionally an IPv6 range after it`,
+    );
+  // A ServiceCIDR has no host bits, but the flag may.
+  return cidrs.map((cidr) => canonicalCidr(cidr));
+}
+function canonicalCidr(cidr: string): string {
+  const block = parseCidr(cidr);
+  return block === undefined ? cidr : `${formatIp(masked(block))}/${block.bits}`;
+}
+
+/** FROM-TO, FROM+OFFSET or one port. */
+export function nodePortsOf(flags: Flags): { readonly from: number; readonly to: number } {
+  const text = flags.text("service-node-port-range");
+  const isOffset = text.includes("+");
+  const [from = 0, second = from, ...more] = text.split(isOffset ? "+" : "-").map(Number);
+  const to = isOffset ? from + second : second;
+  if (more.length > 0 || !Number.isInteger(from) || !Number.isInteger(to) || from < 1 || to < from || to > PORT_MAX)
+    throw new FlagError(`--service-node-port-range=${text}: write a range of ports, such as 30000-32767`);
+  return { from, to };
+}
+
+export function protocolOf(flags: Flags): NonNullable<ApiServerOptions["tls"]["protocol"]> {
+  const suites = flags.list("tls-cipher-suites");
+  const unknown = suites.find((suite) => !CIPHER_SUITES.includes(suite));
+  if (unknown !== undefined) throw new FlagError(`--tls-cipher-suites: ${unknown} is not supported; there are ${CIPHER_SUITES.join(", ")}`);
+  const minVersion = oneOf(flags, "tls-min-version", ["VersionTLS12", "VersionTLS13"]) === "VersionTLS12" ? "TLSv1.2" : "TLSv1.3";
+  return { minVersion, ...(suites.length === 0 ? {} : { ciphers: opensslCiphers(suites) }) };
+}
+
+/** Returns a reader of the serving certificate. Without one, a self-signed certificate is written to --cert-dir first. */
+export function servingCertificate(flags: Flags, hosts: readonly string[], serviceCidrs: readonly string[]): () => KeyPair {
+  const named = () => pairOf(flags, "tls-cert-file", "tls-private-key-file");
+  if (named() !== undefined) return () => named() as KeyPair;
+  const directory = flags.text("cert-dir");
+  const [certFile, keyFile] = [join(directory, "apiserver.crt"), join(directory, "apiserver.key")];
+  if (directory !== "" && (existsSync(certFile) || existsSync(keyFile))) return () => blame("cert-dir", () => readPair(certFile, keyFile));
+  const names = [
+    "localhost",
+    "127.0.0.1",
+    "kubernetes",
+    "kubernetes.default",
+    "kubernetes.default.svc",
+    apiAddressIn(serviceCidrs),
+    ...hosts,
+  ];
+  const all = [...new Set(names)].filter((name) => name !== "0.0.0.0" && name !== "::");
+  const [dnsNames, ips] = [all.filter((name) => isIP(name) === 0), all.filter((name) => isIP(name) !== 0)];
+  const { certPem: cert, keyPem: key } = selfSigned({ commonName: "kube-apiserver", dnsNames, ips, usages: ["server"] });
+  // As in kube-apiserver, an empty --cert-dir keeps it in memory.
+  if (directory === "") return () => ({ cert, key });
+  blame("cert-dir", () => {
+    mkdirSync(directory, { recursive: true });
+    replaceFile(keyFile, key);
+    replaceFile(certFile, cert);
+  });
+  return () => readPair(certFile, keyFile);
+}
+
+/** Keys that stand for many APIs, with what each value means here: all stable versions are served, and no other. */
+const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missing?: string }> = new Map([
+  ["api/all", { hasServed: true, missing: "alpha and beta APIs" }],
+  ["api/ga", { hasServed: true }],
+  ["api/beta", { hasServed: false, missing: "beta APIs" }],
+  ["api/alpha", { hasServed: false, missing: "alpha APIs" }],
+]);
+const API_KEY = /^[^/]*\/v\d+((alpha|beta)\d+)?(\/[a-z0-9]+)?$/;
+/** The APIs that --runtime-config asks for in vain. Switching one off is refused, since that may be meant to close it. */
+function missingApis(flags: Flags): readonly string[] {
+  const served = new Set(
+    builtinRows.flatMap(({ group, resource, versions }) =>
+      versions.flatMap(({ name }) =>
+        (group === "" ? [name, `/${name}`, `api/${name}`] : [`${group}/${name}`]).flatMap((at) => [at, `${at}/${resource}`]),
+      ),
+    ),
+  );
+  return missingOf("runtime-config", flags.list("runtime-config"), (key, value): Switch => {
+    const isOn = readBoolean(value || "true");
+    if (isOn === undefined) return { kind: "refused", why: `write ${key}=true or ${key}=false` };
+    const { hasServed, missing } = LEVELS.get(key) ?? (served.has(key) ? { hasServed: true } : { hasServed: false, missing: key });
+    if (!isOn && hasServed) return { kind: "refused", why: "switching off an API that is on by default in 1.36 is not supported" };
+    if (!isOn || missing === undefined) return { kind: "unchanged" };
+    if (LEVELS.has(key) || API_KEY.test(key)) return { kind: "missing", what: missing };
+    return { kind: "refused", why: "write GROUP/VERSION, GROUP/VERSION/RESOURCE or api/all" };
+  });
+}
+/** Logs one warning for all APIs and gates that the flags ask for and that are not there. Throws FlagError for what is refused. */
+export function checkSwitches(flags: Flags, log: Pick<Log, "warn">): void {
+  const lists = Object.entries({ apis: missingApis(flags), gates: missingGates(flags) }).filter(([, names]) => names.length > 0);
+  if (lists.length === 0) return;
+  const named = Object.fromEntries(lists.map(([field, names]) => [field, names.join(", ")]));
+  log.warn("not served, although the flags ask for it: only the default APIs and feature gates of 1.36 exist", named);
+}

@@ -1,0 +1,38 @@
+import { randomUUID } from "node:crypto";
+import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
+import { runControllers, STANDALONE_CONTROLLERS } from "../../control-plane/controllers/index.js";
+import { type LoopbackHandle, loopbackTransport, loopbackUser, RestClient } from "../../kube/client/index.js";
+import type { Clock, Host } from "../../lib/host/index.js";
+import { FlagError } from "../apiserver-flags/index.js";
+
+type Api = Pick<RunningApiServer, "server" | "ready">;
+
+/** A client in this process that every authorization mode allows: flags may leave out RBAC, which has the controllers' roles. */
+export function privilegedClient(api: Api, clock: Clock, user: string): RestClient {
+  const handle: LoopbackHandle = (request) => api.ready.then(() => api.server.handle(request));
+  const transport = loopbackTransport({ handle, identity: loopbackUser(user, ["system:masters"]) });
+  return new RestClient({ transport, clock, userAgent: "kube-apiserver" });
+}
+
+/** Checks the names of TRIMAST_CONTROLLERS, and returns the function that starts them. Throws FlagError. */
+export function standaloneControllers(names: readonly string[]) {
+  const rows = names.flatMap((name) => {
+    const needed = STANDALONE_CONTROLLERS.get(name);
+    if (needed !== undefined) return needed;
+    throw new FlagError(
+      `TRIMAST_CONTROLLERS: there is no controller "${name}"; write ${[...STANDALONE_CONTROLLERS.keys()].join()} or one of them`,
+    );
+  });
+  return (api: Api, host: Pick<Host, "clock" | "log" | "random">): { stop(): Promise<void> } => {
+    if (rows.length === 0) return { stop: async () => {} };
+    const userOf = (account: string) =>
+      account === "" ? "system:kube-controller-manager" : `system:serviceaccount:kube-system:${account}`;
+    return runControllers([...new Set(rows)], {
+      ...host,
+      identity: randomUUID(),
+      // Its own Lease: a real controller manager that joins must not wait for this one.
+      election: { name: "trimast-controllers" },
+      client: (account) => privilegedClient(api, host.clock, userOf(account)),
+    });
+  };
+}

@@ -1,0 +1,61 @@
+import { X509Certificate } from "node:crypto";
+import { createSecureContext } from "node:tls";
+import { readText } from "../../lib/host/text/index.js";
+import { certificatePems } from "../../lib/pki/codec/index.js";
+import { FlagError, type FlagName, type Flags } from "../apiserver-flags/index.js";
+
+/** Whatever `read` throws is reported as a fault of the flag. */
+export function blame<T>(name: FlagName, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof FlagError ? error : new FlagError(`--${name}: ${(error as Error).message}`, "value", { cause: error });
+  }
+}
+
+/** What `read` makes of the file that a flag names; undefined if it names none. */
+export function fromFile<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
+  const path = flags.text(name);
+  return path === "" ? undefined : blame(name, () => read(path));
+}
+
+export function oneOf<const T extends string>(flags: Flags, name: FlagName, values: readonly T[]): T {
+  const value = values.find((one) => one === flags.text(name));
+  if (value === undefined) throw new FlagError(`--${name}=${flags.text(name)}: write ${values.join(" or ")}`);
+  return value;
+}
+
+/** The longest delay of a timer, and more than any count needs. */
+const NUMBER_MAX = 2 ** 31 - 1;
+export function between(flags: Flags, name: FlagName, min: number, max = NUMBER_MAX): number {
+  const value = flags.number(name);
+  if (value < min || value > max) throw new FlagError(`--${name}=${flags.text(name)} is too ${value < min ? "small" : "large"}`);
+  return value;
+}
+
+/** A file with at least one certificate, as PEM. */
+export function readCertificates(path: string): string {
+  const pems = certificatePems(readText(path));
+  if (pems.length === 0) throw new Error(`${path} contains no PEM certificate`);
+  return pems.map((pem) => new X509Certificate(pem).toString()).join("");
+}
+
+export interface KeyPair {
+  readonly cert: string;
+  readonly key: string;
+}
+/** Throws if the key is not the certificate's. */
+export function readPair(certFile: string, keyFile: string): KeyPair {
+  const pair = { cert: readCertificates(certFile), key: readText(keyFile) };
+  try {
+    createSecureContext(pair);
+  } catch (error) {
+    throw new Error(`${keyFile} is not the PEM key of ${certFile}: ${(error as Error).message}`);
+  }
+  return pair;
+}
+/** Undefined if neither flag is set. */
+export function pairOf(flags: Flags, cert: FlagName, key: FlagName): KeyPair | undefined {
+  if ((flags.text(cert) === "") !== (flags.text(key) === "")) throw new FlagError(`--${cert} and --${key} must be specified together`);
+  return fromFile(flags, cert, (path) => readPair(path, flags.text(key)));
+}

@@ -1,0 +1,82 @@
+import { closeSync, openSync, readdirSync, readSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { type ProcessRef, refOf, stateOf } from "../../lib/host/process/index.js";
+import type { JournalEntry, JournalLine } from "./lines.js";
+import { BROKEN_SUFFIX } from "./writer.js";
+
+const CHUNK_BYTES = 1024 * 1024;
+const NEWLINE = 0x0a;
+
+interface Cursor {
+  readonly writer: ProcessRef;
+  offset: number;
+  /** The start of a line. If the master dies in it, no response was sent. */
+  partial: Buffer;
+  /** The latest time at which the writer is known to have lived. */
+  aliveMs: number;
+}
+
+/** Follows all journals in a folder, and deletes those of dead masters when it has read them. */
+export class JournalReader {
+  /** Why events are missing. */
+  problem: string | undefined;
+  readonly #folder: string;
+  readonly #cursors = new Map<string, Cursor>();
+  readonly #chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  #held: JournalEntry[] = [];
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** New events in order. Those from `beforeMs` on are held for the next call: another master may still write an earlier one. */
+  read(beforeMs: number): readonly JournalEntry[] {
+    this.#attempt(() => {
+      for (const name of readdirSync(this.#folder)) {
+        if (name.endsWith(BROKEN_SUFFIX)) this.problem ??= "a master's journal, or its disk, was full";
+        else if (!this.#cursors.has(name))
+          this.#cursors.set(name, { writer: refOf(Number.parseInt(name, 10)), offset: 0, partial: Buffer.alloc(0), aliveMs: 0 });
+      }
+    });
+    for (const [name, cursor] of this.#cursors) this.#attempt(() => this.#readFile(name, cursor));
+    const events = this.#held.sort((a, b) => a.atMs - b.atMs);
+    this.#held = events.filter(({ atMs }) => atMs >= beforeMs);
+    return events.slice(0, events.length - this.#held.length);
+  }
+
+  #attempt(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.problem ??= `a master's journal is gone or damaged: ${(error as Error).message}`;
+    }
+  }
+
+  #readFile(name: string, cursor: Cursor): void {
+    const path = join(this.#folder, name);
+    const checkedMs = Date.now();
+    const isComplete = stateOf(cursor.writer) === "gone";
+    if (!isComplete) cursor.aliveMs = checkedMs;
+    const file = openSync(path, "r");
+    try {
+      for (let bytes = CHUNK_BYTES; bytes === CHUNK_BYTES; ) {
+        bytes = readSync(file, this.#chunk, 0, CHUNK_BYTES, cursor.offset);
+        cursor.offset += bytes;
+        const data = Buffer.concat([cursor.partial, this.#chunk.subarray(0, bytes)]);
+        const end = data.lastIndexOf(NEWLINE) + 1;
+        cursor.partial = data.subarray(end);
+        for (const line of data.toString("utf8", 0, end).split("\n").slice(0, -1)) {
+          const entry = { ...(JSON.parse(line) as JournalLine), source: name };
+          cursor.aliveMs = Math.max(cursor.aliveMs, entry.atMs);
+          this.#held.push(entry);
+        }
+      }
+    } finally {
+      closeSync(file);
+    }
+    if (!isComplete) return;
+    this.#held.push({ kind: "journal ended", source: name, atMs: cursor.aliveMs, noticedMs: Date.now() });
+    rmSync(path);
+    this.#cursors.delete(name);
+  }
+}

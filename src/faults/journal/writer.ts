@@ -1,0 +1,42 @@
+import { appendFileSync, closeSync, openSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import type { Injector } from "../injector/index.js";
+import type { Side } from "../table/index.js";
+import type { JournalLine } from "./lines.js";
+
+/** Names a folder. Only `trimast run --chaos` sets it, for its masters. */
+export const JOURNALS_VARIABLE = "TRIMAST_CHAOS_JOURNALS";
+export const BROKEN_SUFFIX = ".broken";
+const FILE_BYTES_MAX = 1024 ** 3;
+
+export function keepJournalFile(injector: Injector, side: Side, folder = process.env[JOURNALS_VARIABLE], bytesMax = FILE_BYTES_MAX): void {
+  if (folder === undefined) return;
+  const path = join(folder, `${process.pid}-${Date.now()}-${side}`);
+  const file = openSync(path, "ax");
+  let bytes = 0;
+  const append = (line: Buffer): boolean => {
+    bytes += line.length;
+    try {
+      if (bytes <= bytesMax) appendFileSync(file, line);
+      return bytes <= bytesMax;
+    } catch {
+      return false;
+    }
+  };
+  const write = (line: JournalLine): void => {
+    if (append(Buffer.from(`${JSON.stringify(line)}\n`))) return;
+    listening.stop();
+    injector.onResponse = undefined;
+    try {
+      renameSync(path, `${path}${BROKEN_SUFFIX}`);
+      closeSync(file);
+    } catch {
+      // The file was deleted, which the reader notices too. The client's request must not fail for it.
+    }
+  };
+  const listening = injector.listen((event) => {
+    // The writes of masters and nodes are checked for loss too.
+    if (!event.isOwn || (event.kind === "write" && event.changed.length > 0)) write(event);
+  });
+  injector.onResponse = (response) => write({ ...response, atMs: Date.now() });
+}

@@ -1,0 +1,31 @@
+// `trimast/client`: for programs that talk to an apiserver: tools, tests, operators.
+import { findCluster, httpsTransport, RestClient } from "../../kube/client/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { readers } from "../../store/etcd/checked/index.js";
+
+export type * from "../../kube/api/index.js";
+/** The generated types again: here `DeleteOptions`, `Lease` and `ObjectReference` are theirs too. */
+export type * as kinds from "../../kube/api/index.js";
+export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.js";
+export type { DeleteOptions, Lease, ObjectReference } from "../../kube/client/index.js";
+export * from "../../kube/client/public/index.js";
+export { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+
+export interface ConnectOptions {
+  /** The path of the one kubeconfig to read. */
+  readonly kubeconfig?: string | undefined;
+  /** Default: the current context. */
+  readonly context?: string | undefined;
+  /** Its first word is the field manager of what the client writes. */
+  readonly userAgent?: string | undefined;
+}
+
+const name = readers.orElse((value, path) => readers.text(value, path) || readers.refuse(path, "a name", value), undefined);
+const readOptions = readers.optionsOf({ kubeconfig: name, context: name, userAgent: name });
+
+/** A client for the cluster of KUBECONFIG, ~/.kube/config or the pod's service account. Sends nothing yet. Rejects with KubeconfigError. */
+export async function connectCluster(options?: ConnectOptions): Promise<RestClient> {
+  const { userAgent = "trimast-client", ...search } = readOptions(options, "connectCluster: options");
+  const { https, namespace } = findCluster({ ...search, env: process.env });
+  return new RestClient({ transport: httpsTransport(https), clock: createNodeClock(), userAgent, defaultNamespace: namespace });
+}

@@ -1,0 +1,114 @@
+import { resolve } from "node:path";
+import { offLoopback } from "../../cluster/processes/index.js";
+import { type ClusterSpec, DEFAULT_STORE, type MasterSpec, parseDuration } from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
+import type { TlsFiles } from "../../lib/host/index.js";
+import { readers } from "../../store/etcd/checked/index.js";
+import { optional, readName, readSignal } from "../kv/index.js";
+
+export interface OpenOptions {
+  readonly dataDir: string;
+  /** host:port (port 0: any) where etcd clients may connect. Without it, only this process can use the store. */
+  readonly listen?: string;
+  /** This member, one of `peers`. */
+  readonly name?: string;
+  /** Name and host:port of every member, this one included. The same in each process at the first start; later the data has the list. */
+  readonly peers?: Readonly<Record<string, string>>;
+  /** PEM files. Peers, and clients of `listen`, must show a certificate that the CA has signed. */
+  readonly tls?: { readonly certFile: string; readonly keyFile: string; readonly trustedCaFile: string };
+  /** This member was added to a running store with `api.memberAdd`. */
+  readonly join?: boolean;
+  /** Older revisions are compacted, such as "1h". Without it all are kept, until the store reaches its quota. */
+  readonly history?: string;
+  /** Ends the wait for a majority. */
+  readonly signal?: AbortSignal;
+}
+
+export interface OpenPlan {
+  readonly cluster: ClusterSpec;
+  readonly name: string;
+  readonly dataDir: string;
+  readonly initialState: "new" | "existing";
+  readonly signal: AbortSignal | undefined;
+}
+
+export const SINGLE = "embedded";
+const PATH = "open: options";
+const { fieldsOf, flag, optionsOf, orElse, record, refuse, text } = readers;
+
+const readPath: readers.Read<string> = (value, path) => resolve(text(value, path) || refuse(path, "the path of a file", value));
+
+function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
+  const peers = new Map<string, string>();
+  for (const [name, address] of Object.entries(fieldsOf(value, path))) {
+    const at = `${path}.${readName(name, `${path}: a key`)}`;
+    // A scheme without a default port, which URL would drop.
+    const url = URL.canParse(`tcp://${text(address, at)}`) ? new URL(`tcp://${address}`) : undefined;
+    if (url === undefined || url.host !== address || !(Number(url.port) > 0)) return refuse(at, "host:port", address);
+    if (url.hostname === "0.0.0.0" || url.hostname === "[::]") refuse(at, "an address at which the others reach that member", address);
+    if ([...peers.values()].includes(url.host)) refuse(at, "an address that no other peer has", address);
+    peers.set(name, url.host);
+  }
+  return peers;
+}
+
+const FIRST_FIELDS = {
+  dataDir: (value: unknown, path: string) => text(value, path) || refuse(path, "the path of a directory", value),
+  listen: optional((value, path) => (/:\d{1,5}\/?$/.test(text(value, path)) ? text(value, path) : refuse(path, "host:port", value))),
+};
+const LATER_FIELDS = {
+  name: optional(readName),
+  peers: optional(readPeers),
+  tls: optional(optionsOf({ certFile: readPath, keyFile: readPath, trustedCaFile: readPath })),
+  join: orElse(flag, false),
+  history: optional((value, path) => parseDuration(text(value, path)) || refuse(path, 'a duration such as "1h"', value)),
+  signal: readSignal,
+};
+const readAll = optionsOf({ ...FIRST_FIELDS, ...LATER_FIELDS });
+type Options = ReturnType<typeof readAll>;
+
+/** Beside `dataDir` and `listen` alone an unknown field causes only a warning, as in earlier releases. */
+function readOptions(options: unknown): Options {
+  const isFirstForm = Object.keys(fieldsOf(options, PATH)).every((field) => !Object.hasOwn(LATER_FIELDS, field));
+  return readAll(isFirstForm ? record(FIRST_FIELDS)(options, PATH) : options, PATH);
+}
+
+const exposedText = (url: string): string =>
+  `open: ${url.replace("http://", "")} is not a loopback address, and without TLS anybody on the network could read and change everything: add tls: { certFile, keyFile, trustedCaFile }`;
+
+function mastersOf({ name, peers, listen, tls, join }: Options): readonly MasterSpec[] {
+  const scheme = tls === undefined ? "http" : "https";
+  const clientUrls = listen === undefined ? [] : [`${scheme}://${listen}`];
+  const files: TlsFiles | undefined = tls && { kind: "files", ...tls, clientCertAuth: true };
+  const security = filled({ tls: files && filled({ peer: peers && files, client: listen === undefined ? undefined : files }) });
+  if (peers === undefined) {
+    if (name !== undefined || join) throw new TypeError(`${PATH}.${join ? "join" : "name"} is for a replicated store: add peers`);
+    if (tls !== undefined && listen === undefined) throw new TypeError(`${PATH}.tls has nothing to protect: add peers or listen`);
+    const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
+    const alone = [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
+    // No refusal: earlier releases accepted it.
+    for (const url of offLoopback(alone)) process.emitWarning(exposedText(url), "TrimastWarning");
+    return alone;
+  }
+  if (name === undefined || !peers.has(name)) refuse(`${PATH}.name`, `one of the peers (${[...peers.keys()].join(", ")})`, name);
+  const masters = [...peers].map(([peer, address]): MasterSpec => {
+    const peerUrls = [`${scheme}://${address}`];
+    const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...security };
+    if (peer !== name) return { ...common, clientUrls: [], advertiseClientUrls: [] };
+    // A published client URL is how the others know that a member has run before, and must not return with an empty directory.
+    return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
+  });
+  const [exposed] = offLoopback(masters);
+  if (exposed !== undefined) throw new TypeError(exposedText(exposed));
+  return masters;
+}
+
+/** Throws TypeError for wrong options. */
+export function planOpen(input: unknown): OpenPlan {
+  const options = readOptions(input);
+  const { history, name = SINGLE, signal } = options;
+  const store =
+    history === undefined ? DEFAULT_STORE : { ...DEFAULT_STORE, autoCompaction: { kind: "periodic", retentionMs: history } as const };
+  const cluster = { name: SINGLE, store, masters: mastersOf(options) };
+  return { cluster, name, dataDir: resolve(options.dataDir), initialState: options.join ? "existing" : "new", signal };
+}

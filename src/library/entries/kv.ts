@@ -1,0 +1,279 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { type Bytes, utf8 } from "../../lib/base/index.js";
+import { type Disposers, type Log, startOrUnwind, unlessAborted } from "../../lib/host/index.js";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+import { openInMemory } from "../../master/memory/index.js";
+import { type MasterOptions, type RunningMaster, startMaster } from "../../master/process/index.js";
+import * as etcd from "../../store/etcd/api/index.js";
+import {
+  type BytesInput,
+  checkedApi,
+  type KvApi,
+  Lifetime,
+  type PutInput,
+  type RangeInput,
+  readers,
+} from "../../store/etcd/checked/index.js";
+import { type StoreMember, WrongDirectory } from "../../store/etcd/member/index.js";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import { createKv, type Kv, optional, Scope, Session, StoreClosed } from "../kv/index.js";
+import { configuredUrls, judgePeers, judgeWithoutPeers, listedUrls, type PeersVerdict } from "./kv-members.js";
+import { type OpenOptions, type OpenPlan, planOpen } from "./kv-options.js";
+
+export { DirectoryLocked, StartRefused } from "../../cluster/directory/index.js";
+export type {
+  AuthApi,
+  AuthStatusResult,
+  Credentials,
+  changed,
+  ETCD_ERRORS,
+  EtcdApi,
+  EtcdCode,
+  etcdCodeOf,
+  GRPC,
+  GrpcCode,
+  Later,
+  Listener,
+  PasswordChange,
+  PasswordHash,
+  Permission,
+  PermissionType,
+  RoleOfUser,
+  RolePermission,
+  RoleRange,
+  TXN_DEPTH_MAX,
+  UserAddRequest,
+} from "../../store/etcd/api/index.js";
+export { EtcdError, isUnavailable, RemoteError } from "../../store/etcd/api/index.js";
+export type * from "../../store/etcd/api/types.js";
+export type {
+  BytesInput,
+  CompareInput,
+  DeleteRangeInput,
+  KvApi,
+  KvAuthApi,
+  KvWatchStream,
+  PutInput,
+  RangeInput,
+  RequestOpInput,
+  TxnInput,
+  WatchCreateInput,
+} from "../../store/etcd/checked/index.js";
+export { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
+export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, StoreUnavailable } from "../kv/index.js";
+export type * from "../kv/types.js";
+export type { OpenOptions } from "./kv-options.js";
+
+/** A member of a store in this process, with the same interface that a quorum elsewhere has. */
+export interface EmbeddedStore {
+  readonly api: KvApi;
+  /** Ports that the system gave, where `listen` asked for them. */
+  readonly clientPorts: readonly number[];
+  close(): Promise<void>;
+}
+
+const { bytes, callback, flag, listOf, record, refuse, text } = readers;
+/** A member that has no majority after this time says so. */
+const WAIT_WARNING_MS = 10_000;
+const REPLAY_MS_MAX = 60_000;
+const REPLAY_POLL_MS = 10;
+
+const createSession = (api: etcd.EtcdApi, nowMs?: () => number): Session =>
+  new Session({ api, clock: createNodeClock(), random: createNodeRandom(), nowMs });
+
+/**
+ * Opens (or creates) a store: in memory without options, durable in `dataDir`, replicated with `name` and `peers`. A member of a
+ * replicated store waits for a majority. Rejects with DirectoryLocked when another process has the directory open. If the store fails later,
+ * on a full disk for example, waiting and later calls reject with the EtcdError "stopped", whose `cause` is the failure.
+ */
+export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
+  const lifetime = new Lifetime();
+  if (options === undefined) {
+    const member = await openInMemory();
+    return { ...handleOf(member, lifetime), api: checkedApi(member.api, lifetime), clientPorts: [] };
+  }
+  const plan = planOpen(options);
+  const log = createNodeLog({ level: "warn" });
+  const fatal = (cause: unknown): void => {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    log.error("the embedded store failed", { dataDir: plan.dataDir, why });
+    lifetime.end(new etcd.EtcdError("stopped", { more: `the store failed: ${why}`, cause }));
+  };
+  // A member that has failed must not go on waiting for a majority.
+  const wait = new Scope(plan.signal);
+  lifetime.onEnd((error) => wait.abort(error));
+  const starting = startOrUnwind((disposers) => start({ ...plan, signal: wait.signal }, log, fatal, disposers)).finally(() =>
+    wait.detach(),
+  );
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => {
+    stopping ??= starting.then((master) => master.stop());
+    return stopping;
+  };
+  // Clients of `listen` must not keep waiting for a member that has failed. A caller of `close` gets its error.
+  lifetime.onEnd(() => queueMicrotask(() => void stop().catch(() => {})));
+  const master = await lifetime
+    .run(() => starting)
+    .catch(async (error: unknown) => {
+      // The directory must be free for the caller's next try, unless the disk hangs.
+      const limit = new Scope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
+      await unlessAborted(stop(), limit.signal).catch(() => {});
+      limit.detach();
+      throw error;
+    });
+  const { rangeSoon, putSoon, leaseKeepAliveSoon } = master.api;
+  const api = Object.assign(checkedApi(master.api, lifetime), { rangeSoon, putSoon, leaseKeepAliveSoon });
+  return { ...handleOf({ api: master.api, stop }, lifetime), api, clientPorts: master.clientPorts.map((p) => p.port) };
+}
+
+function handleOf(member: { readonly api: etcd.EtcdApi; stop(): Promise<void> }, lifetime: Lifetime): Kv {
+  const session = createSession(member.api);
+  lifetime.onEnd((error) => session.end(error));
+  return createKv(session, () => {
+    lifetime.end(new etcd.EtcdError("stopped"));
+    return member.stop();
+  });
+}
+
+async function start(
+  { signal, ...plan }: OpenPlan,
+  log: Log,
+  fatal: (cause: unknown) => void,
+  disposers: Disposers,
+): Promise<RunningMaster> {
+  signal?.throwIfAborted();
+  const advice = { kind: "kv" } as const;
+  const peers = plan.cluster.masters.flatMap((master) => master.peerUrls).join();
+  if (peers === "")
+    return startMaster({
+      ...plan,
+      advice,
+      log,
+      fatal,
+      inspect: async ({ state }) => throwIfRefused(plan, judgeWithoutPeers(state.members.list())),
+    });
+  let opened: { readonly member: StoreMember; readonly verdict: PeersVerdict } | undefined;
+  const inspect = async (member: StoreMember): Promise<void> => {
+    opened = { member, verdict: await refuseOtherMember(plan, member) };
+  };
+  const warning = setTimeout(() => {
+    log.warn("waiting for a majority of the peers to start", { peers });
+    if (opened !== undefined) warnOfOtherPeers(plan, opened.member, log);
+  }, WAIT_WARNING_MS);
+  const removed = (): void => fatal(new Error(`${plan.name} was removed from the store's members`));
+  // A joining member waits inside startMaster, until it has a state or is stopped.
+  let abort = (): void => {};
+  const waiting: MasterOptions["waiting"] = async (member) => {
+    abort = () => void member.stop({ transfer: false }).catch(fatal);
+    if (signal?.aborted) abort();
+    else signal?.addEventListener("abort", abort);
+  };
+  try {
+    const master = await startMaster({ ...plan, advice, log, fatal, waiting, removed, inspect, dataDecides: true });
+    disposers.defer(() => master.stop({ transfer: false }));
+    await awaitMajority(master, signal);
+    if (opened?.verdict.kind === "moved")
+      await master.api.memberUpdate({ user: "root" }, { id: master.member.id, peerUrls: opened.verdict.peerUrls });
+    warnOfOtherPeers(plan, master.member, log);
+    return master;
+  } finally {
+    clearTimeout(warning);
+    signal?.removeEventListener("abort", abort);
+  }
+}
+
+type Plan = Omit<OpenPlan, "signal">;
+
+/** After a crash, the last change of the members may be in the log alone. A single member commits all of its log by itself. */
+async function judgeAfterReplay(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+  const { commit, lastIndex } = member.raft.status();
+  for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
+    const [own, members] = [member.state.members.get(member.id), member.state.members.list()];
+    const verdict: PeersVerdict = own === undefined ? { kind: "fits" } : judgePeers(plan, own, members);
+    const isReplayed = member.state.appliedIndex >= (members.length === 1 ? lastIndex : commit);
+    if (verdict.kind === "fits" || isReplayed || member.stopped || member.nowMs() > endMs) return verdict;
+  }
+}
+
+async function refuseOtherMember(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
+  // Earlier releases opened these too: with `join`, or with the peers that founded the store, however it has changed since.
+  const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
+  const verdict = await judgeAfterReplay(plan, member);
+  // A store that never had another member has joined nothing, and the other peers may have founded their own.
+  const { members } = member.state;
+  const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
+  if (!isTrusted || wasAlwaysAlone) throwIfRefused(plan, verdict);
+  return verdict;
+}
+
+function throwIfRefused(plan: Plan, verdict: PeersVerdict): void {
+  if (verdict.kind === "refused") throw new WrongDirectory(`${plan.dataDir} belongs to ${verdict.why}`);
+}
+
+function warnOfOtherPeers(plan: Plan, member: StoreMember, log: Log): void {
+  const [peers, members] = [configuredUrls(plan).join(), listedUrls(member.state.members.list()).join()];
+  const fix = "correct peers, or change the members with api.memberAdd, api.memberRemove or api.memberUpdate";
+  if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
+}
+
+/** Any response to a linearizable read shows a majority, also a refusal. */
+async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefined): Promise<void> {
+  const call = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
+  const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });
+  const read = async (context: etcd.CallContext) => master.member.stopped || master.api.range(context, probe);
+  await createSession(master.api)
+    .repeat(call, read)
+    .catch(() => {});
+  signal?.throwIfAborted();
+}
+
+const readRemoteOptions = record({
+  endpoints: (value, path) => {
+    const endpoints = listOf(text)(value, path);
+    return endpoints.length > 0 ? endpoints : refuse(`${path}.length`, "1 or more", 0);
+  },
+  tls: optional(record({ ca: optional(bytes), cert: optional(bytes), key: optional(bytes), insecureSkipVerify: optional(flag) })),
+  user: optional(record({ name: text, password: text })),
+  ignoreProxy: optional(flag),
+  nowMs: optional(callback<() => number>),
+}) as readers.Read<RemoteOptions>;
+
+export interface RemoteStore extends KvApi {
+  readonly kv: Kv;
+  /** Disconnects immediately, and leaves leases and locks to expire. `kv.close()` and `await using` release them first. */
+  close(): void;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** The same interface over a quorum elsewhere, or a real etcd. Throws TypeError for wrong options. */
+export function connect(options: RemoteOptions): RemoteStore {
+  const checked = readRemoteOptions(options, "connect: options");
+  const remote = new RemoteEtcd(checked);
+  const moveTo = (endpoints: unknown): boolean => remote.moveTo(listOf(text)(endpoints, "moveTo: endpoints"));
+  const session = createSession(remote, checked.nowMs);
+  const close = (): void => {
+    session.end(new StoreClosed());
+    remote.close();
+  };
+  const kv = createKv(session, close);
+  return Object.assign(checkedApi(remote, new Lifetime()), { kv, close, moveTo, [Symbol.asyncDispose]: kv.close });
+}
+
+/** Converts the strings among these fields. Whatever else is wrong is left for the call, which rejects. */
+function withBytes<T extends object>(input: T, ...fields: readonly (keyof T)[]): unknown {
+  const converted: Record<keyof T, unknown> = { ...input };
+  for (const field of fields) {
+    const value = converted[field];
+    if (typeof value === "string" && value.isWellFormed()) converted[field] = utf8(value);
+  }
+  return converted;
+}
+
+/** A complete read: one key, linearizable, the newest, unsorted, unless `input` says otherwise. */
+export const rangeRequest = (input: RangeInput): etcd.RangeRequest =>
+  etcd.rangeRequest(withBytes(input, "key", "rangeEnd") as etcd.RangeRequest);
+/** A complete put: without a lease and the previous value, unless `input` says otherwise. */
+export const putRequest = (input: PutInput): etcd.PutRequest => etcd.putRequest(withBytes(input, "key", "value") as etcd.PutRequest);
+/** The `rangeEnd` of all keys with this prefix. */
+export const prefixEnd = (prefix: BytesInput): Bytes => etcd.prefixEnd(bytes(prefix, "prefixEnd: prefix"));

@@ -1,0 +1,60 @@
+// `trimast`: low-level functions for programs. Every name here is promised for good, so the command line imports from the rooms instead.
+
+import * as kubeApiserver from "../../compat/kube-apiserver/index.js";
+import * as faults from "../../master/faults/index.js";
+import type { WatchedMember } from "../../master/process/index.js";
+import * as internal from "../../master/process/index.js";
+import * as memberData from "../../operations/member-data/index.js";
+import type { ReleasedMasterFaults } from "./released.js";
+
+export { DirectoryLocked, DirectoryNotEmpty } from "../../cluster/directory/index.js";
+export type { MasterArguments } from "../../cluster/settings/index.js";
+export type { ProxyOptions } from "../../compat/grpc-proxy/index.js";
+export { startProxy } from "../../compat/grpc-proxy/index.js";
+export { BackupUnreadable } from "../../master/backups/index.js";
+export type { RunningMaster, ServeRemote } from "../../master/process/index.js";
+export { clusterIdOf, failureOf, memberIdOf, runMaster, StoreAway, serveRemote, startFailureOf } from "../../master/process/index.js";
+export type {
+  BackupFacts,
+  Imported,
+  ImportOptions,
+  NewMember,
+  Rejoined,
+  RejoinOptions,
+  Replayed,
+  ReplayOptions,
+  Restored,
+  RestoreOptions,
+  StoppedMaster,
+} from "../../operations/member-data/index.js";
+export { describeBackup, importEtcd, replayRecording, restoreBackup } from "../../operations/member-data/index.js";
+export type { RecordedFacts, RecordOptions } from "../../testing/recorder/index.js";
+export { recordCluster } from "../../testing/recorder/index.js";
+
+export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
+  /** Through it the caller slows this master's disk, moves its clock and cuts its links. It must come from `new MasterFaults()`. */
+  readonly faults?: ReleasedMasterFaults;
+  /** The member is open. The start goes on after this, and may still fail. */
+  readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
+}
+/** A start that fails leaves nothing open, so the caller may try again. */
+export const startMaster = internal.startMaster as unknown as (options: MasterOptions) => Promise<internal.RunningMaster>;
+
+/** @deprecated Part of `trimast join`: run that command. */
+export const becomeMember = memberData.becomeMember;
+/** @deprecated Part of `trimast join` and `trimast recover`: run these commands. */
+export const storedIds = memberData.storedIds;
+/** @deprecated Part of `trimast recover`: run that command. */
+export const snapshotAlone = memberData.snapshotAlone;
+/** @deprecated Part of `trimast recover`: run that command. */
+export const recoverMember = memberData.recoverMember;
+/** @deprecated Part of `trimast rejoin`: run that command. */
+export const rejoinMember = memberData.rejoinMember;
+/** @deprecated Part of `trimast snapshot restore`: run that command. */
+export const holdsKubernetes = memberData.holdsKubernetes;
+/** @deprecated Part of `trimast kube-apiserver`: run that command. */
+export const serveKubeApiserver = kubeApiserver.serveKubeApiserver;
+/** @deprecated Part of a master's process. `trimast/testing` and `trimast fault` inject faults. */
+export const MasterFaults = faults.MasterFaults as { new (): ReleasedMasterFaults; readonly prototype: ReleasedMasterFaults };
+/** @deprecated Part of a master's process. `trimast/testing` and `trimast fault` inject faults. */
+export type MasterFaults = ReleasedMasterFaults;

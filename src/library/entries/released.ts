@@ -1,0 +1,62 @@
+// Release 0.4.0 exported `MasterFaults`, and with it the whole injector. These types keep that form, so that the injector can grow.
+import type { Armed, Injector, WatchControls, WatchGate } from "../../faults/injector/index.js";
+import type * as table from "../../faults/table/index.js";
+import type { MasterFaults } from "../../master/faults/index.js";
+
+type Fault = table.Released<table.ClientFault>;
+type FaultView = table.Released<table.FaultView>;
+type Event = Exclude<table.ClientEvent, { readonly kind: "discovered" | "new token" | "progress" | "lease renewal" }>;
+type Moment = Extract<table.Moment, "write" | "stored write" | "watch" | "list" | "renewal" | "call">;
+
+interface Report extends Omit<table.ClientsReport, "faults" | "events"> {
+  readonly faults: readonly FaultView[];
+  readonly events: readonly Event[];
+}
+
+interface SetFault extends Pick<Armed, "id" | "hits" | "skipped" | "isSpent" | "isUseless" | "isDue" | "whenEnded" | "ended" | "end"> {
+  readonly fault: Fault;
+  view(nowMs: number): FaultView;
+}
+
+interface Gate extends Omit<WatchGate, "apply" | "id" | "noteProgress"> {
+  apply(armed: SetFault): void;
+}
+
+type Unchanged = "isActive" | "end" | "heal" | "stop" | "observe" | "openWatches" | "observes" | "record";
+interface StoreInjector extends Pick<Injector, Unchanged> {
+  set(fault: Fault, id?: string): SetFault;
+  listen(listener: (event: Event) => void): { stop(): void };
+  faults(): readonly FaultView[];
+  viewOf(armed: SetFault): FaultView;
+  report(): Report;
+  take(at: Moment, subject: table.Subject, can?: (kind: Fault["kind"]) => boolean): SetFault | undefined;
+  takeStored(subject: table.Subject): SetFault | undefined;
+  hit(armed: SetFault, subject: table.Subject): void;
+  expiredFor(subject: table.WatchSubject, present?: number): SetFault | undefined;
+  onSet(listener: (armed: SetFault) => void): () => void;
+  openWatch(subject: table.WatchSubject, controls: WatchControls): Gate;
+  begin(gate: Gate, start: { readonly acceptsFragments?: boolean; readonly present?: number }): void;
+}
+
+type Request =
+  | { readonly kind: "set"; readonly id: string; readonly fault: Fault }
+  | { readonly kind: "end"; readonly id: string }
+  | { readonly kind: "heal" }
+  | { readonly kind: "report" };
+
+interface Answer {
+  readonly set?: FaultView;
+  readonly reports: readonly Report[];
+}
+
+interface ClientFaults {
+  readonly store: StoreInjector;
+  api: { ask(request: Request): Promise<Answer>; faults(): readonly FaultView[] } | undefined;
+  readonly all: readonly FaultView[];
+  answer(request: Request): Promise<Answer>;
+}
+
+export interface ReleasedMasterFaults
+  extends Pick<MasterFaults, "brake" | "clockOffsetMs" | "own" | "setDisk" | "setClock" | "setLink" | "heal"> {
+  readonly clients: ClientFaults;
+}

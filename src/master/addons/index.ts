@@ -1,0 +1,87 @@
+import type { LocalGroup } from "../../control-plane/apiserver/index.js";
+import { balancerAddressRow, ingressAddressRow, watchingAddons } from "../../control-plane/cloud/index.js";
+import {
+  type ControllerRow,
+  type ControllersOptions,
+  type RunningControllers,
+  runControllers,
+} from "../../control-plane/controllers/index.js";
+import { type Node, RESOURCES } from "../../kube/api/index.js";
+import type { RestClient } from "../../kube/client/index.js";
+import { hasAddon, isNodeReady, reportsAddons } from "../../kube/meta/index.js";
+import type { Clock, Log } from "../../lib/host/index.js";
+import { ensureIngressClass } from "../../networking/ingress/index.js";
+import {
+  METRICS_API,
+  nodePlaces,
+  type Provisioner,
+  remoteFolder,
+  startProvisioner,
+  usageReader,
+  type VolumeFolder,
+} from "../../node/kubelet/index.js";
+
+/** The one key of a controller that looks at all nodes. */
+const ALL = "nodes";
+
+const ingressClassRow: ControllerRow = {
+  name: "node-ingress-class",
+  account: "trimast-ingress",
+  workers: 1,
+  reads: [RESOURCES.nodes],
+  create: ({ client, informers }) => {
+    const nodes = informers.of<Node>(RESOURCES.nodes);
+    return {
+      watches: [watchingAddons(nodes, () => [ALL])],
+      reconcile: async () => {
+        if (nodes.lister.list().some((node) => hasAddon(node, "ingress"))) await ensureIngressClass(client);
+        return undefined;
+      },
+    };
+  },
+};
+
+/** Runs the provisioner from the moment at which a node has volumes. */
+const volumesRow: ControllerRow = {
+  name: "node-folder",
+  account: "node-folder",
+  workers: 1,
+  reads: [RESOURCES.nodes],
+  create: (context) => {
+    const nodes = context.informers.of<Node>(RESOURCES.nodes);
+    const places = nodePlaces((name) => folderOf(context.client, nodes.lister.get(name)));
+    let provisioner: Provisioner | undefined;
+    let isStopped = false;
+    return {
+      watches: [watchingAddons(nodes, () => [ALL])],
+      reconcile: async () => {
+        if (nodes.lister.list().some((node) => hasAddon(node, "volumes")))
+          provisioner ??= await startProvisioner({ ...context, places, hollow: false });
+        if (isStopped) await provisioner?.stop();
+        else provisioner?.recheck();
+        return undefined;
+      },
+      stop: () => {
+        isStopped = true;
+        void provisioner?.stop();
+      },
+    };
+  },
+};
+/** A node whose volumes are switched off makes no new ones, but still grows and removes those that it has. */
+function folderOf(client: RestClient, node: Node | undefined): VolumeFolder | undefined {
+  if (node === undefined || !reportsAddons(node) || !isNodeReady(node)) return undefined;
+  const { name } = node.metadata;
+  const folder = remoteFolder(client, name);
+  if (hasAddon(node, "volumes")) return folder;
+  return { ...folder, make: async () => ({ impossible: `volumes are switched off on node ${name}; run the pod on another node` }) };
+}
+
+/** Stands for election and writes what nodes may not. */
+export const startAddonControllers = (options: ControllersOptions): RunningControllers =>
+  runControllers([volumesRow, ingressClassRow, balancerAddressRow, ingressAddressRow], options);
+
+export const metricsGroup = (parts: { readonly client: RestClient; readonly clock: Clock; readonly log: Log }): LocalGroup => ({
+  ...METRICS_API,
+  read: usageReader(parts),
+});

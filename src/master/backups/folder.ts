@@ -1,0 +1,99 @@
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { mkdir, readdir, rename, rm, stat, statfs } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { BACKUP_FILE, replaceFile } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { clusterBackupPath } from "./cluster-backup.js";
+import type { Backup, BackupReason, Disk, SizedBackup } from "./plan.js";
+import { PART } from "./write.js";
+
+const ID_SUFFIX = ".id";
+const ID_BYTES = 4;
+const FOLDER_OPTIONS = { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE } as const;
+
+const defaultFolder = (dataDir: string): string => resolve(dataDir, "backups");
+
+/** One master of one data directory. */
+export interface Owner {
+  readonly dataDir: string;
+  readonly name: string;
+  readonly spec: Pick<ClusterSpec, "backups">;
+}
+
+function readId(dataDir: string, name: string): string | undefined {
+  const file = join(defaultFolder(dataDir), `${name}${ID_SUFFIX}`);
+  const id = existsSync(file) ? Buffer.from(readFileSync(file, "utf8").trim(), "hex") : undefined;
+  return id?.length === ID_BYTES ? id.toString("hex") : undefined;
+}
+function createId(dataDir: string, name: string): string {
+  const id = randomBytes(ID_BYTES).toString("hex");
+  mkdirSync(defaultFolder(dataDir), FOLDER_OPTIONS);
+  replaceFile(join(defaultFolder(dataDir), `${name}${ID_SUFFIX}`), `${id}\n`);
+  return id;
+}
+
+/** The folder that this master writes into. It may not exist yet. */
+export function findFolder({ dataDir, name, spec }: Owner): string {
+  const configured = spec.backups?.folder;
+  return configured === undefined
+    ? defaultFolder(dataDir)
+    : join(configured, `${name}-${readId(dataDir, name) ?? createId(dataDir, name)}`);
+}
+export const createFolder = async (folder: string): Promise<void> => void (await mkdir(folder, FOLDER_OPTIONS));
+
+/** Windows allows no colon in a file's name. */
+export const fileNameOf = ({ name, time, reason, release }: Omit<Backup, "path">): string =>
+  `${name}_${time.toISOString().replaceAll(":", "")}_${reason}_${release}.db`;
+
+function parseBackup(folder: string, file: string): Backup | undefined {
+  const [, name, day, hours, minutes, seconds, reason, release = "", suffix] = BACKUP_FILE.exec(file) ?? [];
+  const time = new Date(`${day}T${hours}:${minutes}:${seconds}Z`);
+  if (name === undefined || suffix !== "" || Number.isNaN(time.getTime())) return undefined;
+  return { path: join(folder, file), name, time, reason: reason as BackupReason, release };
+}
+const parseBackups = (folder: string, files: readonly string[]): Backup[] => files.flatMap((file) => parseBackup(folder, file) ?? []);
+const newestFirst = (a: Backup, b: Backup): number => b.time.getTime() - a.time.getTime();
+
+/** What the masters of this data directory have saved, newest first: in the configured folder, and in the default one. */
+export function listBackups(dataDir: string, spec: Pick<ClusterSpec, "backups">): readonly Backup[] {
+  const filesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : []);
+  const names = filesIn(defaultFolder(dataDir)).flatMap((file) => (file.endsWith(ID_SUFFIX) ? [file.slice(0, -ID_SUFFIX.length)] : []));
+  const configured = names.filter((name) => readId(dataDir, name) !== undefined).map((name) => findFolder({ dataDir, name, spec }));
+  return [...new Set([defaultFolder(dataDir), ...configured])].flatMap((folder) => parseBackups(folder, filesIn(folder))).sort(newestFirst);
+}
+
+async function readFiles(folder: string): Promise<readonly string[]> {
+  return readdir(folder).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : Promise.reject(error)));
+}
+
+/** One master's, newest first. */
+export async function readBackups(folder: string, name: string): Promise<readonly SizedBackup[]> {
+  const own = parseBackups(folder, await readFiles(folder)).filter((backup) => backup.name === name);
+  return Promise.all(own.sort(newestFirst).map(async (backup) => ({ ...backup, bytes: (await stat(backup.path)).size })));
+}
+
+export async function readDisk(folder: string): Promise<Disk> {
+  const { blocks, bavail, bsize } = await statfs(folder);
+  // Some network and FUSE file systems report no size.
+  if (blocks === 0) return { totalBytes: Number.POSITIVE_INFINITY, freeBytes: Number.POSITIVE_INFINITY };
+  return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
+}
+
+/** The snapshot loses its name first, so that an interruption leaves what `removeUnfinished` removes. */
+export async function removeBackup(path: string): Promise<void> {
+  await rename(path, `${path}${PART}`);
+  await removeParts(path);
+}
+async function removeParts(path: string): Promise<void> {
+  const cluster = clusterBackupPath(path);
+  for (const file of [cluster, `${cluster}${PART}`, `${path}${PART}`]) await rm(file, { force: true });
+}
+
+/** What a killed process left. A `.cluster` file without such a part stays: its snapshot may have been compressed or moved. */
+export async function removeUnfinished(folder: string, name: string): Promise<void> {
+  const files = await readFiles(folder);
+  const begun = files.flatMap((file) => (file.endsWith(PART) ? [file.slice(0, -PART.length)] : [])).filter((file) => !files.includes(file));
+  for (const backup of parseBackups(folder, begun)) if (backup.name === name) await removeParts(backup.path);
+}

@@ -1,0 +1,164 @@
+import type { BackupStatus } from "../../cluster/control/index.js";
+import { readClusterFile } from "../../cluster/directory/index.js";
+import { type BackupSettings, type ClusterSpec, VERSION } from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
+import { DelayedTask, type Host } from "../../lib/host/index.js";
+import { BackupFailed, toBackupFailed } from "./failure.js";
+import { findFolder, readBackups, removeUnfinished } from "./folder.js";
+import { LOOK_MS, OVERDUE_MS, RETRY_MS, STOP_MS_MAX } from "./limits.js";
+import { type BackupReason, findLast, type NextBackup, planNext, type SizedBackup } from "./plan.js";
+import { saveBackup } from "./save.js";
+import type { Chunks } from "./write.js";
+
+/** The member of this process. */
+export interface BackupSource {
+  snapshot(): Chunks;
+  /** Why its data must not replace a good backup; undefined if it may. */
+  doubt(): string | undefined;
+}
+
+export interface KeeperOptions {
+  /** The cluster's directory. */
+  readonly dataDir: string;
+  readonly name: string;
+  /** As the master was started with. */
+  readonly cluster: ClusterSpec;
+  readonly settings: BackupSettings;
+  readonly source: BackupSource;
+  readonly host: Pick<Host, "clock" | "log">;
+}
+
+/** The backups of one running master. */
+export class BackupKeeper {
+  readonly #options: KeeperOptions;
+  readonly #task: DelayedTask;
+  readonly #startedAtMonotonicMs: number;
+  /** As of the last look at the folder, newest first. */
+  #backups: readonly SizedBackup[] = [];
+  #failure: BackupFailed | undefined;
+  /** The last failure to read the folder. It ends when that works again; any other ends with the next backup. */
+  #unreadable: BackupFailed | undefined;
+  #failures = 0;
+  /** Ends when the folder is not in use. */
+  #queue: Promise<unknown> = Promise.resolve();
+  /** Callers with the same reason share a backup, which bounds the queue. */
+  readonly #requested = new Map<BackupReason, Promise<{ readonly path: string }>>();
+  #isStopped = false;
+
+  constructor(options: KeeperOptions) {
+    this.#options = options;
+    const { clock } = options.host;
+    this.#startedAtMonotonicMs = clock.monotonicMs();
+    // The failure is in the status and the log already.
+    const failed = (): void => {};
+    this.#task = new DelayedTask({ clock, failed, againMs: Math.min(RETRY_MS, options.settings.intervalMs), run: () => this.#look() });
+  }
+
+  start(): void {
+    this.#task.after(0);
+  }
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#task.stop();
+    await new Promise<void>((resolve) => {
+      const late = this.#options.host.clock.after(STOP_MS_MAX, resolve);
+      void this.#queue.then(() => {
+        late.cancel();
+        resolve();
+      });
+    });
+  }
+
+  /** Saves one now, or after the one under way. Rejects with BackupFailed. */
+  save(reason: BackupReason): Promise<{ readonly path: string }> {
+    const saved = this.#requested.get(reason) ?? this.#enqueue(() => this.#save(reason)).finally(() => this.#requested.delete(reason));
+    this.#requested.set(reason, saved);
+    return saved;
+  }
+
+  get status(): BackupStatus {
+    const nowMs = this.#options.host.clock.wallMs();
+    const last = findLast(this.#backups, nowMs);
+    return {
+      isOverdue: nowMs - this.#planNext().atMs > OVERDUE_MS,
+      failures: this.#failures,
+      ...filled({
+        last: last && {
+          path: last.path,
+          time: last.time.toISOString(),
+          ageMs: Math.round(nowMs - last.time.getTime()),
+          reason: last.reason,
+          bytes: last.bytes,
+        },
+        failure: this.#failure && { why: this.#failure.message, fix: this.#failure.fix },
+        doubt: this.#options.source.doubt(),
+      }),
+    };
+  }
+
+  #planNext(): NextBackup {
+    const { host, settings } = this.#options;
+    const nowMs = host.clock.wallMs();
+    const startedMs = nowMs - (host.clock.monotonicMs() - this.#startedAtMonotonicMs);
+    return planNext({ backups: this.#backups, release: VERSION, intervalMs: settings.intervalMs, startedMs, nowMs });
+  }
+
+  async #look(): Promise<boolean> {
+    const { host, source, settings } = this.#options;
+    await this.#enqueue(() => this.#readFolder()).catch((failure: BackupFailed) => {
+      this.#unreadable = failure;
+      throw failure;
+    });
+    if (this.#failure === this.#unreadable) this.#failure = undefined;
+    const { reason, atMs } = this.#planNext();
+    const waitMs = atMs - host.clock.wallMs();
+    if (waitMs <= 0 && source.doubt() === undefined) await this.save(reason);
+    this.#task.after(Math.min(waitMs > 0 ? waitMs : settings.intervalMs, LOOK_MS));
+    return true;
+  }
+
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(work).catch((error: unknown) => Promise.reject(this.#recordFailure(toBackupFailed(error))));
+    this.#queue = done.catch(() => {});
+    return done;
+  }
+  #recordFailure(failure: BackupFailed): BackupFailed {
+    if (this.#isStopped) return failure;
+    this.#failure = failure;
+    this.#failures++;
+    this.#options.host.log.warn("backup failed", { why: failure.message, fix: failure.fix });
+    return failure;
+  }
+
+  async #readFolder(): Promise<void> {
+    const { dataDir, name, settings } = this.#options;
+    const folder = findFolder({ dataDir, name, spec: { backups: settings } });
+    await removeUnfinished(folder, name);
+    this.#backups = await readBackups(folder, name);
+  }
+
+  async #save(reason: BackupReason): Promise<{ readonly path: string }> {
+    const { dataDir, name, cluster, settings, host } = this.#options;
+    this.#refuseToContinue();
+    // The directory's file follows the masters and nodes that were added since the start.
+    const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: cluster };
+    const file = { spec: { ...spec, ...((cluster.backups ?? spec.backups) && { backups: settings }) }, addedNodes };
+    const saved = await saveBackup({ dataDir, name, reason, file, chunks: this.#readChunks(), time: new Date(host.clock.wallMs()) });
+    await this.#readFolder();
+    this.#failure = undefined;
+    host.log.info("backup saved", { path: saved.path, reason });
+    return saved;
+  }
+
+  async *#readChunks(): Chunks {
+    for await (const chunk of this.#options.source.snapshot()) {
+      this.#refuseToContinue();
+      yield chunk;
+    }
+  }
+  #refuseToContinue(): void {
+    if (this.#isStopped) throw new BackupFailed("the master is stopping", "start it again");
+    const doubt = this.#options.source.doubt();
+    if (doubt !== undefined) throw new BackupFailed(doubt, "trimast status shows the state of its data");
+  }
+}

@@ -1,0 +1,101 @@
+import type { BackupSettings } from "../../cluster/settings/index.js";
+import { BackupFailed, ROOM_FIX } from "./failure.js";
+import { MEGABYTE, RESERVE_BYTES, SETTLE_MS } from "./limits.js";
+
+export type BackupReason = "scheduled" | "upgrade" | "recovery";
+
+export interface Backup {
+  readonly path: string;
+  /** The master that saved it. */
+  readonly name: string;
+  /** When it was begun. */
+  readonly time: Date;
+  readonly reason: BackupReason;
+  /** Of the program that saved it. */
+  readonly release: string;
+}
+export interface SizedBackup extends Backup {
+  readonly bytes: number;
+}
+export interface Disk {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+}
+
+export interface Schedule {
+  /** Newest first. */
+  readonly backups: readonly Backup[];
+  readonly release: string;
+  readonly intervalMs: number;
+  /** Both by the wall clock. */
+  readonly startedMs: number;
+  readonly nowMs: number;
+}
+export interface NextBackup {
+  readonly reason: BackupReason;
+  readonly atMs: number;
+}
+
+export const findLast = <B extends Backup>(backups: readonly B[], nowMs: number): B | undefined =>
+  backups.find(({ time }) => time.getTime() <= nowMs);
+
+export function planNext({ backups, release, intervalMs, startedMs, nowMs }: Schedule): NextBackup {
+  const last = findLast(backups, nowMs);
+  if (last !== undefined && last.release !== release) return { reason: "upgrade", atMs: startedMs };
+  const settledMs = startedMs + Math.min(SETTLE_MS, intervalMs);
+  return { reason: "scheduled", atMs: last === undefined ? settledMs : Math.max(settledMs, last.time.getTime() + intervalMs) };
+}
+
+const shareOf = ({ totalBytes }: Disk, { diskPercent }: Pick<BackupSettings, "diskPercent">): number => (totalBytes * diskPercent) / 100;
+const megabytes = (bytes: number): string => `${Math.ceil(bytes / MEGABYTE)} MB`;
+
+export interface RoomRequest {
+  readonly folder: string;
+  readonly disk: Disk;
+  readonly reason: BackupReason;
+  readonly bytes: number;
+  /** The part of `bytes` that is on the disk already. */
+  readonly writtenBytes: number;
+  readonly diskPercent: number;
+}
+
+/** Why a backup may not be written, or not be continued. */
+export function refuseRoom(request: RoomRequest): BackupFailed | undefined {
+  const { folder, disk, reason, bytes, writtenBytes, diskPercent } = request;
+  if (reason !== "recovery" && bytes > shareOf(disk, request))
+    return new BackupFailed(
+      `a backup of ${megabytes(bytes)} is more than ${diskPercent}% of the disk of ${folder}`,
+      "raise spec.backups.diskPercent, or set spec.backups.folder to a larger disk",
+    );
+  const reserve = RESERVE_BYTES + bytes;
+  if (disk.freeBytes - (bytes - writtenBytes) >= reserve) return undefined;
+  return new BackupFailed(
+    `a backup of ${megabytes(bytes)} would leave less than ${megabytes(reserve)} free on the disk of ${folder}`,
+    ROOM_FIX,
+  );
+}
+
+export interface Retention extends Pick<BackupSettings, "keep" | "diskPercent"> {
+  /** One master's, newest first. */
+  readonly backups: readonly SizedBackup[];
+  /** The one that was just verified. */
+  readonly saved: Backup;
+  readonly disk: Disk;
+}
+
+/** The backups to delete. That of a recovery may have the only copy of some writes: it stays, and takes no other's place. */
+export function selectExpired(retention: Retention): readonly SizedBackup[] {
+  const { backups, saved, keep, disk } = retention;
+  if (saved.reason === "recovery") return [];
+  const rankOf = ({ path, time }: Backup): number => (path === saved.path ? 0 : time <= saved.time ? 1 : 2);
+  const ranked = backups.filter(({ reason }) => reason !== "recovery").sort((a, b) => rankOf(a) - rankOf(b));
+  const counts = new Map<BackupReason, number>();
+  let bytes = 0;
+  return ranked.filter((backup) => {
+    const count = (counts.get(backup.reason) ?? 0) + 1;
+    counts.set(backup.reason, count);
+    if (count > keep) return true;
+    bytes += backup.bytes;
+    return backup.path !== saved.path && bytes > shareOf(disk, retention);
+  });
+}

@@ -1,0 +1,109 @@
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { type FileHandle, open, readFile, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
+import { STEP_BYTES } from "./limits.js";
+
+/** The stream of the Maintenance service. Its last chunk is the SHA-256 of all before. */
+export type Chunks = AsyncIterable<{ readonly blob: Uint8Array; readonly remainingBytes: number }>;
+
+export class SnapshotDamaged extends Error {
+  override readonly name = "SnapshotDamaged";
+}
+
+export const PART = ".part";
+
+export interface WriteBackup {
+  readonly path: string;
+  readonly chunks: Chunks;
+  /** What goes into the `.cluster` file; there is none without. */
+  readonly cluster?: ClusterBackup | undefined;
+  /** Called before the first byte and at intervals. It rejects to end the backup. */
+  readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
+}
+
+/** The files get their names when both were read back, the snapshot last. A failure leaves nothing. Resolves with the snapshot's size. */
+export async function writeBackup(backup: WriteBackup): Promise<number> {
+  const { path, cluster } = backup;
+  const [part, clusterPart] = [`${path}${PART}`, `${clusterBackupPath(path)}${PART}`];
+  try {
+    const { bytes, checksum } = await createFile(part, (handle) => receive(handle, backup));
+    await verifySnapshot(part, { bytes, checksum });
+    if (cluster !== undefined) {
+      const text = clusterBackupText(cluster, checksum.toString("hex"));
+      await createFile(clusterPart, (handle) => handle.writeFile(text));
+      if ((await readFile(clusterPart, "utf8")) !== text) throw new SnapshotDamaged(`${clusterPart} does not read back as it was written`);
+      await rename(clusterPart, clusterBackupPath(path));
+      await syncFolder(dirname(path));
+    }
+    await rename(part, path);
+    await syncFolder(dirname(path));
+    return bytes;
+  } catch (error) {
+    await Promise.allSettled([part, clusterPart].map((file) => rm(file, { force: true })));
+    throw error;
+  }
+}
+
+async function createFile<T>(path: string, write: (handle: FileHandle) => Promise<T>): Promise<T> {
+  // A backup contains every secret, so only its owner may read it, as with etcdctl. An existing file would keep its mode: remove it first.
+  await rm(path, { force: true });
+  const handle = await open(path, "wx", CLUSTER_LIMITS.FILE_MODE);
+  try {
+    const result = await write(handle);
+    await handle.sync();
+    return result;
+  } finally {
+    await handle.close();
+  }
+}
+
+interface Received {
+  readonly bytes: number;
+  readonly checksum: Buffer;
+}
+
+async function receive(handle: FileHandle, { chunks, checkRoom }: WriteBackup): Promise<Received> {
+  const hash = createHash("sha256");
+  let [bytes, stepAt] = [0, 0];
+  let last: Uint8Array = new Uint8Array(0);
+  for await (const { blob, remainingBytes } of chunks) {
+    if (bytes >= stepAt) {
+      stepAt = bytes + STEP_BYTES;
+      await handle.datasync();
+      await checkRoom?.({ bytes: bytes + blob.length + remainingBytes, writtenBytes: bytes });
+    }
+    hash.update(last);
+    last = blob;
+    // Unlike `write`, this goes on after a short write.
+    await handle.writeFile(blob);
+    bytes += blob.length;
+  }
+  const checksum = hash.digest();
+  if (!checksum.equals(last)) throw new SnapshotDamaged(`what arrived does not match its SHA-256 (${bytes} bytes)`);
+  return { bytes, checksum };
+}
+
+async function verifySnapshot(path: string, { bytes, checksum }: Received): Promise<void> {
+  const hash = createHash("sha256");
+  const end = bytes - checksum.length;
+  const tail: Buffer[] = [];
+  let at = 0;
+  for await (const piece of createReadStream(path) as AsyncIterable<Buffer>) {
+    const body = piece.subarray(0, Math.max(0, end - at));
+    hash.update(body);
+    if (body.length < piece.length) tail.push(piece.subarray(body.length));
+    at += piece.length;
+  }
+  if (!hash.digest().equals(checksum) || !Buffer.concat(tail).equals(checksum))
+    throw new SnapshotDamaged(`${path} does not read back as it was written`);
+}
+
+async function syncFolder(folder: string): Promise<void> {
+  // Windows opens no directories, and keeps names with their files.
+  if (process.platform === "win32") return;
+  const handle = await open(folder, "r");
+  await handle.sync().finally(() => handle.close());
+}

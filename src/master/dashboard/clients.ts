@@ -1,0 +1,82 @@
+import {
+  ClientFaultRefused,
+  type ClusterView,
+  clientFaultsIn,
+  endClientFault,
+  observeClients,
+  pollUntil,
+  setClientFault,
+} from "../../cluster/members/index.js";
+import { type ClientsFrame, type FaultOrder, faultArguments } from "../../dashboard/server/feed/index.js";
+import { type ClientFault, killsClient, problemOf } from "../../faults/table/index.js";
+import { ActRefused } from "./acts.js";
+import { runApart } from "./command.js";
+import { COMMAND_START_MS_MAX } from "./limits.js";
+import { observeCluster } from "./quorum.js";
+
+/** Each call keeps the masters observing for some minutes. */
+export async function clientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
+  const view = await observeCluster(dataDir);
+  return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
+}
+
+/** What the page may say of a fault; the command line has more. */
+const FIELDS: Readonly<Record<string, string>> = {
+  kind: "string",
+  side: "string",
+  user: "string",
+  target: "string",
+  delayMs: "number",
+  forMs: "number",
+};
+const FAULT_FIELDS = Object.entries(FIELDS).map(([name, type]) => `${name} (${type})`);
+export const FAULT_ORDER_FORM = `POST {"act": "end", "id": ID}, or {"act": "set", "fault": {...}} with ${FAULT_FIELDS.join(", ")}`;
+
+export function faultOrderIn(text: string): FaultOrder | undefined {
+  try {
+    const { act, id, fault } = JSON.parse(text) as Readonly<Partial<Record<"act" | "id" | "fault", unknown>>>;
+    if (act === "end") return typeof id === "string" ? { act, id } : undefined;
+    if (act !== "set" || typeof fault !== "object" || fault === null) return undefined;
+    const isWellTyped = Object.entries(fault).every(([name, value]) => typeof value === FIELDS[name]);
+    return isWellTyped ? { act, fault: fault as ClientFault } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Does what `trimast fault` does, or ends one fault. `hits`: of open watches, as it was set. */
+export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ readonly hits?: number }> {
+  const view = await observeCluster(dataDir);
+  if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and takes no faults");
+  if (order.act === "end") return endClientFault(view, order.id).then(() => ({}));
+  const { fault } = order;
+  if (killsClient(fault.kind))
+    throw new ActRefused(`only the command line signals a client's process: trimast fault --user NAME ${fault.kind} --pid PID`);
+  if (fault.kind === "kill-leader") return killLeaderAtWrite(dataDir, view, fault).then(() => ({}));
+  const { hits } = await setClientFault(view, fault).catch((error: unknown) => {
+    throw error instanceof ClientFaultRefused ? new ActRefused(error.message) : error;
+  });
+  return { hits };
+}
+
+const waitsToKill = (view: ClusterView): boolean => clientFaultsIn(view).some(({ kind }) => kind === "kill-leader");
+let isStarting = false;
+
+/** This master may be the leader by then, and the write must be released after the kill: so a command waits for it, until the fault ends. */
+async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
+  const problem = problemOf(fault);
+  if (problem !== undefined) throw new ActRefused(problem);
+  // Two that wait for one write would kill two leaders.
+  if (isStarting || waitsToKill(view)) throw new ActRefused("another kill-leader waits for its write: end that one first");
+  isStarting = true;
+  try {
+    let hasSucceeded: boolean | undefined;
+    void runApart(["fault", ...faultArguments(fault, [`--data-dir=${dataDir}`])]).then((result) => {
+      hasSucceeded = result;
+    });
+    const isSet = await pollUntil(COMMAND_START_MS_MAX, async () => (waitsToKill(await observeCluster(dataDir)) ? true : hasSucceeded));
+    if (isSet !== true) throw new ActRefused("kill-leader was not set; trimast fault --user NAME kill-leader says why");
+  } finally {
+    isStarting = false;
+  }
+}

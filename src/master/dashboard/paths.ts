@@ -1,0 +1,98 @@
+import { controlPost, type ProbeAnswer } from "../../cluster/control/index.js";
+import { controlSocketPath } from "../../cluster/directory/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import type { PathHandler } from "../../control-plane/apiserver/index.js";
+import { ACTS, CLIENT_FAULTS_PATH, isAct } from "../../dashboard/server/feed/index.js";
+import type { Sources } from "../../dashboard/server/index.js";
+import { utf8, utf8Text } from "../../lib/base/index.js";
+import type { BytesResponse } from "../../lib/http/types.js";
+import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { whyPod } from "../loops/index.js";
+import { aboutCluster } from "./about.js";
+import { ActRefused, actOn, actOnNode } from "./acts.js";
+import { FAULT_ORDER_FORM, faultOrderIn, orderFault } from "./clients.js";
+import { historyFrom } from "./history.js";
+import { keyHistory, keyLevel, leasesIn } from "./keys.js";
+import { recordedStates } from "./recorded.js";
+
+const json = (code: number, value: object): BytesResponse => ({
+  kind: "bytes",
+  code,
+  headers: new Map([["content-type", "application/json"]]),
+  body: [utf8(JSON.stringify(value))],
+});
+const refused = (code: number, message: string): BytesResponse =>
+  json(code, { kind: "Status", apiVersion: "v1", status: "Failure", code, message });
+
+interface PathParts {
+  readonly dataDir: string;
+  /** This master's name. */
+  readonly name: string;
+  readonly etcd: EtcdApi;
+}
+
+/** What can be read besides the states that are followed; the query's values by name, "" where one is missing. */
+const READS: Readonly<Record<string, (at: PathParts, value: (name: string) => string) => object | Promise<object>>> = {
+  "/trimast/about": ({ dataDir }) => aboutCluster(dataDir),
+  "/trimast/history": ({ etcd }, value) => historyFrom(etcd, Number(value("from")) || 1),
+  "/trimast/keys": ({ etcd }, value) => keyLevel(etcd, value("below"), value("after")),
+  "/trimast/key": ({ etcd }, value) => keyHistory(etcd, value("name")),
+  "/trimast/leases": ({ etcd }) => leasesIn(etcd),
+  "/trimast/recorded": ({ dataDir }, value) => recordedStates(dataDir, value("topic")),
+  "/trimast/why": ({ dataDir }, value) => whyPod(kubeconfigPath(dataDir), value("namespace") || "default", value("pod")),
+};
+const MASTER = /^\/trimast\/masters\/([a-z0-9-]+)$/;
+const NODE = /^\/trimast\/nodes\/([a-z0-9.-]+)$/;
+
+/**
+ * What the dashboard shows and does that is no object of Kubernetes, as paths of the API: they pass its authentication, authorization
+ * (`nonResourceURLs` of a ClusterRole) and audit like all others. Each needs a row in `access/routes.ts`.
+ */
+export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
+  const states = new Map(Object.values(sources).map((source) => [source.path, source]));
+  const read = (path: string, query: URLSearchParams): object | Promise<object> | undefined =>
+    states.get(path)?.read() ?? (Object.hasOwn(READS, path) ? READS[path]?.(at, (name) => query.get(name) ?? "") : undefined);
+  return async (request, { path, query }) => {
+    try {
+      if (request.method === "GET") {
+        const found = await read(path, query);
+        return found && json(200, found);
+      }
+      if (request.method !== "POST") return undefined;
+      if (path === "/trimast/pulse") return await pulse(at);
+      if (path === CLIENT_FAULTS_PATH) {
+        const asked = faultOrderIn(utf8Text(await request.body()));
+        return asked === undefined ? refused(400, FAULT_ORDER_FORM) : json(200, await orderFault(at.dataDir, asked));
+      }
+      const [master, node] = [MASTER, NODE].map((pattern) => pattern.exec(path)?.[1]);
+      if (master !== undefined) return await order(actOn, at, master, utf8Text(await request.body()));
+      return node === undefined ? undefined : await order(actOnNode, at, node, utf8Text(await request.body()));
+    } catch (error) {
+      return refused(error instanceof ActRefused ? 409 : 500, (error as Error).message);
+    }
+  };
+}
+
+/** One entry through the whole log, which changes nothing: how long writes take, or that there are none. */
+const pulse = ({ dataDir, name }: PathParts): Promise<BytesResponse> =>
+  controlPost<ProbeAnswer>(controlSocketPath(dataDir, name), "/probe", {}, { timeoutMs: PULSE_MS_MAX }).then(
+    (answer) => json(200, answer),
+    (error: Error) => refused(503, error.message),
+  );
+const PULSE_MS_MAX = 2_000;
+
+async function order(act: typeof actOn, { dataDir }: PathParts, name: string, body: string): Promise<BytesResponse> {
+  const asked = askedIn(body);
+  if (asked === undefined) return refused(400, `POST {"act": "kill"}, or ${ACTS.slice(1).join(", ")}`);
+  await act(dataDir, { ...asked, name });
+  return json(200, {});
+}
+function askedIn(text: string): Omit<Parameters<typeof actOn>[1], "name"> | undefined {
+  try {
+    const { act, delayMs, peer } = JSON.parse(text) as Readonly<Partial<Record<"act" | "delayMs" | "peer", unknown>>>;
+    if (typeof act !== "string" || !isAct(act)) return undefined;
+    return { act, ...(typeof delayMs === "number" && delayMs > 0 ? { delayMs } : {}), ...(typeof peer === "string" ? { peer } : {}) };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,71 @@
+import type { MasterStatus } from "../../cluster/control/index.js";
+import { readClusterFile } from "../../cluster/directory/index.js";
+import {
+  brokenNow,
+  type ClusterView,
+  clientFaultsIn,
+  describeClientFault,
+  isUnknown,
+  type MemberView,
+  observeMembers,
+} from "../../cluster/members/index.js";
+import type { LinkFrame, MemberFrame, MemberNow, QuorumFrame, Remedy } from "../../dashboard/server/feed/index.js";
+
+/** All masters of this machine, as they are now. */
+export async function observeCluster(dataDir: string): Promise<ClusterView> {
+  const file = readClusterFile(dataDir);
+  if (file === undefined) throw new Error(`no cluster in ${dataDir}`);
+  return observeMembers(dataDir, file);
+}
+export const quorumFrame = async (dataDir: string, nowMs: () => number): Promise<QuorumFrame> =>
+  frameOf(await observeCluster(dataDir), nowMs());
+
+export function frameOf(view: ClusterView, atMs: number): QuorumFrame {
+  const { leader, term, members: voters, up, canLose } = view.quorum;
+  const broken = brokenNow(view).map((one) => {
+    const remedy = remedyOf(view, one);
+    return remedy === undefined ? one : { ...one, remedy };
+  });
+  return { atMs, leader, term, voters, up, canLose, members: view.members.map(memberOf), ...nodesOf(view), broken };
+}
+
+function remedyOf(view: ClusterView, { what, fix }: { readonly what: string; readonly fix: string }): Remedy | undefined {
+  const fault = clientFaultsIn(view).find((one) => describeClientFault(one) === what);
+  if (fault !== undefined) return { kind: "client", id: fault.id, user: fault.user };
+  // Whichever master is named, all are healed.
+  if (fix === "trimast heal") return { kind: "masters", act: "heal", name: view.members[0]?.name ?? "" };
+  const [program, act, name = ""] = fix.split(" ");
+  if (program !== "trimast") return undefined;
+  if (act !== "start" && act !== "resume" && act !== "restart") return undefined;
+  if (view.members.some((member) => member.name === name)) return { kind: "masters", act, name };
+  return view.nodes?.some((node) => node.name === name) ? { kind: "nodes", act, name } : undefined;
+}
+
+const nodesOf = ({ nodes = [] }: ClusterView): Pick<QuorumFrame, "nodes"> =>
+  nodes.length === 0 ? {} : { nodes: nodes.map(({ name, state }) => ({ name, state })) };
+
+function memberOf(member: MemberView): MemberFrame {
+  const { name, state, status, rssBytes } = member;
+  if (status !== undefined) return { name, state, now: nowOf(status, rssBytes) };
+  return state === "connected" || isUnknown(member) ? { name, state, isElsewhere: true } : { name, state };
+}
+
+const nowOf = (s: MasterStatus, rssBytes: number): MemberNow => ({
+  role: s.role,
+  term: s.term,
+  leader: s.leader,
+  lastIndex: s.raftIndex,
+  commitIndex: s.commitIndex,
+  appliedIndex: s.appliedIndex,
+  revision: s.revision,
+  rssBytes,
+  cpuMicros: s.cpuMicros,
+  upMs: s.upMs,
+  walBytes: s.walBytes,
+  ...(Object.keys(s.ownFaults ?? {}).length > 0 ? { hasOwnFault: true } : {}),
+  ...(s.sickness === undefined ? {} : { isSick: true }),
+  links: s.peers.map(({ name, up, sent = {} }): LinkFrame => {
+    const fault = s.faults.find((f) => f.peer === name);
+    return { to: name, up, isCut: fault?.drop === true, delayMs: fault?.delayMs ?? 0, sent };
+  }),
+});

@@ -1,0 +1,104 @@
+import { controlGet } from "../../cluster/control/index.js";
+import { controlSocketPath } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { bundled } from "../../cluster/processes/index.js";
+import type { RunningApiServer } from "../../control-plane/apiserver/index.js";
+import type { StoreFrame } from "../../dashboard/server/feed/index.js";
+import type { Dashboard, Sources } from "../../dashboard/server/index.js";
+import { endpointOf, type Host } from "../../lib/host/index.js";
+import { type ListenAt, listenPlain, type PlainListener } from "../../lib/http/index.js";
+import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { serveRoutes } from "../routes/index.js";
+import { clientsFrame } from "./clients.js";
+import { CLIENTS_FRAME_MS, DASHBOARD_LIMITS } from "./limits.js";
+import { onceIn } from "./once.js";
+import { dashboardPaths } from "./paths.js";
+import { quorumFrame } from "./quorum.js";
+
+export interface ServeDashboard {
+  readonly api: Pick<RunningApiServer, "server" | "serve" | "recent">;
+  readonly etcd: EtcdApi;
+  readonly host: Pick<Host, "clock" | "log">;
+  /** This master's name. */
+  readonly name: string;
+  readonly version: string;
+  readonly dataDir: string;
+  /** The key that signs service accounts' tokens. Links and sessions end when it changes. */
+  readonly key: () => string;
+  readonly url: string;
+  /** Its socket, inherited and shared with the other masters. */
+  readonly fd: number | undefined;
+}
+
+/** The dashboard of one master. Its program is loaded by the first request: until then a master pays for an open port only. */
+export function serveDashboard(parts: ServeDashboard): { stop(): Promise<void> } {
+  const { api, host, url, fd } = parts;
+  const sources = sourcesOf(parts);
+  serveRoutes(api, "/trimast/", dashboardPaths(sources, parts));
+  const at = endpointOf(url);
+  if (!("port" in at)) throw new Error(`${url}: the dashboard listens on host and port`);
+  let loading: Promise<Dashboard> | undefined;
+  let listener: PlainListener | undefined;
+  let stopped = false;
+  let loadedKey: string | undefined;
+  const load = (): Promise<Dashboard> => {
+    if (loadedKey !== parts.key()) {
+      loading?.then(
+        (former) => former.close(),
+        () => {},
+      );
+      [loading, loadedKey] = [undefined, parts.key()];
+    }
+    loading ??= loaded(parts, sources, at.port);
+    return loading;
+  };
+  const options = {
+    limits: DASHBOARD_LIMITS,
+    errors: { tooLarge: () => new Error("the request is too large"), wentAway: () => new Error("the client went away") },
+    handle: async (request: Parameters<Dashboard["handle"]>[0]) => (await load()).handle(request),
+  };
+  const listen = (where: ListenAt): void => {
+    listenPlain(options, where).then(
+      (open) => {
+        listener = open;
+        if (stopped) void open.close();
+      },
+      // Another master has the address, or another program: this one takes over when it is free.
+      () => stopped || host.clock.after(CLUSTER_LIMITS.FRONT_RETRY_MS, () => stopped || listen({ host: at.host, port: at.port })),
+    );
+  };
+  listen(fd === undefined ? { host: at.host, port: at.port } : { fd });
+  return {
+    stop: async () => {
+      stopped = true;
+      (await loading?.catch(() => undefined))?.close();
+      await listener?.close();
+    },
+  };
+}
+
+async function loaded({ api, etcd, host, key, name, version }: ServeDashboard, sources: Sources, port: number): Promise<Dashboard> {
+  const { Dashboard } = await import("../../dashboard/server/index.js");
+  const { clock } = host;
+  return new Dashboard({
+    directory: bundled("page"),
+    port,
+    key: key(),
+    sources,
+    master: name,
+    version,
+    nowMs: () => clock.wallMs(),
+    useOnce: onceIn(etcd, clock),
+    ask: (request) => api.server.handle(request),
+  });
+}
+
+function sourcesOf({ api, host, name, dataDir }: ServeDashboard): Sources {
+  const nowMs = (): number => host.clock.wallMs();
+  return {
+    quorum: { path: "/trimast/quorum", read: () => quorumFrame(dataDir, nowMs) },
+    store: { path: "/trimast/store", read: () => controlGet<StoreFrame>(controlSocketPath(dataDir, name), "/store") },
+    requests: { path: "/trimast/requests", read: () => ({ atMs: nowMs(), ...api.recent() }) },
+    clients: { path: "/trimast/clients", read: () => clientsFrame(dataDir, nowMs), frameMs: CLIENTS_FRAME_MS },
+  };
+}

@@ -1,0 +1,43 @@
+import { type ChangesPage, type RevisionRange, readChanges, visitHistory } from "../../faults/chaos/index.js";
+import { EventCounters, type EventsQuery, type MatchingEvents } from "../../faults/resumption/index.js";
+import { type Bytes, utf8Text } from "../../lib/base/index.js";
+import type { StoreMember } from "../../store/etcd/member/index.js";
+
+const READ_MS_MAX = 20_000;
+/** Longer than any name in a journal. */
+const KEY_BYTES_MAX = 4_096;
+/** Of a longer stretch of history, only the end is read. */
+const COUNTED_REVISIONS_MAX = 200_000;
+
+/** This member's history without values, after it has caught up with the leader. Journals do not see this read. */
+export async function changedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
+  await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
+  const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
+  const range = { from, to: Math.min(to, member.mvcc.revision()) };
+  // A compaction may remove a deletion at its own revision.
+  const revision = member.mvcc.compactRevision();
+  if (from <= revision) return { kind: "compacted", revision };
+  return readChanges((sink) => member.openWatch(sink, {}), {
+    ...range,
+    keyText,
+    valueText: () => "",
+    signal: AbortSignal.timeout(READ_MS_MAX),
+  });
+}
+
+/** For each query, the events that a watch with its scope would have had. */
+export async function matchingEvents(member: StoreMember, queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
+  await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
+  const to = Math.min(Math.max(0, ...queries.map(({ through }) => through)), member.mvcc.revision());
+  const from = Math.max(Math.min(...queries.map(({ after }) => after)), member.mvcc.compactRevision(), to - COUNTED_REVISIONS_MAX) + 1;
+  const counters = new EventCounters(queries);
+  const range = { from, to, prevKv: counters.all.some(({ counter }) => counter.needsValues), signal: AbortSignal.timeout(READ_MS_MAX) };
+  const compacted = await visitHistory(
+    (sink) => member.openWatch(sink, {}),
+    range,
+    (event) => counters.add(event),
+  );
+  return counters.all.map(({ query, counter: { result } }) =>
+    from > query.after + 1 || compacted !== undefined ? { ...result, unknown: "the history was compacted, or is too long" } : result,
+  );
+}

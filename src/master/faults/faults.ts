@@ -1,0 +1,48 @@
+import type { DiskFault, OwnFaults } from "../../cluster/control/index.js";
+import { filled, type MemberId } from "../../lib/base/index.js";
+import type { PeerFault, Peers } from "../../store/etcd/peer/index.js";
+import { ClientFaults } from "./clients.js";
+import { DiskBrake } from "./disk.js";
+
+type Links = Pick<Peers, "setFault" | "views">;
+
+/** Injected faults with their ends: a partition heals even if the command that made it has been killed. */
+export class MasterFaults {
+  readonly brake = new DiskBrake();
+  readonly clients = new ClientFaults();
+  /** One element, shared with the thread of the API. */
+  readonly clockOffsetMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
+  readonly #ends = new Map<MemberId | "disk" | "clock", NodeJS.Timeout>();
+
+  get own(): OwnFaults {
+    return filled({ disk: this.brake.fault, clockOffsetMs: this.clockOffsetMs[0] || undefined });
+  }
+
+  setDisk(fault: DiskFault | undefined, forMs?: number): void {
+    this.brake.set(fault);
+    this.#endAfter("disk", forMs, () => this.setDisk(undefined));
+  }
+
+  /** `offsetMs`: from the machine's time, not from an earlier jump. */
+  setClock(offsetMs: number, forMs?: number): void {
+    this.clockOffsetMs[0] = offsetMs;
+    this.#endAfter("clock", forMs, () => this.setClock(0));
+  }
+
+  setLink(links: Links, peer: MemberId, fault: PeerFault | undefined, forMs?: number): void {
+    links.setFault(peer, fault);
+    this.#endAfter(peer, forMs, () => this.setLink(links, peer, undefined));
+  }
+
+  heal(links: Links): void {
+    this.setDisk(undefined);
+    this.setClock(0);
+    for (const { id } of links.views()) this.setLink(links, id, undefined);
+  }
+
+  #endAfter(what: MemberId | "disk" | "clock", forMs: number | undefined, end: () => void): void {
+    clearTimeout(this.#ends.get(what));
+    this.#ends.delete(what);
+    if (forMs !== undefined) this.#ends.set(what, setTimeout(end, forMs).unref());
+  }
+}

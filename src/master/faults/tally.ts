@@ -1,0 +1,79 @@
+import { closeSync, openSync, readSync, writeSync } from "node:fs";
+import type { Tally, TallyPlace } from "../../faults/injector/index.js";
+
+const [STORED, OPEN_WATCHES, FIRST_SEAT] = [0, 1, 2];
+const OWNER_ONLY = 0o600;
+const READ_BYTES = 4_096;
+/** A fault without a count goes on hitting beyond this, uncounted. */
+const COUNTED_HITS_MAX = 10_000_000;
+
+/**
+ * A file to which each master appends one byte for each event. The system orders the appends, so all agree on who got the last hit,
+ * without a lock that a paused master could hold, and without a quorum.
+ */
+class FileTally implements Tally {
+  readonly isShared = true;
+  readonly #mark: number;
+  readonly #buffer = new Uint8Array(READ_BYTES);
+  #fd: number | undefined;
+  #offset = 0;
+  #hits = 0;
+  #stored = 0;
+  #hasOpenWatches = false;
+  /** The number of this master's latest claim among all. */
+  #claimed = 0;
+
+  constructor({ file, seat }: TallyPlace) {
+    this.#fd = openSync(file, "a+", OWNER_ONLY);
+    this.#mark = FIRST_SEAT + seat;
+  }
+
+  get hits(): number {
+    this.#read();
+    return this.#hits;
+  }
+  get stored(): number {
+    this.#read();
+    return this.#stored;
+  }
+  claimHit(max: number): boolean {
+    if (max === Number.POSITIVE_INFINITY && this.#hits >= COUNTED_HITS_MAX) return true;
+    this.#append(this.#mark);
+    return this.#claimed <= max;
+  }
+  countOpenWatches(): void {
+    this.#append(OPEN_WATCHES);
+  }
+  countStored(): void {
+    this.#append(STORED);
+  }
+  close(): void {
+    if (this.#fd !== undefined) closeSync(this.#fd);
+    this.#fd = undefined;
+  }
+
+  #append(mark: number): void {
+    if (this.#fd === undefined) return this.#count(mark);
+    try {
+      writeSync(this.#fd, Uint8Array.of(mark));
+    } catch {
+      // On a full disk, this master counts for itself.
+      this.#count(mark);
+    }
+    this.#read();
+  }
+  #read(): void {
+    for (let length = READ_BYTES; this.#fd !== undefined && length === READ_BYTES; this.#offset += length) {
+      length = readSync(this.#fd, this.#buffer, 0, READ_BYTES, this.#offset);
+      for (const mark of this.#buffer.subarray(0, length)) this.#count(mark);
+    }
+  }
+  #count(mark: number): void {
+    if (mark === STORED) this.#stored++;
+    else if (mark !== OPEN_WATCHES || !this.#hasOpenWatches) this.#hits++;
+    if (mark === OPEN_WATCHES) this.#hasOpenWatches = true;
+    if (mark === this.#mark) this.#claimed = this.#hits;
+  }
+}
+
+export const openTally = (place: TallyPlace): Tally => new FileTally(place);

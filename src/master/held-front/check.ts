@@ -1,0 +1,124 @@
+import { readFileSync } from "node:fs";
+import { networkInterfaces } from "node:os";
+import { FrontRefused, hostsOf } from "../../cluster/directory/index.js";
+import { type ClusterSpec, isLoopback } from "../../cluster/settings/index.js";
+import { placeOfUrl } from "../../lib/base/index.js";
+import { type Cidr, contains, formatCidr, formatIp, type Ip, masked, parseCidr, parseIp, plainBytes } from "../../lib/base/ip/index.js";
+import { findProgram } from "../../lib/host/programs/index.js";
+
+/** One address of an Ethernet link. */
+export interface Link {
+  readonly name: string;
+  readonly mac: string;
+  readonly cidr: Cidr;
+}
+export interface FrontPlace {
+  readonly ip: Ip;
+  readonly link: Link;
+}
+export interface Machine {
+  readonly platform: string;
+  readonly links: readonly Link[];
+  /** Those that a child process gets, as a bit mask. */
+  readonly capabilities: bigint;
+  readonly hasPerl: boolean;
+}
+
+const CAPABILITIES = { CAP_NET_ADMIN: 12n, CAP_NET_RAW: 13n } as const;
+const NO_MAC = "00:00:00:00:00:00";
+const WITHOUT = "or use a load balancer as spec.front, without spec.holdFront";
+
+/** Links without a carrier are not among them. */
+export const readLinks = (): readonly Link[] =>
+  Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
+    addresses.flatMap(({ cidr: text, mac, internal }) => {
+      const cidr = parseCidr(text ?? "");
+      return cidr === undefined || internal || mac === NO_MAC ? [] : [{ name: label.split(":")[0] ?? label, mac, cidr }];
+    }),
+  );
+
+function readCapabilities(): bigint {
+  if (process.platform !== "linux") return 0n;
+  const field = process.getuid?.() === 0 ? "CapEff:" : "CapAmb:";
+  const lines = readFileSync("/proc/self/status", "utf8").split("\n");
+  return BigInt(
+    `0x${
+      lines
+        .find((line) => line.startsWith(field))
+        ?.slice(field.length)
+        .trim() ?? "0"
+    }`,
+  );
+}
+
+const isSame = (a: readonly number[], b: readonly number[]): boolean => a.join() === b.join();
+const hostBitsOf = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
+
+/** The link with the narrowest subnet that contains the address. */
+export const findLink = (links: readonly Link[], ip: Ip): Link | undefined =>
+  links.filter(({ cidr }) => hostBitsOf(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
+
+/** The subnet's own address, or IPv4's broadcast address. */
+function isReserved(cidr: Cidr, { bytes }: Ip): boolean {
+  const offset = bytes.reduce((sum, byte, i) => 256 * sum + byte - (masked(cidr)[i] ?? 0), 0);
+  return hostBitsOf(cidr) > 1 && (offset === 0 || (bytes.length === 4 && offset === 2 ** hostBitsOf(cidr) - 1));
+}
+
+export type FrontSpec = Pick<ClusterSpec, "front" | "masters">;
+
+function checkAddress({ front, masters }: FrontSpec): Ip {
+  const host = front === undefined ? undefined : placeOfUrl(front).host;
+  const parsed = parseIp(host ?? "");
+  if (parsed === undefined || parsed.sloppy)
+    throw new FrontRefused(
+      host === undefined ? "spec.holdFront needs spec.front and masters with an API" : `the front ${host} is not an IP address`,
+      `name an unused IP address of the masters' subnet, ${WITHOUT}`,
+    );
+  const ip = { ...parsed, bytes: plainBytes(parsed) };
+  const owner = masters.find((master) => hostsOf(master).some((own) => isSame(parseIp(own)?.bytes ?? [], ip.bytes)));
+  if (owner !== undefined)
+    throw new FrontRefused(`the front ${host} is the address of ${owner.name}`, "name an unused address of its subnet");
+  if (masters.filter((master) => master.advertisePeerUrls.some(isLoopbackUrl)).length > 1)
+    throw new FrontRefused("spec.holdFront moves an address between machines, and these masters share one", "remove spec.holdFront");
+  return ip;
+}
+const isLoopbackUrl = (url: string): boolean => isLoopback(placeOfUrl(url).host);
+
+export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontPlace {
+  const ip = checkAddress(spec);
+  const address = formatIp(ip.bytes);
+  if (machine.platform !== "linux") throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${WITHOUT}`);
+  // One with a full-length prefix is ours, from an earlier process.
+  const own = machine.links.find(({ cidr }) => hostBitsOf(cidr) > 0 && isSame(cidr.ip.bytes, ip.bytes));
+  if (own !== undefined)
+    throw new FrontRefused(
+      `the front ${address} is an address of this machine, on ${own.name}`,
+      "name an unused address, or stop what assigns it",
+    );
+  const link = findLink(machine.links, ip);
+  if (link === undefined) {
+    const subnets = machine.links.filter(({ cidr }) => cidr.ip.bytes.length === ip.bytes.length && hostBitsOf(cidr) > 0);
+    const list = subnets.map(({ name, cidr }) => `${formatCidr(cidr)} on ${name}`).join(", ") || "none";
+    throw new FrontRefused(
+      `the front ${address} is in no subnet of this machine (${list})`,
+      `name an address of a subnet that all masters share, ${WITHOUT}`,
+    );
+  }
+  if (isReserved(link.cidr, ip))
+    throw new FrontRefused(`the front ${address} is reserved in ${formatCidr(link.cidr)}`, "name another address");
+  const missing = Object.entries(CAPABILITIES).flatMap(([name, bit]) => ((machine.capabilities >> bit) & 1n ? [] : [name]));
+  if (missing.length > 0)
+    throw new FrontRefused(
+      `holding the front needs ${missing.join(" and ")}`,
+      "run as root, or give the service AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW",
+    );
+  if (!machine.hasPerl) throw new FrontRefused("holding the front needs perl", "install the package perl-base or perl");
+  return { ip, link };
+}
+
+/** Throws FrontRefused unless a master on this machine can hold `spec.front`. It changes nothing. */
+export const checkFront = (spec: FrontSpec): FrontPlace =>
+  checkFrontOn(
+    { platform: process.platform, links: readLinks(), capabilities: readCapabilities(), hasPerl: findProgram("perl") !== undefined },
+    spec,
+  );

@@ -1,0 +1,194 @@
+import type { FrontStatus } from "../../cluster/control/index.js";
+import { filled, hexId } from "../../lib/base/index.js";
+import { formatIp } from "../../lib/base/ip/index.js";
+import type { Host, Timer } from "../../lib/host/index.js";
+import type { CallContext } from "../../store/etcd/api/index.js";
+import type { StoreMember } from "../../store/etcd/member/index.js";
+import { type FrontPlace, findLink, type Link, readLinks } from "./check.js";
+import { type LeaseStore, readLease, replaceLease } from "./lease.js";
+import { LinkAddress } from "./link-address.js";
+import {
+  type Held,
+  isAnnouncementDue,
+  lifetimeOf,
+  type Memory,
+  NO_MEMORY,
+  observe,
+  planStep,
+  SECOND_MS,
+  type Times,
+  timesOf,
+  type View,
+} from "./plan.js";
+
+/** Between two looks at the member's own copy of the lease. */
+const LOOK_MS = 50;
+/** A master that cannot add the address leaves it to the others for so long. */
+const FAILED_PAUSE_MS = 5_000;
+/** All masters may be stopping, and then there is no successor. */
+const SUCCESSOR_MS_MAX = 500;
+const AS_ROOT = { user: "root" } as const;
+
+export interface HolderOptions {
+  /** From `checkFront`. */
+  readonly place: FrontPlace;
+  readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
+  readonly store: LeaseStore;
+  readonly host: Pick<Host, "clock" | "log">;
+  readonly electionMs: number;
+  /** The API has a socket at the address. */
+  readonly isListening: () => boolean;
+  /** Another cluster with the same front may have the address. */
+  readonly isContested: () => boolean;
+}
+
+/** One master's part in holding the front's address. */
+export class FrontHolder {
+  readonly #options: HolderOptions;
+  readonly #times: Times;
+  readonly #address: LinkAddress;
+  readonly #text: string;
+  #link: Link;
+  #memory: Memory = NO_MEMORY;
+  #held: Held | undefined;
+  #failure: { readonly why: string; readonly atMs: number } | undefined;
+  #phase: "starting" | "serving" | "stopped" = "starting";
+  #turn: Promise<void> = Promise.resolve();
+  #timer: Timer | undefined;
+
+  constructor(options: HolderOptions) {
+    this.#options = options;
+    this.#times = timesOf(options.electionMs);
+    this.#address = new LinkAddress(options.place.ip);
+    this.#text = formatIp(options.place.ip.bytes);
+    this.#link = options.place.link;
+  }
+
+  /** Removes what an earlier process left. The master is a candidate once `ready` resolves. */
+  start(ready: Promise<void>): void {
+    void ready.then(() => {
+      if (this.#phase === "starting") this.#phase = "serving";
+    });
+    this.#run(() => this.#address.remove(this.#link));
+  }
+
+  /** Hands the address over. The member must still run. */
+  async stop(): Promise<void> {
+    this.#phase = "stopped";
+    this.#timer?.cancel();
+    await this.#turn;
+    const wasHeld = this.#held !== undefined;
+    this.#memory = { ...this.#memory, askedMs: NO_MEMORY.askedMs };
+    await this.#step().catch((error: Error) => this.#fail(error));
+    this.#address.close();
+    if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForSuccessor();
+  }
+  /** If this member leads, its stop would delay the successor's claim until the next leader is there. */
+  async #waitForSuccessor(): Promise<void> {
+    const untilMs = this.#nowMs() + SUCCESSOR_MS_MAX;
+    while (this.#nowMs() < untilMs && (await this.#readView()).lease === undefined)
+      await new Promise<void>((resolve) => this.#options.host.clock.after(LOOK_MS, resolve));
+  }
+
+  get status(): FrontStatus {
+    const isHeld = this.#held !== undefined && this.#nowMs() < this.#held.untilMs;
+    return { address: this.#text, isHeld, ...filled({ failure: this.#failure?.why }) };
+  }
+
+  #nowMs(): number {
+    return this.#options.host.clock.monotonicMs();
+  }
+  #run(work: () => Promise<void>): void {
+    this.#turn = work()
+      .catch((error: Error) => this.#fail(error))
+      .then(() => {
+        if (this.#phase !== "stopped") this.#timer = this.#options.host.clock.after(LOOK_MS, () => this.#run(() => this.#step()));
+      });
+  }
+  #fail({ message: why }: Error): void {
+    if (why !== this.#failure?.why) this.#options.host.log.warn("cannot hold the front address", { address: this.#text, why });
+    this.#failure = { why, atMs: this.#nowMs() };
+  }
+
+  #fullInTerm(): number | undefined {
+    const { member } = this.#options;
+    return member.hasState && member.mvcc.alarms().some(({ alarm }) => alarm === "nospace") ? member.status.term : undefined;
+  }
+  async #readView(): Promise<View> {
+    const { member, store } = this.#options;
+    const read = await readLease(store, AS_ROOT, { ...this.#times, serializable: true }).catch(() => "unreadable" as const);
+    if (this.#failure !== undefined && this.#nowMs() - this.#failure.atMs >= FAILED_PAUSE_MS) this.#failure = undefined;
+    const isHealthy = read !== "unreadable" && member.health.sickness === undefined && this.#failure === undefined;
+    return {
+      id: hexId(member.id),
+      isFit: this.#phase === "serving" && isHealthy && !member.isLearner && !this.#options.isContested(),
+      isLeader: member.isLeader,
+      lease: read === "unreadable" ? undefined : read,
+      fullInTerm: this.#fullInTerm(),
+    };
+  }
+
+  async #step(): Promise<void> {
+    const { store, isListening } = this.#options;
+    const view = await this.#readView();
+    const at = { ...this.#times, nowMs: this.#nowMs() };
+    this.#memory = observe(this.#memory, view, at);
+    const { modRevision } = this.#memory;
+    const step = planStep(this.#memory, view, at);
+    if (step === "drop" || step === "release" || at.nowMs >= (this.#held?.untilMs ?? 0)) await this.#drop();
+    if (step === "release") await this.#ask((context) => replaceLease(store, context, { modRevision }));
+    if (step === "claim" || step === "confirm") {
+      const next = { holder: view.id, leaseMs: at.leaseMs };
+      const isGranted = await this.#ask((context) =>
+        step === "claim" ? replaceLease(store, context, { modRevision, next }) : this.#confirm(context, view),
+      );
+      if (isGranted) await this.#hold(at.nowMs);
+    }
+    const nowMs = this.#nowMs();
+    if (this.#held === undefined || nowMs >= this.#held.untilMs || !isAnnouncementDue(this.#held, { nowMs, isListening: isListening() }))
+      return;
+    this.#held = { ...this.#held, announcedMs: nowMs };
+    await this.#address.announce(this.#link);
+  }
+
+  async #confirm(context: CallContext, { fullInTerm }: View): Promise<boolean> {
+    await readLease(this.#options.store, context, { ...this.#times, serializable: false });
+    return this.#options.member.isLeader && this.#fullInTerm() === fullInTerm;
+  }
+
+  /** False without an answer in time. A request that went to a lost leader is given up as soon as there is a new one, and repeated. */
+  async #ask(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
+    const { member } = this.#options;
+    const [askedMs, { leader }, abort] = [this.#nowMs(), member.status, new AbortController()];
+    const watch = member.observe((status) => status.leader === leader || status.leader === 0n || abort.abort());
+    const deadlineMonotonicMs = askedMs + this.#times.holdMs - SECOND_MS;
+    const isDone = await request({ ...AS_ROOT, deadlineMonotonicMs, signal: abort.signal }).catch(() => false);
+    watch.stop();
+    if (!abort.signal.aborted) this.#memory = { ...this.#memory, askedMs };
+    return isDone;
+  }
+
+  async #hold(askedMs: number): Promise<void> {
+    const { place, host } = this.#options;
+    if (this.#held === undefined) {
+      // Links are renamed, replaced and readdressed while a master runs.
+      const link = findLink(readLinks(), place.ip);
+      if (link === undefined) throw new Error("no link of this machine is up in its subnet");
+      this.#link = link;
+    }
+    const nowMs = this.#nowMs();
+    const seconds = lifetimeOf(this.#times, nowMs - askedMs);
+    if (seconds === 0) return;
+    await this.#address.hold(this.#link, seconds);
+    if (this.#held === undefined) host.log.info("front address added", { address: this.#text, link: this.#link.name });
+    this.#held = { sinceMs: nowMs, announcedMs: undefined, ...this.#held, untilMs: nowMs + seconds * SECOND_MS };
+  }
+
+  async #drop(): Promise<void> {
+    if (this.#held === undefined) return;
+    // If this fails, the lease is not released before the lifetime has removed the address.
+    if (this.#nowMs() < this.#held.untilMs) await this.#address.remove(this.#link);
+    this.#held = undefined;
+    this.#options.host.log.info("front address removed", { address: this.#text, link: this.#link.name });
+  }
+}

@@ -1,0 +1,55 @@
+import type { LocalGroup, RunningApiServer } from "../../control-plane/apiserver/index.js";
+import type { ControllersOptions, RunningControllers } from "../../control-plane/controllers/index.js";
+import { type Node, RESOURCES } from "../../kube/api/index.js";
+import { InformerFactory, type RestClient } from "../../kube/client/index.js";
+import { ADDONS_KEY, hasAddon } from "../../kube/meta/index.js";
+import { DelayedTask } from "../../lib/host/index.js";
+import { ADDONS_LEASE } from "./handover.js";
+
+export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
+  readonly api: Pick<RunningApiServer, "serveGroup" | "beforeDiscovery">;
+  readonly client: RestClient;
+  /** Reads nodes before the API is ready, because discovery waits for them. */
+  readonly nodesClient: RestClient;
+}
+const AGAIN_MS = 10_000;
+
+/** Volumes, addresses and metrics for Trimast's nodes. Many clusters have none: the code is loaded, and the Lease is taken, with the first one. */
+export function startAddons({ api, client, nodesClient, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
+  const { clock, log } = options;
+  const informers = new InformerFactory({ ...options, client: nodesClient });
+  const nodes = informers.of<Node>(RESOURCES.nodes, { labelSelector: `${ADDONS_KEY}=true` });
+  let controllers: RunningControllers | undefined;
+  let metrics: LocalGroup | undefined;
+  let isStopped = false;
+  const follow = async (): Promise<boolean> => {
+    const { metricsGroup, startAddonControllers } = await import("../addons/index.js");
+    if (isStopped) return true;
+    controllers ??= startAddonControllers({ ...options, client: () => client, election: { ...options.election, name: ADDONS_LEASE } });
+    metrics ??= metricsGroup({ client, clock, log });
+    api.serveGroup(nodes.lister.list().some((node) => hasAddon(node, "metrics")) ? metrics : undefined);
+    return true;
+  };
+  const failed = ({ message }: Error): void => log.warn("cannot start the controllers for nodes' add-ons", { why: message });
+  const following = new DelayedTask({ clock, failed, againMs: AGAIN_MS, run: follow });
+  const changed = (): void => following.after(0);
+  nodes.addHandlers({
+    add: changed,
+    delete: changed,
+    update: (old, now) => hasAddon(old, "metrics") !== hasAddon(now, "metrics") && changed(),
+  });
+  api.beforeDiscovery(async () => {
+    if (isStopped) return;
+    informers.start();
+    await nodes.synced();
+    if (nodes.lister.list().length > 0) await follow().catch(failed);
+  });
+  return {
+    nudge: () => controllers?.nudge(),
+    stop: async () => {
+      isStopped = true;
+      following.stop();
+      await Promise.all([informers.stop(), controllers?.stop()]);
+    },
+  };
+}

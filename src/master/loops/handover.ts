@@ -1,0 +1,46 @@
+import { RESOURCES } from "../../kube/api/index.js";
+import {
+  InformerFactory,
+  isConflict,
+  isNotFound,
+  type Lease,
+  type RestClient,
+  releasedLease,
+  repeatIfUnknown,
+} from "../../kube/client/index.js";
+import type { Host } from "../../lib/host/index.js";
+
+const NAMESPACE = "kube-system";
+export const ADDONS_LEASE = "trimast-addons";
+const LEASES: readonly string[] = ["kube-scheduler", "kube-controller-manager", ADDONS_LEASE];
+/** A renewal that was under way may still change the Lease. */
+const RELEASE_TRIES_MAX = 3;
+
+/**
+ * Gives back the Leases that `identity` holds, through a client of another master. This is safe at any time: the store refuses the writes
+ * of an acquisition that has ended.
+ */
+export async function releaseLeases(client: RestClient, identity: string): Promise<void> {
+  const leases = client.resource<Lease>(RESOURCES.leases, NAMESPACE);
+  const release = async (name: string, tries: number): Promise<void> => {
+    try {
+      const lease = await leases.get(name);
+      if (lease.spec?.holderIdentity === identity) await leases.update(releasedLease(lease, client.clock.wallMs()));
+    } catch (error) {
+      if (isConflict(error) && tries < RELEASE_TRIES_MAX) return release(name, tries + 1);
+      if (!isNotFound(error)) throw error;
+    }
+  };
+  await Promise.all(LEASES.map((name) => repeatIfUnknown(() => release(name, 1))));
+}
+
+/** Calls `released` when a loop's Lease was given back: standbys would notice only at their next try, seconds later. */
+export function onReleased(client: RestClient, host: Pick<Host, "clock" | "random" | "log">, released: () => void): InformerFactory {
+  const informers = new InformerFactory({ ...host, client });
+  const changed = ({ metadata, spec }: Lease): void => {
+    if (LEASES.includes(metadata.name) && spec?.holderIdentity === "") released();
+  };
+  informers.of<Lease>(RESOURCES.leases, { namespace: NAMESPACE }).addHandlers({ update: (_before, lease) => changed(lease) });
+  informers.start();
+  return informers;
+}

@@ -1,0 +1,55 @@
+import { isSchedulerCopy } from "../../cluster/directory/index.js";
+import { type Profiles, parseSchedulerConfig } from "../../control-plane/scheduler/index.js";
+import { isObject, type Json } from "../../kube/meta/index.js";
+import { encodeJson, parseEarlierYaml } from "../../kube/schema/index.js";
+import { readText } from "../../lib/host/text/index.js";
+
+/**
+ * A user's file is read strictly. The copy in a data directory may be one that release 0.2.0 took, also by way of a backup: if it is refused
+ * now, it is read as then, with a note. Throws SchedulerConfigError, or what the file system says.
+ */
+export function readSchedulerConfig(file: string): Profiles {
+  const text = readText(file);
+  try {
+    return parseSchedulerConfig(text, file);
+  } catch (error) {
+    const earlier = isSchedulerCopy(file) ? parseEarlier(text, file) : undefined;
+    if (earlier === undefined) throw error;
+    return { ...earlier, notes: [`${(error as Error).message}. The stored text is read as by release 0.2.0`, ...(earlier.notes ?? [])] };
+  }
+}
+
+/** Undefined if that release refused it too. */
+function parseEarlier(text: string, file: string): Profiles | undefined {
+  try {
+    const profiles = changeList(parseEarlierYaml(text), "profiles", (list) => list.map(earlierProfile));
+    return parseSchedulerConfig(encodeJson(changeList(profiles, "extenders", (list) => list.map(earlierExtender))), file);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Release 0.2.0 did not look at the arguments of these plugins. */
+const UNREAD_PLUGINS: readonly Json[] = ["DefaultPreemption", "VolumeBinding", "DynamicResources"];
+
+/** Of several entries for a plugin the last one counted, and arguments that were no mapping counted as none. */
+function earlierProfile(profile: Json): Json {
+  return changeList(profile, "pluginConfig", (configs) => {
+    const byName = new Map(configs.filter(isObject).map((config) => [config["name"] ?? "", config["args"]]));
+    return [...byName]
+      .filter(([name]) => !UNREAD_PLUGINS.includes(name))
+      .map(([name, args]) => ({ name, args: isObject(args) ? without(args, "ignorePreferredTermsOfExistingPods") : {} }));
+  });
+}
+
+function earlierExtender(extender: Json): Json {
+  const read = without(extender, "preemptVerb", "enableHTTPS", "tlsConfig");
+  return changeList(read, "managedResources", (list) => list.map((managed) => without(managed, "ignoredByScheduler")));
+}
+
+function changeList(value: Json, key: string, change: (list: Json[]) => Json[]): Json {
+  const list = isObject(value) ? value[key] : undefined;
+  return isObject(value) && Array.isArray(list) ? { ...value, [key]: change(list) } : value;
+}
+const without = (value: Json, ...keys: readonly string[]): Json =>
+  isObject(value) ? Object.fromEntries(Object.entries(value).filter(([key]) => !keys.includes(key))) : value;

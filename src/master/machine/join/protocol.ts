@@ -1,0 +1,57 @@
+import { isIP } from "node:net";
+import type { MasterSettings, NodeSettings } from "../../../cluster/directory/index.js";
+import type { SharedKeys } from "../../../cluster/pki/index.js";
+import { isRecord } from "../../../lib/base/index.js";
+import type { ListedMaster } from "../settings.js";
+
+interface Joiner {
+  readonly name: string;
+  readonly address: string;
+}
+export interface MasterRequest extends Joiner {
+  readonly role: "master";
+  readonly proof: string;
+  /** Random. The token stays good for requests with the same claim. */
+  readonly claim: string;
+  /** Hexadecimal, if the machine has a member's data. */
+  readonly memberId?: string;
+}
+export type JoinRequest = (Joiner & { readonly role: "worker" }) | MasterRequest;
+
+export type WorkerAnswer = NodeSettings;
+export interface MasterAnswer {
+  /** The cluster lists the request's `memberId`, so nothing was changed. */
+  readonly isMember: boolean;
+  /** A member of this name was removed to make room. */
+  readonly hasReplaced: boolean;
+  readonly memberId: string;
+  readonly clusterId: string;
+  readonly masters: readonly ListedMaster[];
+  readonly settings: MasterSettings;
+  /** Text of the answering master's settings.yaml. */
+  readonly settingsFile?: string;
+  readonly keys: SharedKeys;
+}
+
+/** A master's name is also that of its Node and of its folder in the data directory. */
+const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
+const FOLDERS = ["backups", "kubeconfig", "leader", "logs", "node", "pki", "recovering", "restoring", "run", "started"];
+
+/** Why a machine cannot have this name; undefined if it can. */
+export function refuseName(name: string): string | undefined {
+  if (!NAME.test(name) || name.includes("..")) return "a name has up to 63 lower-case letters, digits, dashes and dots";
+  return FOLDERS.includes(name) || name === "localhost" ? "that name is reserved" : undefined;
+}
+
+const CLAIM_CHARS_MAX = 64;
+
+/** Undefined if it is malformed. */
+export function readJoinRequest(value: unknown): JoinRequest | undefined {
+  if (!isRecord(value)) return undefined;
+  const { role, name, address, proof, claim, memberId } = value;
+  if (typeof name !== "string" || refuseName(name) !== undefined || typeof address !== "string" || isIP(address) === 0) return undefined;
+  if (role === "worker") return { role, name, address };
+  if (role !== "master" || typeof proof !== "string" || typeof claim !== "string") return undefined;
+  if (claim === "" || claim.length > CLAIM_CHARS_MAX) return undefined;
+  return { role, name, address, proof, claim, ...(typeof memberId === "string" ? { memberId } : {}) };
+}

@@ -1,0 +1,148 @@
+import { createHash } from "node:crypto";
+import { type MasterSettings, readClusterFile, readMachineFile } from "../../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
+import { sharedKeys } from "../../../cluster/pki/index.js";
+import type { Links } from "../../../cluster/processes/index.js";
+import { type Node, RESOURCES } from "../../../kube/api/index.js";
+import { isConflict, type RestClient, repeatIfUnknown } from "../../../kube/client/index.js";
+import { badRequest, failure } from "../../../kube/meta/index.js";
+import { filled, hexId, utf8Text } from "../../../lib/base/index.js";
+import type { Log } from "../../../lib/host/index.js";
+import { type EtcdApi, EtcdError } from "../../../store/etcd/api/index.js";
+import { urlAt } from "../address.js";
+import { AdmissionRefused, admitMember } from "../changes.js";
+import { settingsOf, settingsText } from "../settings.js";
+import { isNameBound, unlessMissing } from "./node-names.js";
+import { type JoinRequest, type MasterAnswer, type MasterRequest, readJoinRequest, type WorkerAnswer } from "./protocol.js";
+import { isMasterProof, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField } from "./token.js";
+
+export interface JoinParts {
+  readonly dataDir: string;
+  readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove" | "status">;
+  /** With an administrator's rights. */
+  readonly client: RestClient;
+  readonly links: Pick<Links, "isDown">;
+  readonly log: Log;
+}
+
+const BOOTSTRAP_USER = "system:bootstrap:";
+const NEW_TOKEN = "trimast token create, on a master";
+
+/** Answers a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
+export async function answerJoin(parts: JoinParts, user: string, body: Uint8Array): Promise<MasterAnswer | WorkerAnswer> {
+  const request = readJoinRequest(parseJson(body));
+  if (request === undefined) throw badRequest("the request to join is malformed");
+  if (!user.startsWith(BOOTSTRAP_USER)) throw failure("Forbidden", `a machine joins with a token: ${NEW_TOKEN}`);
+  if (request.role === "worker") return admitWorker(parts, request);
+  const secret = await provenToken(parts, user.slice(BOOTSTRAP_USER.length), request);
+  const settings = readMachineFile(parts.dataDir)?.settings ?? configuredSettings(parts.dataDir);
+  const entry = await enter(parts, { request, secret, peerUrl: urlAt(request.address, settings.ports.peer) });
+  return { ...entry, settings, ...filled({ settingsFile: settingsText(parts.dataDir) }), keys: sharedKeys(parts.dataDir) };
+}
+
+function parseJson(body: Uint8Array): unknown {
+  try {
+    return JSON.parse(utf8Text(body));
+  } catch {
+    return undefined;
+  }
+}
+
+function configuredSettings(dataDir: string): MasterSettings {
+  const spec = readClusterFile(dataDir)?.spec;
+  const settings = spec === undefined ? "its cluster.json is missing" : settingsOf(spec);
+  if (typeof settings === "string") throw failure("Conflict", `this cluster takes no further masters: ${settings}`);
+  return settings;
+}
+
+async function admitWorker(parts: JoinParts, request: JoinRequest): Promise<WorkerAnswer> {
+  const { name } = request;
+  const { members } = await parts.etcd.memberList({}, { linearizable: false });
+  if (members.some((m) => m.name === name))
+    throw failure("Conflict", `${name} is a master: choose another --name, or trimast remove ${name} first`);
+  await refuseRunningNode(parts, request);
+  const { seccompDefault, podLogsDir, containerLogsDir } = readClusterFile(parts.dataDir)?.spec ?? {};
+  return filled({ seccompDefault, podLogsDir, containerLogsDir });
+}
+
+/** Machines that were cloned often have the same host name. */
+async function refuseRunningNode(parts: JoinParts, { name, address }: JoinRequest): Promise<void> {
+  const node = await parts.client.resource<Node>(RESOURCES.nodes).get(name).catch(unlessMissing);
+  if (node === undefined) return;
+  const isReady = node.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true;
+  const at = node.status?.addresses?.filter(({ type }) => type === "InternalIP").map((one) => one.address) ?? [];
+  if (isReady && !at.includes(address) && !(await isStale(parts, node)))
+    throw failure("Conflict", `a node named ${name} is running at ${at.join()}: choose another --name`);
+}
+
+/** A recovery brings back Nodes as Ready, and makes the revision jump. A node that runs has renewed its Lease after that jump. */
+async function isStale({ client, etcd }: JoinParts, node: Node): Promise<boolean> {
+  const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(unlessMissing);
+  const { header } = await etcd.status({});
+  return header.revision - Number((lease ?? node).metadata.resourceVersion) >= CLUSTER_LIMITS.KUBERNETES_BUMP;
+}
+
+async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Promise<void> {
+  const { name } = request;
+  if (await isNameBound(parts.client, name))
+    throw failure("Conflict", `${name} is a worker: choose another --name, or trimast remove ${name} first`);
+  await refuseRunningNode(parts, request);
+}
+
+const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
+/** The Secret can be read by more users than may join. */
+const hashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
+
+async function provenToken({ client, dataDir }: JoinParts, id: string, request: MasterRequest): Promise<TokenSecret> {
+  const secret = await client.json<TokenSecret>({ method: "GET", path: secretPath(`${TOKEN_SECRETS.prefix}${id}`) });
+  const facts = { bearer: `${id}.${tokenField(secret, "token-secret")}`, expiration: tokenField(secret, "expiration") };
+  if (!isMasterProof(dataDir, facts, request.proof)) throw failure("Forbidden", `the token ${id} is not one for masters: ${NEW_TOKEN}`);
+  if (![hashOf(request), ""].includes(tokenField(secret, TOKEN_KEYS.claim)))
+    throw failure("Forbidden", `the token ${id} was used by ${tokenField(secret, TOKEN_KEYS.usedBy)}: ${NEW_TOKEN}`);
+  return secret;
+}
+
+/** Of two machines with the same token, the second gets a conflict here. */
+async function useToken({ client }: JoinParts, secret: TokenSecret, request: MasterRequest): Promise<void> {
+  const { name, resourceVersion } = secret.metadata;
+  const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashOf(request) };
+  const body = { metadata: { resourceVersion }, stringData };
+  await repeatIfUnknown(async (mayBeStored) => {
+    try {
+      await client.json({ method: "PATCH", path: secretPath(name), contentType: "application/merge-patch+json", body });
+    } catch (error) {
+      if (!mayBeStored || !isConflict(error)) throw error;
+      const now = await client.json<TokenSecret>({ method: "GET", path: secretPath(name) });
+      if (tokenField(now, TOKEN_KEYS.claim) !== hashOf(request)) throw error;
+    }
+  });
+}
+
+interface Entering {
+  readonly request: MasterRequest;
+  readonly secret: TokenSecret;
+  readonly peerUrl: string;
+}
+type Entry = Pick<MasterAnswer, "isMember" | "hasReplaced" | "memberId" | "clusterId" | "masters">;
+
+async function enter(parts: JoinParts, { request, secret, peerUrl }: Entering): Promise<Entry> {
+  const { etcd, links, log } = parts;
+  let isUsed = false;
+  const approve = async (hasNewName: boolean): Promise<void> => {
+    if (hasNewName) await refuseWorkersName(parts, request);
+    if (!isUsed) await useToken(parts, secret, request);
+    isUsed = true;
+  };
+  const admitting = admitMember({ ...request, peerUrls: [peerUrl] }, { etcd, approve, isSilent: (name) => links.isDown(name) });
+  const { id, clusterId, members, replaced } = await admitting.catch((error: unknown) => {
+    if (error instanceof AdmissionRefused) throw failure("Conflict", error.message);
+    if (!(error instanceof EtcdError)) throw error;
+    const why = error.code === "unhealthy" ? "a voting master is down: start it, or trimast remove NAME first" : error.message;
+    throw failure("Conflict", `the cluster cannot add a master now: ${why}`);
+  });
+  const isMember = hexId(id) === request.memberId;
+  const hasReplaced = replaced !== undefined;
+  if (!isMember) log.info("a master joins as a learner", { name: request.name, url: peerUrl, id: hexId(id), replaces: hasReplaced });
+  const masters = members.map(({ name, peerUrls, clientUrls }) => ({ name, peerUrls, clientUrls }));
+  return { isMember, hasReplaced, masters, memberId: hexId(id), clusterId: hexId(clusterId) };
+}

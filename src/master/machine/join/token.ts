@@ -1,0 +1,45 @@
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { sharedKeys } from "../../../cluster/pki/index.js";
+
+/** `ID.SECRET:PIN`, and `:PROOF` after that for a master. */
+export interface JoinToken {
+  readonly id: string;
+  /** The bootstrap token with the pin of the CA, as `trimast node --token` takes it. */
+  readonly forNode: string;
+  readonly proof: string | undefined;
+}
+
+const TOKEN = /^(([a-z0-9]{6})\.[a-z0-9]{16}:[0-9a-f]{64})(?::([0-9a-f]{32}))?$/;
+const PROOF_CHARS = 32;
+
+export function parseJoinToken(text: string): JoinToken | undefined {
+  const [, forNode, id, proof] = TOKEN.exec(text) ?? [];
+  return forNode === undefined || id === undefined ? undefined : { id, forNode, proof };
+}
+
+/** Keys in the Secret of a bootstrap token, beside those of Kubernetes. */
+export const TOKEN_KEYS = { role: "trimast-role", usedBy: "trimast-used-by", claim: "trimast-claim" } as const;
+export const TOKEN_SECRETS = { namespace: "kube-system", prefix: "bootstrap-token-", type: "bootstrap.kubernetes.io/token" } as const;
+
+export interface TokenSecret {
+  readonly metadata: { readonly name: string; readonly resourceVersion?: string };
+  readonly data?: Readonly<Record<string, string>>;
+}
+export const tokenField = ({ data = {} }: TokenSecret, key: string): string => Buffer.from(data[key] ?? "", "base64").toString("utf8");
+
+export interface ProvenFacts {
+  /** `ID.SECRET`. */
+  readonly bearer: string;
+  readonly expiration: string;
+}
+
+/** Only a master's machine can make it. Undefined if this one lacks the key. */
+export function masterProof(dataDir: string, { bearer, expiration }: ProvenFacts): string | undefined {
+  const key = sharedKeys(dataDir)["etcd-ca.key"];
+  return key && createHmac("sha256", key).update(`join a master\n${bearer}\n${expiration}`).digest("hex").slice(0, PROOF_CHARS);
+}
+
+export function isMasterProof(dataDir: string, facts: ProvenFacts, proof: string): boolean {
+  const [expected, given] = [Buffer.from(masterProof(dataDir, facts) ?? ""), Buffer.from(proof)];
+  return expected.length > 0 && expected.length === given.length && timingSafeEqual(expected, given);
+}

@@ -1,0 +1,74 @@
+import type { OldMaster, RecoveryFacts } from "../../cluster/directory/index.js";
+import { NO_BYTES, utf8, utf8Text } from "../../lib/base/index.js";
+import { type CallContext, type EtcdApi, EtcdError, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
+import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.js";
+import { hostOf } from "./settings.js";
+
+/** In the store, so that every master has it, and a recovery from a later backup inherits it. */
+export const RECOVERY_KEY = "/trimast.dev/recovery";
+
+export interface RecoveryRecord extends RecoveryFacts {
+  /** Of the cluster that `recover` made. A cluster that is restored from its backup has the key too, and ignores it. */
+  readonly clusterId: string;
+}
+type Store = Pick<EtcdApi, "range" | "txn">;
+
+export function parseRecovery(value: Uint8Array): RecoveryRecord | undefined {
+  try {
+    const record = JSON.parse(utf8Text(value)) as RecoveryRecord;
+    const hasMasters = record.oldMasters.every(({ name, peerUrl }) => typeof name === "string" && URL.canParse(peerUrl));
+    return hasMasters && Array.isArray(record.ancestors) && Number.isFinite(record.beganWallMs) ? record : undefined;
+  } catch {
+    // Any client of the store can write the key.
+    return undefined;
+  }
+}
+
+/** From the member's own copy, so it needs no quorum. */
+export async function readRecovery(store: Store, context: CallContext): Promise<RecoveryRecord | undefined> {
+  const [pair] = (await store.range(context, rangeRequest({ key: utf8(RECOVERY_KEY), serializable: true }))).kvs;
+  return pair && parseRecovery(pair.value);
+}
+
+/** Resolves with whether it wrote. It does not if `change` returns undefined or the same contents. */
+export async function changeRecovery(
+  store: Store,
+  context: CallContext,
+  change: (existing: RecoveryRecord | undefined) => RecoveryRecord | undefined,
+): Promise<boolean> {
+  const key = utf8(RECOVERY_KEY);
+  for (let tries = 0; tries < RECORD_TRIES_MAX; tries++) {
+    const [pair] = (await store.range(context, rangeRequest({ key }))).kvs;
+    const existing = pair && parseRecovery(pair.value);
+    const next = change(existing);
+    if (next === undefined || JSON.stringify(next) === JSON.stringify(existing)) return false;
+    const compare = [{ key, rangeEnd: NO_BYTES, result: "equal", target: { kind: "mod", number: pair?.modRevision ?? 0 } }] as const;
+    const success = [putRequest({ key, value: utf8(JSON.stringify(next)) })];
+    if ((await store.txn(context, { kind: "txn", compare, success, failure: [] })).succeeded) return true;
+  }
+  throw new EtcdError("unhealthy");
+}
+
+/** Ends the notices to an old master, by its name or address. False if there is none. */
+export const forgetOldMaster = (store: Store, context: CallContext, which: string): Promise<boolean> =>
+  changeRecovery(
+    store,
+    context,
+    (record) => record && { ...record, oldMasters: record.oldMasters.filter((m) => m.name !== which && hostOf(m.peerUrl) !== which) },
+  );
+
+export const asOldMasters = (members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[]): readonly OldMaster[] =>
+  members.flatMap(({ name, peerUrls }) => peerUrls.map((peerUrl) => ({ name, peerUrl })));
+
+/** The first entry for each address that no present member has. */
+export const withoutMembers = (masters: readonly OldMaster[], memberUrls: readonly string[]): readonly OldMaster[] =>
+  masters
+    .filter(({ peerUrl }, at) => !memberUrls.includes(peerUrl) && masters.findIndex((m) => m.peerUrl === peerUrl) === at)
+    .slice(0, OLD_MASTERS_MAX);
+
+/** Adds what earlier recoveries knew: their clusters are replaced too, and their old masters may still return. */
+export function inheritRecoveries(facts: RecoveryFacts, earlier: readonly RecoveryRecord[], ownUrls: readonly string[]): RecoveryFacts {
+  const ancestors = new Set([...facts.ancestors, ...earlier.flatMap((record) => [record.clusterId, ...record.ancestors])]);
+  const masters = [facts, ...earlier].flatMap(({ oldMasters }) => oldMasters.map(({ name, peerUrl }) => ({ name, peerUrl })));
+  return { ...facts, ancestors: [...ancestors].slice(0, ANCESTORS_MAX), oldMasters: withoutMembers(masters, ownUrls) };
+}

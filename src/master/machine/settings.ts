@@ -1,0 +1,86 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { MasterSettings } from "../../cluster/directory/index.js";
+import {
+  type ClusterSpec,
+  type MasterSpec,
+  type Resolution,
+  readSettingsFile,
+  resolveSpec,
+  storedLayer,
+} from "../../cluster/settings/index.js";
+import { filled, placeOfUrl } from "../../lib/base/index.js";
+import { urlAt } from "./address.js";
+
+/** Settings that people edit. Each start reads the file; what it leaves out is as the cluster was founded. */
+export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
+export const settingsText = (dataDir: string): string | undefined =>
+  existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
+
+interface MachineSources {
+  readonly masters?: readonly MasterSpec[];
+  /** The settings of the last start. With them, a file that takes away encryption is refused. */
+  readonly last?: ClusterSpec | undefined;
+}
+
+export async function resolveMachine(founded: MasterSettings, file: string, sources: MachineSources = {}): Promise<Resolution> {
+  const { masters = [masterAt(founded, "", "127.0.0.1")], last } = sources;
+  const { cluster, serving = founded.serving ?? {} } = existsSync(file) ? await readSettingsFile(file) : { cluster: {} };
+  const { name, store } = founded.cluster;
+  return resolveSpec({
+    way: "master",
+    isFile: true,
+    wanted: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
+    inherited: storedLayer({ ...founded.cluster, masters: [masterAt(founded, "", "127.0.0.1")] }),
+    stored: last && { spec: last, provenance: { file: {}, chosen: {} } },
+  });
+}
+
+export async function withSettingsFile(founded: MasterSettings, file: string): Promise<MasterSettings> {
+  const { masters, ...cluster } = (await resolveMachine(founded, file)).spec;
+  return { ...founded, cluster, ...filled({ serving: masters[0]?.serving }) };
+}
+
+export const hostOf = (url: string): string => placeOfUrl(url).host;
+const portOf = (url: string): number => placeOfUrl(url).port;
+
+export function masterAt({ ports, tls, serving }: MasterSettings, name: string, host: string): MasterSpec {
+  const [client, peer] = [[urlAt(host, ports.client)], [urlAt(host, ports.peer)]];
+  const urls = { clientUrls: client, advertiseClientUrls: client, peerUrls: peer, advertisePeerUrls: peer };
+  return { name, ...urls, apiUrl: urlAt(host, ports.api), tls, ...filled({ serving }) };
+}
+
+export interface ListedMaster {
+  /** "" until it has started. */
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+}
+
+/** This master at its present address, and the others as they are listed. */
+export function specOf(settings: MasterSettings, own: MasterSpec, listed: readonly ListedMaster[]): ClusterSpec {
+  const others = listed.flatMap(({ name, peerUrls, clientUrls }): MasterSpec[] => {
+    const [client] = clientUrls;
+    if (client === undefined || name === own.name) return [];
+    const urls = { clientUrls, advertiseClientUrls: clientUrls, peerUrls, advertisePeerUrls: peerUrls };
+    return [{ ...masterAt(settings, name, hostOf(client)), ...urls }];
+  });
+  return { ...settings.cluster, masters: [own, ...others].sort((a, b) => (a.name < b.name ? -1 : 1)) };
+}
+
+export const listedIn = ({ masters }: Pick<ClusterSpec, "masters">): readonly ListedMaster[] =>
+  masters.map(({ name, advertisePeerUrls, advertiseClientUrls }) => ({
+    name,
+    peerUrls: advertisePeerUrls,
+    clientUrls: advertiseClientUrls,
+  }));
+
+/** The settings for new masters of a cluster that a configuration describes, or why it can have none. */
+export function settingsOf({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
+  const { tls, serving, apiUrl, advertiseClientUrls: [client] = [], advertisePeerUrls: [peer] = [] } = masters[0] ?? {};
+  if (apiUrl === undefined || client === undefined || peer === undefined) return "its masters serve no Kubernetes API";
+  if (tls?.client?.kind !== "cluster" || tls.peer?.kind !== "cluster")
+    return "its store does not use the cluster's certificates (spec.tls.cluster), as that of trimast init or trimast certs does";
+  const ports = { client: portOf(client), peer: portOf(peer), api: portOf(apiUrl) };
+  return { cluster, ports, tls, ...filled({ serving }) };
+}

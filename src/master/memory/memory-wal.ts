@@ -1,0 +1,63 @@
+import type { Wal, WalContents, WalEntry, WalHardState, WalStart } from "../../store/wal/types.js";
+
+const NO_TIME = Promise.resolve();
+
+type Head = Pick<WalContents, "identity" | "start" | "hardState">;
+
+/** A member's log in memory. What is appended is durable at once, and outlives the member that is killed, but not the process. */
+export class MemoryLog {
+  #head: Head | undefined;
+  #entries: WalEntry[] = [];
+  /** A member that was killed writes nothing more. */
+  #life = 0;
+
+  /** `head`: the log begins behind a checkpoint. Absent: there is none yet. */
+  constructor(head?: Head) {
+    this.#head = head;
+  }
+
+  open(): { readonly wal: Wal; readonly contents: WalContents } | "absent" {
+    return this.#head === undefined
+      ? "absent"
+      : { wal: this.#writer(), contents: { ...this.#head, entries: [...this.#entries], tornBytes: 0 } };
+  }
+  create({ identity, start, hardState }: Head): Wal {
+    [this.#head, this.#entries] = [{ identity, start, hardState }, []];
+    return this.#writer();
+  }
+  kill(): void {
+    this.#life++;
+  }
+
+  #writer(): Wal {
+    const life = ++this.#life;
+    const write = (change: (head: Head) => Head): Promise<void> => {
+      if (life !== this.#life || this.#head === undefined) return new Promise(() => {});
+      this.#head = change(this.#head);
+      return NO_TIME;
+    };
+    return {
+      append: ({ entries, hardState }) => write((head) => this.#append(head, entries, hardState)),
+      cut: (start) => write((head) => this.#cut(head, start)),
+      reset: (start, hardState) =>
+        write((head) => {
+          this.#entries = [];
+          return { ...head, start, hardState };
+        }),
+      position: () => ({ segment: 1, batch: 1 }),
+      sizeBytes: () => 0,
+      close: () => NO_TIME,
+    };
+  }
+  /** Entries replace those from their first index on. */
+  #append(head: Head, entries: readonly WalEntry[], hardState: WalHardState | null): Head {
+    if (entries[0] !== undefined) this.#entries.length = entries[0].index - head.start.index - 1;
+    for (const entry of entries) this.#entries.push(entry);
+    return hardState === null ? head : { ...head, hardState };
+  }
+  #cut(head: Head, start: WalStart): Head {
+    if (start.index <= head.start.index) return head;
+    this.#entries = this.#entries.filter(({ index }) => index > start.index);
+    return { ...head, start };
+  }
+}

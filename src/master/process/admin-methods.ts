@@ -1,0 +1,49 @@
+import type { MasterStatus } from "../../cluster/control/index.js";
+import { AdminService } from "../../lib/wire/gen/trimast-admin.js";
+import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js";
+import { type MemberApi, type StoreMember, UpgradeRefused } from "../../store/etcd/member/index.js";
+import { RpcError, type RpcMethod, unary } from "../../store/etcd/rpc/index.js";
+import type { BackupFailed, BackupKeeper } from "../backups/index.js";
+
+export interface AdminParts {
+  readonly status: () => MasterStatus;
+  /** Undefined if nothing would start the master again. */
+  readonly restart: (() => void) | undefined;
+  readonly backups: BackupKeeper | undefined;
+}
+/** The response has left by then. */
+const RESTART_AFTER_MS = 50;
+
+/** Trimast's own methods on the client port. Reflection does not list them: its answer stays that of etcd's services. */
+export function adminMethods(member: StoreMember, api: MemberApi, { status, restart, backups }: AdminParts): readonly RpcMethod[] {
+  const raise = (context: CallContext): Promise<boolean> =>
+    api.finishUpgrade(context).catch((error: unknown) => {
+      throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
+    });
+  return [
+    unary(AdminService.status, async (context) => {
+      await member.gate.admin(context);
+      return { json: JSON.stringify(status()) };
+    }),
+    unary(AdminService.restart, async (context) => {
+      await member.gate.admin(context);
+      if (restart === undefined) throw new RpcError(GRPC.failedPrecondition, "no service would start this master again");
+      setTimeout(restart, RESTART_AFTER_MS);
+      return {};
+    }),
+    unary(AdminService.backUpForUpgrade, async (context) => {
+      await member.gate.admin(context);
+      const saved = await backups?.save("upgrade").catch(({ message, fix }: BackupFailed) => ({ why: message, fix }));
+      return { name: status().name, path: "", why: "", fix: "", ...saved };
+    }),
+    unary(AdminService.finishUpgrade, async (context, { dryRun }) => {
+      if (member.isLearner) throw new EtcdError("notForLearner");
+      if (member.outOfService !== undefined) throw new EtcdError(member.outOfService);
+      await member.gate.admin(context);
+      await member.readable(context);
+      const raised = !dryRun && (await raise(context));
+      const { cluster, newest, blockers } = member.versions;
+      return { clusterVersion: cluster, newestVersion: newest, raised, blockers: [...blockers] };
+    }),
+  ];
+}

@@ -1,0 +1,61 @@
+import type { MasterArguments } from "../../../cluster/settings/index.js";
+import type { InjectorAnswer, InjectorRequest } from "../../../faults/injector/index.js";
+import type { FaultView } from "../../../faults/table/index.js";
+import type { LogFields, LogLevel } from "../../../lib/host/index.js";
+import type { Sickness } from "../../../store/etcd/member/index.js";
+import type { ApiSettings } from "./api-settings.js";
+
+export interface ApiAddresses {
+  readonly url: string;
+  readonly front?: string;
+  /** `url` as others reach it, which differs if it names all addresses of the machine. */
+  readonly reachedAt?: string;
+  /** The URLs at which the other masters are reached. */
+  readonly others?: readonly string[];
+  /** Masters may join while this one runs. */
+  readonly mayGrow?: boolean;
+}
+
+/** What the thread of the API is started with. */
+export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" | "joinsFront" | "apiFd"> {
+  readonly settings: ApiSettings;
+  readonly spec: ApiAddresses;
+  readonly clusterDir: string;
+  readonly auditLog: string;
+  /** `fd`: its socket, if that was inherited. */
+  readonly dashboard: { readonly url: string; readonly fd: number | undefined } | undefined;
+  /** Shared memory: how far `trimast clock` has moved the wall clock. */
+  readonly clockOffsetMs?: Float64Array;
+}
+
+export interface LinkState {
+  /** Masters to which no link is up. */
+  readonly down: readonly string[];
+  readonly isLearner: boolean;
+}
+
+/** To the thread. */
+export type ApiOrder =
+  /** The store answers: the paths of its methods, in their order. */
+  | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
+  /** The store's health has changed. It is healthy until it says otherwise. */
+  | { readonly kind: "health"; readonly sickness: Sickness | undefined }
+  /** `lost`: a link was just closed, or the member's role has changed. */
+  | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
+  /** For its injector. The answer has the same `serial`. */
+  | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
+  /** It reads its keys and certificates again. The answer has the same `serial`. */
+  | { readonly kind: "keys"; readonly serial: number }
+  | { readonly kind: "stop" };
+
+/** From the thread. */
+export type ApiNews =
+  /** `loaded`: its program is. */
+  | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
+  | { readonly kind: "failed"; readonly message: string }
+  /** It has the socket of the front, which it did not inherit; undefined: no longer. */
+  | { readonly kind: "front"; readonly fd: number | undefined }
+  | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorAnswer | { readonly refused: string } }
+  | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }
+  | { readonly kind: "faults"; readonly faults: readonly FaultView[] }
+  | { readonly kind: "log"; readonly level: LogLevel; readonly message: string; readonly fields: LogFields | undefined };

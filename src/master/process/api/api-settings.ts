@@ -1,0 +1,46 @@
+import type { AuditWebhookSettings, ClusterSpec, MasterSpec } from "../../../cluster/settings/index.js";
+import { Auditor, type AuditWebhook, parsePolicy, parseTracing } from "../../../control-plane/apiserver/index.js";
+import { readKubeconfig } from "../../../kube/client/index.js";
+import type { Host } from "../../../lib/host/index.js";
+import { readText } from "../../../lib/host/text/index.js";
+import type { ApiConfig } from "../api-assembly/index.js";
+import { admissionOf } from "./admission.js";
+import { readFiles } from "./api-files.js";
+
+/** A cluster's settings, passed whole: a new key of `cluster/config/keys.ts` needs no code but that which uses it. */
+export type ApiSettings = Partial<ClusterSpec> & Pick<MasterSpec, "serving">;
+export type ApiHost = Pick<Host, "clock" | "log" | "random">;
+
+/** Reads the files that the settings name, and throws if one is wrong. */
+export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: string | undefined) {
+  const { auditPolicy, auditWebhook, tracingConfig, tokenWebhook } = settings;
+  const files = readFiles({
+    authentication: settings.authenticationConfig,
+    authorization: settings.authorizationConfig,
+    encryption: settings.encryptionConfig,
+  });
+  const policy = auditPolicy === undefined ? undefined : parsePolicy(readText(auditPolicy), auditPolicy);
+  return {
+    files,
+    followsEncryption: settings.encryptionReload ?? false,
+    tracing: tracingConfig === undefined ? undefined : parseTracing(readText(tracingConfig), tracingConfig),
+    tokenReviewer: tokenWebhook === undefined ? undefined : readKubeconfig(tokenWebhook),
+    admission: admissionOf(settings),
+    historyMs: settings.historyMs,
+    eventTtlMs: settings.eventTtlMs,
+    dualStack: settings.dualStack ?? false,
+    audit: policy && new Auditor({ ...host, policy, file: auditLog, webhook: auditWebhook && auditWebhookOf(auditWebhook) }),
+  } satisfies Partial<ApiConfig>;
+}
+
+const auditWebhookOf = (of: AuditWebhookSettings): AuditWebhook => ({
+  at: readKubeconfig(of.config),
+  mode: of.mode,
+  backoffMs: of.initialBackoffMs,
+  batches: {
+    bufferSize: of.batchBufferSize,
+    sizeMax: of.batchMaxSize,
+    waitMs: of.batchMaxWaitMs,
+    rate: of.batchThrottleEnable ? { perSecond: of.batchThrottleQps, burst: of.batchThrottleBurst } : undefined,
+  },
+});

@@ -1,0 +1,197 @@
+import { totalmem } from "node:os";
+import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
+import { bundled, mastersDown } from "../../../cluster/processes/index.js";
+import type { InjectorAnswer } from "../../../faults/injector/index.js";
+import type { FaultView } from "../../../faults/table/index.js";
+import type { Log } from "../../../lib/host/index.js";
+import { sharedMemory, ThreadTotals } from "../../../lib/wire/socket/index.js";
+import type { StoreMember } from "../../../store/etcd/member/index.js";
+import { type RpcMethod, statusOf } from "../../../store/etcd/rpc/index.js";
+import { serveThread } from "../../../store/etcd/thread/index.js";
+import type { ApiInjector } from "../../faults/index.js";
+import type { ApiArguments, ApiNews, ApiOrder, LinkState } from "./api-messages.js";
+
+export interface ApiThreadOptions {
+  readonly args: ApiArguments;
+  readonly log: Log;
+  /** Called when the thread has loaded its program. */
+  readonly loaded: () => void;
+  /** The thread cannot go on. */
+  readonly fatal: (error: unknown) => void;
+}
+export interface StoreAnswers {
+  readonly member: StoreMember;
+  readonly methods: readonly RpcMethod[];
+  readonly nowMs: () => number;
+}
+export interface RunningApi {
+  /** Resolves when requests are answered. */
+  readonly ready: Promise<void>;
+}
+/** For the end of requests, watches and loops. */
+const STOP_MS_MAX = 500;
+
+/** The thread of the API, seen from the store's. It loads its program while the store opens. */
+export interface ApiThread {
+  readonly injector: ApiInjector;
+  /** Resolves when it listens; rejects when it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
+  begin(store: StoreAnswers, mayServe?: Promise<void>): Promise<RunningApi>;
+  /** Resolves when it uses the keys and certificates that the data directory has now. */
+  reloadKeys(): Promise<void>;
+  /** The socket of the front, if it has it. */
+  frontFd(): number | undefined;
+  stop(): Promise<void>;
+}
+
+function startWorker(args: ApiArguments, store: MessagePort): Worker {
+  // The cache of all objects lives on this heap, which V8 would end at 2 or 4 GB, whatever the machine has.
+  const resourceLimits = { maxOldGenerationSizeMb: Math.floor(totalmem() / 1024 ** 2) };
+  const totals = new ThreadTotals("store");
+  sharedMemory().shareWith(totals);
+  const workerData = { args, store, totals: totals.buffer };
+  return new Worker(bundled("api-thread.js"), { workerData, transferList: [store], resourceLimits });
+}
+
+export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): ApiThread {
+  const { port1: own, port2: store } = new MessageChannel();
+  const worker = startWorker(args, store);
+  const order = (message: ApiOrder): void => worker.postMessage(message);
+  const [listening, ready, stopped] = [deferred(), deferred(), deferred()];
+  let { frontFd } = args;
+  let isStopping = false;
+  const injector = new InjectorCalls(order);
+  const reloads = new KeyReloads(order);
+  const news: { readonly [K in ApiNews["kind"]]: (news: Extract<ApiNews, { readonly kind: K }>) => void } = {
+    loaded,
+    listening: () => listening.resolve(),
+    ready: () => ready.resolve(),
+    stopped: () => stopped.resolve(),
+    failed: ({ message }) => listening.reject(new Error(message)),
+    front: ({ fd }) => {
+      frontFd = fd;
+    },
+    clients: (answer) => injector.answered(answer),
+    keys: (answer) => reloads.answered(answer),
+    faults: ({ faults }) => injector.reported(faults),
+    log: ({ level, message, fields }) => log[level](message, fields),
+  };
+  worker.on("message", (message: ApiNews) => news[message.kind](message as never));
+  worker.on("error", fatal);
+  worker.on("exit", () => {
+    stopped.resolve();
+    if (!isStopping) listening.reject(new Error("the thread of the API ended before it listened"));
+  });
+  // The thread may end before `begin` awaits this.
+  listening.promise.catch(() => {});
+  const watches: { stop(): void }[] = [];
+  const listen = async ({ member, methods, nowMs }: StoreAnswers): Promise<void> => {
+    serveThread({ port: own, methods, nowMs, statusOf });
+    order({ kind: "begin", paths: methods.map((m) => m.path), ...linkStateOf(member) });
+    watches.push(...mirrorMember(member, order));
+    await listening.promise;
+  };
+  return {
+    injector,
+    begin: async (answers, mayServe) => {
+      if (mayServe === undefined) await listen(answers);
+      else mayServe.then(() => (isStopping ? undefined : listen(answers))).catch(fatal);
+      return { ready: ready.promise };
+    },
+    reloadKeys: () => reloads.ask(),
+    frontFd: () => frontFd,
+    stop: async () => {
+      isStopping = true;
+      for (const watch of watches.splice(0)) watch.stop();
+      order({ kind: "stop" });
+      // Requests that still wait are cut off: the store is to be closed in time.
+      const late = setTimeout(stopped.resolve, STOP_MS_MAX);
+      await stopped.promise;
+      clearTimeout(late);
+      own.close();
+      await worker.terminate();
+    },
+  };
+}
+
+const linkStateOf = (member: StoreMember): LinkState => ({ down: mastersDown(member), isLearner: member.isLearner });
+
+/** Reports the member's health now, and each change of its health, links and role from now on. */
+function mirrorMember(member: StoreMember, order: (message: ApiOrder) => void): readonly { stop(): void }[] {
+  let { isLearner } = member;
+  const tellRole = (): void => {
+    if (isLearner === member.isLearner) return;
+    isLearner = member.isLearner;
+    order({ kind: "links", ...linkStateOf(member), lost: true });
+  };
+  const tellHealth = (): void => order({ kind: "health", sickness: member.health.sickness });
+  tellHealth();
+  return [
+    member.onLink((isUp) => order({ kind: "links", ...linkStateOf(member), lost: !isUp })),
+    member.observe(tellRole),
+    member.health.onChange(tellHealth),
+  ];
+}
+
+/** Requests to the thread's injector. */
+class InjectorCalls implements ApiInjector {
+  readonly #order: (message: ApiOrder) => void;
+  readonly #waiting = new Map<number, (answer: InjectorAnswer | { readonly refused: string }) => void>();
+  #serial = 0;
+  #faults: readonly FaultView[] = [];
+  #reportedMs = 0;
+
+  constructor(order: (message: ApiOrder) => void) {
+    this.#order = order;
+  }
+  ask: ApiInjector["ask"] = (request) =>
+    new Promise((resolve, reject) => {
+      this.#waiting.set(++this.#serial, (answer) => ("refused" in answer ? reject(new Error(answer.refused)) : resolve(answer)));
+      this.#order({ kind: "clients", serial: this.#serial, request });
+    });
+  faults(): readonly FaultView[] {
+    const ageMs = Math.round(performance.now() - this.#reportedMs);
+    return this.#faults.map((fault) => (fault.leftMs === undefined ? fault : { ...fault, leftMs: Math.max(0, fault.leftMs - ageMs) }));
+  }
+  answered({ serial, answer }: Extract<ApiNews, { readonly kind: "clients" }>): void {
+    this.#waiting.get(serial)?.(answer);
+    this.#waiting.delete(serial);
+  }
+  reported(faults: readonly FaultView[]): void {
+    this.#faults = faults;
+    this.#reportedMs = performance.now();
+  }
+}
+
+class KeyReloads {
+  readonly #order: (message: ApiOrder) => void;
+  readonly #waiting = new Map<number, Deferred>();
+  #serial = 0;
+
+  constructor(order: (message: ApiOrder) => void) {
+    this.#order = order;
+  }
+  ask(): Promise<void> {
+    const answer = deferred();
+    this.#waiting.set(++this.#serial, answer);
+    this.#order({ kind: "keys", serial: this.#serial });
+    return answer.promise;
+  }
+  answered({ serial, problem }: Extract<ApiNews, { readonly kind: "keys" }>): void {
+    if (problem === undefined) this.#waiting.get(serial)?.resolve();
+    else this.#waiting.get(serial)?.reject(new Error(problem));
+    this.#waiting.delete(serial);
+  }
+}
+
+interface Deferred {
+  readonly promise: Promise<void>;
+  resolve(): void;
+  reject(error: Error): void;
+}
+function deferred(): Deferred {
+  let [resolve, reject]: [() => void, (error: Error) => void] = [() => {}, () => {}];
+  const promise = new Promise<void>((yes, no) => {
+    [resolve, reject] = [yes, no];
+  });
+  return { promise, resolve, reject };
+}

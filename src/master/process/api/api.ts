@@ -1,0 +1,201 @@
+import { isIP } from "node:net";
+import { hostname, networkInterfaces } from "node:os";
+import { join } from "node:path";
+import { isMachineDirectory, readClusterFile } from "../../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
+import { readPki, signerOf } from "../../../cluster/pki/index.js";
+import type { Links } from "../../../cluster/processes/index.js";
+import { isLoopback, VERSION } from "../../../cluster/settings/index.js";
+import type { Advertised, ApiServerIdentity, RunningApiServer } from "../../../control-plane/apiserver/index.js";
+import type { Injector } from "../../../faults/injector/index.js";
+import { filled } from "../../../lib/base/index.js";
+import { type Disposers, endpointOf } from "../../../lib/host/index.js";
+import { hostPort } from "../../../lib/http/index.js";
+import { detachedSignature } from "../../../lib/pki/index.js";
+import type { EtcdApi } from "../../../store/etcd/api/index.js";
+import type { MemberHealth } from "../../../store/etcd/member/index.js";
+import { serveDashboard } from "../../dashboard/index.js";
+import { type RunningLoops, releaseLeases, startLoops } from "../../loops/index.js";
+import { type ApiConfig, assembleApi } from "../api-assembly/index.js";
+import type { ApiAddresses, ApiArguments } from "./api-messages.js";
+import { type ApiHost, type ApiSettings, readApiSettings } from "./api-settings.js";
+import { Front } from "./front.js";
+import { serveJoin } from "./join-page.js";
+import { masterNames } from "./master-names.js";
+import { OtherMasters } from "./other-masters.js";
+import { dialPods } from "./pods-door.js";
+import { followCertificates, UsedKeys } from "./renewed.js";
+import { StepAside } from "./step-aside.js";
+
+export interface ServeApi extends ApiArguments {
+  readonly etcd: EtcdApi;
+  readonly health: MemberHealth;
+  readonly injector: Injector;
+  readonly links: Links;
+  readonly host: ApiHost;
+  /** Called when this master binds the front's socket itself, and when it closes it. */
+  readonly holdsFront: (fd: number | undefined) => void;
+}
+
+/** Webhooks, nodes and servers in a recording belong to the cluster that was recorded. */
+const dialNothing = (): Promise<never> => Promise.reject(new Error("this cluster replays a recording and calls no other servers"));
+
+export interface ServedApi extends RunningApiServer {
+  /** Uses the keys and certificates that the data directory has now. */
+  reloadKeys(): void;
+}
+
+interface ClusterApi {
+  readonly settings: ApiSettings;
+  readonly spec: ApiAddresses;
+  readonly host: ApiHost;
+  readonly clusterDir?: string;
+  readonly auditLog?: string;
+}
+
+/** The configuration of any API that has a cluster's settings and keys, whether its store is in this process or elsewhere. */
+export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApi, pki: UsedKeys) {
+  const advertise = { ...advertisedBy(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
+  const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
+  const isReplay = clusterDir !== undefined && readClusterFile(clusterDir)?.recording !== undefined;
+  return {
+    ...readApiSettings(settings, host, auditLog),
+    ...(clusterDir !== undefined && { dial: dialPods(clusterDir) }),
+    // The bindings of a recording are those of another cluster: administrators alone have rights.
+    ...(isReplay && { dial: dialNothing, authorization: [] }),
+    clock: host.clock,
+    log: host.log,
+    tokenKey: pki.serviceAccountKey,
+    kubeletClient: pki.nodeClient,
+    frontProxy: pki.frontProxy,
+    caPem: pki.ca,
+    tls: pki.tls,
+    advertise,
+    identity: identityOf(advertise, spec.url),
+    pages: {
+      origins: allowedOrigins,
+      hosts: [...allowedHosts, ...(settings.tlsSan ?? []), ...[spec.url, spec.front ?? spec.url].map(hostIn)],
+    },
+  } satisfies Partial<ApiConfig>;
+}
+
+/** The apiserver of one master: its own address, and the front that all share. */
+export async function serveApi(options: ServeApi, disposers: Disposers): Promise<ServedApi> {
+  const { name, settings, etcd, health, injector, links, host, spec, clusterDir, frontFd, joinsFront = false, apiFd, dashboard } = options;
+  const pki = new UsedKeys(readPki(clusterDir));
+  const config = configureClusterApi(options, pki);
+  const own = apiFd === undefined ? addressOf(spec.url) : { fd: apiFd };
+  const listen = [own, ...(frontFd === undefined || joinsFront ? [] : [{ fd: frontFd }])];
+  const isSick = (): boolean => health.sickness !== undefined;
+  const api = await assembleApi({ ...config, electionMs: settings.store?.electionMs, etcd, listen, injector, isSick }, disposers);
+  disposers.use(followCertificates({ read: () => readPki(clusterDir), used: pki, api, host }));
+  serveJoin(api, { etcd, links, dataDir: clusterDir, host });
+  const key = (): string => pki.serviceAccountKey;
+  disposers.use(dashboard && serveDashboard({ ...dashboard, name, api, etcd, host, version: VERSION, dataDir: clusterDir, key }));
+  const loops = disposers.use(startMasterLoops(options, api, pki));
+  const at = spec.front === undefined ? undefined : addressOf(spec.front);
+  const front = disposers.use(new Front({ api, host, at, fd: frontFd, joins: joinsFront, held: options.holdsFront }));
+  const retryMs = CLUSTER_LIMITS.FRONT_NAME_RETRY_MS;
+  const further = furtherAddresses(options).map((to) => disposers.use(new Front({ api, host, at: to, retryMs })));
+  const listedAs = listedUrl(config.advertise);
+  const others = new OtherMasters({ api, clock: host.clock, configured: spec.others ?? [], listedAs, tls: pki.nodeClient });
+  disposers.use(stepAsideWhenSick(options, { api, fronts: [front, ...further], others, loops }));
+  return { ...api, reloadKeys: () => pki.use(readPki(clusterDir), api) };
+}
+
+/** They are bound like the front: an address may appear later, as a VPN's does, or be another master's. Loopback is for tunnels. */
+function furtherAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApi): readonly Address[] {
+  const { port } = addressOf(isLoopback(hostIn(url)) ? front : url);
+  const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
+  return [...hosts].filter((host) => isIP(host) !== 0 && ![url, front].map(hostIn).includes(host)).map((host) => ({ host, port }));
+}
+
+function startMasterLoops({ name, settings, spec, clusterDir, etcd, links, host }: ServeApi, api: RunningApiServer, pki: UsedKeys) {
+  const { loops = [], mirrorOf = [], schedulerConfig, bootstrapSigner } = settings;
+  return startLoops({
+    loops,
+    name,
+    links,
+    host,
+    api,
+    addons: api,
+    registry: { mirrorOf, etcd, url: spec.url, directory: join(clusterDir, name, "images"), tls: pki.nodeClient },
+    masters: () => masterNames(clusterDir, pki.tls.cert, (spec.others ?? []).map(hostIn)),
+    get caPem() {
+      return pki.ca;
+    },
+    onCaPem: (run) => pki.onAuthority(run),
+    signer: signerOf(pki),
+    ...filled({ schedulerConfig }),
+    ...(bootstrapSigner && { signContent: detachedSignature }),
+  });
+}
+
+interface AsideParts {
+  readonly api: RunningApiServer;
+  readonly fronts: readonly Front[];
+  readonly others: OtherMasters;
+  readonly loops: RunningLoops;
+}
+function stepAsideWhenSick({ name, health, host }: ServeApi, { api, fronts, others, loops }: AsideParts): StepAside {
+  const notReleased = ({ message }: Error): void => host.log.warn("cannot hand over the scheduler and controllers", { why: message });
+  return new StepAside({
+    health,
+    host,
+    askOthers: () => others.ask(),
+    sendAway: api.sendAway,
+    stepAside: (why) => {
+      // First, so that clients which are sent away do not come here again.
+      for (const front of fronts) front.setAside(true);
+      api.stepAside(why);
+      loops.setAside(true);
+      others.through((client) => releaseLeases(client, name)).catch(notReleased);
+    },
+    comeBack: () => {
+      api.comeBack();
+      for (const front of fronts) front.setAside(false);
+      loops.setAside(false);
+    },
+  });
+}
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+export const addressOf = (url: string): Address => {
+  const endpoint = endpointOf(url);
+  if (!("port" in endpoint)) throw new Error(`${url}: the apiserver listens on host and port`);
+  return { host: endpoint.host, port: endpoint.port };
+};
+const hostIn = (url: string): string => addressOf(url).host;
+
+/** Where pods find the API: at the shared address if that is one, or else at each master's own. */
+export function advertisedBy(own: Address, front: string | undefined): Advertised {
+  const shared = front === undefined ? undefined : addressOf(front);
+  if (shared !== undefined && isReachable(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
+  return { ip: advertisedIp(own.host), port: own.port, scope: isReachable(own.host) ? "own" : "none" };
+}
+/** This master among the endpoints of `kubernetes`, also beside a shared address. Endpoints have one port, so all masters need the same. */
+export function ownEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
+  const { host, port } = addressOf(reachedAt);
+  const isAlike = (other: Address): boolean => isReachable(other.host) && other.port === port;
+  return (mayGrow || others.length > 0) && [reachedAt, ...others].map(addressOf).every(isAlike) ? { ip: host, port } : undefined;
+}
+function listedUrl(advertise: Advertised): string | undefined {
+  const own = advertise.own ?? (advertise.scope === "own" ? advertise : undefined);
+  return own && `https://${hostPort({ host: own.ip, port: own.port })}`;
+}
+/** Masters that have no address of their own may share a machine, and with it their name. */
+export const identityOf = ({ scope, ip, port }: Advertised, url: string): ApiServerIdentity => ({
+  hostname: hostname(),
+  ...(scope === "own" ? { address: hostPort({ host: ip, port }) } : { among: url, address: hostPort(addressOf(url)) }),
+});
+const isReachable = (host: string): boolean => isIP(host) !== 0 && advertisedIp(host) === host;
+
+/** Endpoints may not be loopback addresses: one of this machine's others, or a documentation address when it has none. */
+function advertisedIp(host: string): string {
+  if (isIP(host) !== 0 && !/^(127\.|::1$|0\.0\.0\.0$|::$)/.test(host)) return host;
+  const others = Object.values(networkInterfaces()).flatMap((all) => all ?? []);
+  return others.find((a) => a.family === "IPv4" && !a.internal && !a.address.startsWith("169.254."))?.address ?? "192.0.2.1";
+}

@@ -1,0 +1,26 @@
+import { DEFAULT_STORE } from "../../../cluster/settings/index.js";
+import { present } from "../../../lib/base/index.js";
+import { admitOwner } from "../../../lib/host/node/index.js";
+import type { EtcdApi } from "../../../store/etcd/api/index.js";
+import type { StoreMember } from "../../../store/etcd/member/index.js";
+import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES } from "../../../store/etcd/rpc/index.js";
+import { type HandleHttp, handleHttp } from "../http.js";
+import { Metrics } from "../metrics.js";
+import { openClientPorts } from "./ports.js";
+
+export interface LoopbackStore {
+  readonly api: EtcdApi;
+  /** Whose health and version the pages show. */
+  readonly member: () => StoreMember;
+  readonly nowMs: () => number;
+}
+
+/** A client port like a master's, on a free port of the loopback address and for this user of the machine alone. */
+export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): Promise<ClientPort> {
+  const metrics = new Metrics();
+  const handle: HandleHttp = (request) => handleHttp({ member: member(), api, metrics })(request);
+  const serving = { methods: etcdMethods(api), receiveBytesMax: DEFAULT_STORE.requestBytesMax + GRPC_OVERHEAD_BYTES, nowMs };
+  const spec = { clientUrls: ["http://127.0.0.1:0"], advertiseClientUrls: [] };
+  const [port] = await openClientPorts(spec, {}, { admit: admitOwner([]), serving, handle });
+  return present(port, "one address has one port");
+}

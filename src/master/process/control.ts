@@ -1,0 +1,192 @@
+import {
+  type BackupStatus,
+  type ControlServer,
+  type FaultRequest,
+  type FaultRequests,
+  type FrontStatus,
+  type MasterStatus,
+  type PeerAddressRequest,
+  type PeerFaultView,
+  type ProbeAnswer,
+  type RivalStatus,
+  type StartOthersAnswer,
+  type StartOthersRequest,
+  type StopRequest,
+  serveControl,
+} from "../../cluster/control/index.js";
+import { type ServiceCommand, VERSION } from "../../cluster/settings/index.js";
+import type { StoreFrame } from "../../dashboard/server/feed/index.js";
+import type { RevisionRange } from "../../faults/chaos/index.js";
+import type { InjectorRequest } from "../../faults/injector/index.js";
+import { check, filled, hexId, type MemberId, memberId, utf8 } from "../../lib/base/index.js";
+import { rangeRequest } from "../../store/etcd/api/index.js";
+import { describeDeadlock, PUBLISHED_SPEAKS, type StoreMember } from "../../store/etcd/member/index.js";
+import { changedKeys, type MasterFaults, matchingEvents } from "../faults/index.js";
+import { peekRotation } from "../rotation/index.js";
+import type { LinkWatch } from "./link-watch.js";
+import type { Metrics } from "./metrics.js";
+
+/** A member, and what its master knows about it. */
+export interface WatchedMember {
+  readonly name: string;
+  readonly member: StoreMember;
+  readonly faults: MasterFaults;
+  readonly links: LinkWatch;
+  readonly guard?: { readonly rivals: readonly RivalStatus[] };
+  readonly metrics: Pick<Metrics, "syncMs">;
+  readonly service?: ServiceCommand | undefined;
+  readonly backups?: { readonly status: BackupStatus } | undefined;
+  readonly front?: { readonly status: FrontStatus } | undefined;
+}
+
+export interface ControlOptions extends WatchedMember {
+  readonly socket: string;
+  /** The client port is not open yet, because the member started without a state. */
+  readonly isWaiting?: () => boolean;
+  readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
+  readonly stop: (request: StopRequest) => void;
+}
+
+/** What people and the supervisor ask of one master while it runs. */
+export async function openControl(options: ControlOptions): Promise<ControlServer> {
+  return serveControl(options.socket, {
+    "GET /status": () => statusOf(options),
+    "GET /store": () => storeOf(options.member),
+    "POST /faults": async (body) => {
+      setLinks(options, body as FaultRequest);
+      if ("clear" in (body as FaultRequest) && options.faults.clients.all.length > 0) await options.faults.clients.answer({ kind: "heal" });
+      return { faults: faultsOf(options.member) };
+    },
+    "POST /faults/one-way": (body) => cutOneWay(options, body as FaultRequests["/faults/one-way"]),
+    "POST /faults/disk": (body) => {
+      const { fault, forMs } = body as FaultRequests["/faults/disk"];
+      options.faults.setDisk(fault, forMs);
+    },
+    "POST /faults/clock": (body) => {
+      const { offsetMs, forMs } = body as FaultRequests["/faults/clock"];
+      options.faults.setClock(offsetMs, forMs);
+    },
+    "POST /clients": (body) => options.faults.clients.answer(body as InjectorRequest),
+    "POST /changes": (body) => changedKeys(options.member, body as RevisionRange),
+    "POST /matching-events": (body) =>
+      matchingEvents(options.member, (body as { readonly queries: Parameters<typeof matchingEvents>[1] }).queries),
+    "POST /peer-address": (body) => {
+      const { id, url } = body as PeerAddressRequest;
+      if (!URL.canParse(url)) throw new Error(`${url} is no URL`);
+      if (!options.member.peers.suggestAddress(memberId(BigInt(`0x${id}`)), url)) throw new Error(`${id} is no member that it knows`);
+      return {};
+    },
+    "POST /probe": () => probe(options),
+    "POST /start": (body) => options.start(body as StartOthersRequest),
+    "POST /stop": (body) => {
+      // After the answer left: the process ends.
+      setImmediate(() => options.stop(body as StopRequest));
+      return {};
+    },
+  });
+}
+
+export const nameOf = (member: StoreMember, id: MemberId): string => (id === 0n ? "" : member.state.members.get(id)?.name || hexId(id));
+
+export function statusOf({
+  member,
+  name,
+  isWaiting,
+  guard,
+  faults,
+  links,
+  metrics,
+  service,
+  backups,
+  front,
+}: WatchedMember & Pick<ControlOptions, "isWaiting">): MasterStatus {
+  const repairing = isWaiting?.() ? "state" : member.repairing;
+  const status = member.status;
+  const { syncMs } = metrics;
+  const { deadlock } = member.quorum;
+  const valueAt = (key: string) => member.mvcc.peek(rangeRequest({ key: utf8(key) })).kvs[0]?.value;
+  const rotation = member.hasState ? peekRotation(valueAt, hexId(member.header().clusterId)) : undefined;
+  const cpu = process.cpuUsage();
+  return {
+    name,
+    version: VERSION,
+    pid: process.pid,
+    id: hexId(member.id),
+    role: member.isLearner ? "learner" : status.role,
+    term: status.term,
+    leader: nameOf(member, status.leader),
+    raftIndex: member.raft.status().lastIndex,
+    ...filled({ lastTerm: member.raft.termAt(member.raft.status().lastIndex), rivals: guard?.rivals }),
+    commitIndex: member.raft.status().commit,
+    appliedIndex: member.state.appliedIndex,
+    revision: member.mvcc.revision(),
+    rssBytes: process.memoryUsage.rss(),
+    cpuMicros: cpu.user + cpu.system,
+    upMs: Math.round(process.uptime() * 1_000),
+    walBytes: member.walBytes(),
+    faults: faultsOf(member),
+    ownFaults: faults.own,
+    clientFaults: faults.clients.all,
+    peers: member.peers
+      .views()
+      .map((v) => ({ name: nameOf(member, v.id), up: v.up, url: v.url, sent: Object.fromEntries(v.messages), ...links.stateOf(v) })),
+    members: member.state.members.list().map(({ name, peerUrls, clientUrls, isLearner }) => ({ name, peerUrls, clientUrls, isLearner })),
+    alarms: member.mvcc.alarms().map((a) => `${nameOf(member, memberId(a.memberId))}:${a.alarm}`),
+    ...filled({ repairing, outOfService: member.outOfService, sickness: member.health.sickness }),
+    ...filled({ syncMs: syncMs && Math.round(syncMs), backups: backups?.status, front: front?.status, service, rotation }),
+    ...filled({ deadlock: deadlock && { why: describeDeadlock(deadlock), waitsFor: deadlock.silent } }),
+    isStarting: !links.isSettled,
+    ...(member.hasState ? { versions: member.versions } : {}),
+  };
+}
+
+/** What the dashboard shows of the store. */
+function storeOf(member: StoreMember): StoreFrame {
+  const { mvcc } = member;
+  const { streams, watchers, slow, pendingEvents } = mvcc.watches.counts();
+  return {
+    atMs: Date.now(),
+    revision: mvcc.revision(),
+    compactedRevision: mvcc.compactRevision(),
+    keys: mvcc.keyCount(),
+    bytes: mvcc.sizeBytes(),
+    liveBytes: mvcc.sizeInUseBytes(),
+    quotaBytes: member.quotaBytes,
+    walBytes: member.walBytes(),
+    leases: mvcc.leases().length,
+    watches: { streams, watchers, late: slow, pendingEvents },
+  };
+}
+
+const faultsOf = (member: StoreMember): PeerFaultView[] =>
+  member.peers.views().flatMap((v) => (v.fault === undefined ? [] : [{ peer: nameOf(member, v.id), ...v.fault }]));
+
+/** A command that changes nothing (what this member published already), through the log: when it is acknowledged, writes are. */
+async function probe({ member }: ControlOptions): Promise<ProbeAnswer> {
+  const began = performance.now();
+  const self = member.state.members.get(member.id);
+  check(self !== undefined, "a member that runs knows itself");
+  const publish = { id: member.id, name: self.name, clientUrls: [...self.clientUrls], speaks: PUBLISHED_SPEAKS };
+  await member.propose({ kind: "publish", publish }, {});
+  const { leader, term } = member.status;
+  return { ms: performance.now() - began, leader: nameOf(member, leader), term, appliedIndex: member.state.appliedIndex };
+}
+
+function setLinks({ member, faults, links }: ControlOptions, request: FaultRequest): void {
+  if ("clear" in request) {
+    links.forget();
+    return faults.heal(member.peers);
+  }
+  const { peers, drop, delayMs, forMs } = request;
+  for (const { id, fault } of member.peers.views()) {
+    if (peers !== "all" && !peers.includes(nameOf(member, id))) continue;
+    const dropped = drop === undefined ? { drop: false, ...fault } : { drop };
+    faults.setLink(member.peers, id, { ...dropped, delayMs: delayMs ?? fault?.delayMs ?? 0 }, forMs);
+  }
+}
+
+function cutOneWay({ member, faults }: ControlOptions, { peer, forMs }: FaultRequests["/faults/one-way"]): void {
+  const view = member.peers.views().find(({ id }) => nameOf(member, id) === peer);
+  if (view === undefined) throw new Error(`${peer} is no member of the cluster`);
+  faults.setLink(member.peers, view.id, { drop: true, isOneWay: true, delayMs: view.fault?.delayMs ?? 0 }, forMs);
+}

@@ -1,0 +1,17 @@
+export { admissionOf } from "./api/admission.js";
+export { advertisedBy, identityOf } from "./api/api.js";
+export { type Files, readFiles } from "./api/api-files.js";
+export type { ApiHost } from "./api/api-settings.js";
+export { checkEncryptionFile } from "./api/encryption-check.js";
+export { type ServeRemote, serveRemote } from "./api/remote-api.js";
+export { connectStore, StoreAway } from "./api/store-wait.js";
+export { COST, createPasswords } from "./auth/passwords.js";
+export { openLoopbackPort } from "./client-ports/loopback.js";
+export { openClientPorts, servingOf } from "./client-ports/ports.js";
+export type { WatchedMember } from "./control.js";
+export { type HandleHttp, type HttpResponse, notFound } from "./http.js";
+export { failureOf, runMaster, startFailureOf } from "./main.js";
+export { lockedError, type MasterOptions, memberConfig, openMember, type RunningMaster, startMaster } from "./master.js";
+export { Metrics } from "./metrics.js";
+export { securityOf } from "./security.js";
+export { clusterIdOf, foundersOf, memberIdOf, restoredClusterId, successorClusterId } from "./start/ids.js";

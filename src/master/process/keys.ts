@@ -1,0 +1,49 @@
+import { keepCertificates, prepareOwnCertificates } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { hexId, utf8 } from "../../lib/base/index.js";
+import type { Disposers, Host } from "../../lib/host/index.js";
+import { type EtcdApi, prefixEnd, rangeRequest } from "../../store/etcd/api/index.js";
+import type { StoreMember } from "../../store/etcd/member/index.js";
+import type { BackupKeeper } from "../backups/index.js";
+import { KEYS_PREFIX, KeyFollower } from "../rotation/index.js";
+import type { ApiThread } from "./api/api-thread-host.js";
+import type { Security } from "./security.js";
+
+export interface KeepKeys {
+  readonly dataDir: string;
+  readonly cluster: ClusterSpec;
+  readonly member: StoreMember;
+  readonly api: EtcdApi;
+  readonly thread: ApiThread | undefined;
+  readonly security: Security;
+  readonly backups: BackupKeeper | undefined;
+  readonly host: Pick<Host, "clock" | "log">;
+}
+
+const RECORD = rangeRequest({ key: utf8(KEYS_PREFIX), rangeEnd: prefixEnd(utf8(KEYS_PREFIX)), keysOnly: true });
+const recordStampOf = ({ hasState, mvcc }: StoreMember): string =>
+  hasState
+    ? mvcc
+        .peek(RECORD)
+        .kvs.map(({ modRevision }) => modRevision)
+        .join()
+    : "";
+
+/** Renews this master's certificates before they expire, and takes part in rotations. */
+export function keepKeys({ dataDir, cluster, member, api, thread, security, backups, host }: KeepKeys, disposers: Disposers): void {
+  const { clock, log } = host;
+  disposers.use(keepCertificates({ dataDir, cluster, clock, log }));
+  disposers.use(
+    new KeyFollower({
+      ...{ dataDir, clock, log },
+      member: hexId(member.id),
+      etcd: api,
+      recordStamp: () => recordStampOf(member),
+      reissue: () => prepareOwnCertificates(dataDir, cluster),
+      reload: async () => thread?.reloadKeys(),
+      dropped: () => security.closeUntrusted?.(),
+      // All earlier backups have the old keys. A failure is in the log and the status.
+      finished: () => void backups?.save("scheduled").catch(() => {}),
+    }),
+  );
+}

@@ -1,0 +1,112 @@
+import type { LinkState } from "../../cluster/control/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { filled, hexId, type MemberId } from "../../lib/base/index.js";
+import type { Timer } from "../../lib/host/index.js";
+import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
+
+/** Rounds without a frame from a peer, or without a connection to it, until that is reported. A round is half an election timeout. */
+const BROKEN_ROUNDS = 4;
+/** A link is slow when so many round trips in a row were: one alone may have waited for a busy process. */
+const SLOW_TRIPS = 3;
+
+interface Link {
+  heardFrames: number;
+  silentRounds: number;
+  downRounds: number;
+  tripsMs: readonly number[];
+  /** As last logged. */
+  trouble: string | undefined;
+  clockAheadMs?: number | undefined;
+}
+
+/** By how much a peer's clock is ahead, if that is over the limit. A round trip that is too slow to tell leaves `beforeMs` standing. */
+export function judgeClock({ roundTripMs, wallMs }: Ping, ownWallMs: number, beforeMs: number | undefined): number | undefined {
+  if (wallMs === undefined) return undefined;
+  const errorMs = roundTripMs / 2;
+  const aheadMs = Math.round(wallMs + errorMs - ownWallMs);
+  const excessMs = Math.abs(aheadMs) - CLUSTER_LIMITS.CLOCK_DRIFT_MS_MAX;
+  if (Math.abs(excessMs) <= errorMs) return beforeMs;
+  return excessMs > 0 ? aheadMs : undefined;
+}
+
+/**
+ * Pings every peer, because followers send each other nothing until they need to vote. Both ends do, so each one knows whether it hears the
+ * other, and `status` has the direction of a broken link. Time is counted in rounds: a process that stood still blames no peer.
+ */
+export class LinkWatch {
+  readonly #member: StoreMember;
+  readonly #links = new Map<MemberId, Link>();
+  readonly #roundMs: number;
+  #timer: Timer | undefined;
+  #rounds = 0;
+
+  constructor(member: StoreMember) {
+    this.#member = member;
+    this.#roundMs = member.parts.config.electionMs / 2;
+    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#round());
+  }
+
+  /** False in the first rounds of a process: the others may not have noticed yet that it is back. */
+  get isSettled(): boolean {
+    return this.#rounds >= BROKEN_ROUNDS;
+  }
+
+  stateOf({ id, up, heardFrames }: { readonly id: MemberId; readonly up: boolean; readonly heardFrames: number }): LinkState {
+    const link = this.#links.get(id);
+    const ms = link?.tripsMs.length === SLOW_TRIPS ? Math.round(Math.min(...link.tripsMs)) : undefined;
+    return {
+      isSilent: link !== undefined && link.silentRounds >= BROKEN_ROUNDS && link.heardFrames === heardFrames,
+      cannotConnect: link !== undefined && link.downRounds >= BROKEN_ROUNDS && !up,
+      ...(ms === undefined ? {} : { roundTripMs: ms, isSlow: ms > this.#roundMs }),
+      ...filled({ clockAheadMs: link?.clockAheadMs }),
+    };
+  }
+
+  /** After injected faults have ended, what was measured under them says nothing. */
+  forget(): void {
+    this.#links.clear();
+  }
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  #round(): void {
+    const member = this.#member;
+    if (member.stopped) return;
+    this.#rounds++;
+    const views = member.peers.views();
+    for (const id of this.#links.keys()) if (!views.some((view) => view.id === id)) this.#links.delete(id);
+    for (const view of views) {
+      const link = this.#links.get(view.id) ?? { heardFrames: 0, silentRounds: 0, downRounds: 0, tripsMs: [], trouble: undefined };
+      this.#links.set(view.id, link);
+      link.silentRounds = view.heardFrames === link.heardFrames ? link.silentRounds + 1 : 0;
+      link.downRounds = view.up ? 0 : link.downRounds + 1;
+      link.heardFrames = view.heardFrames;
+      this.#log(view.id, link, this.stateOf(view));
+      void pingPeer(member, view.id).then((ping) => this.#measure(view.id, link, ping));
+    }
+    this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#round());
+  }
+
+  #measure(id: MemberId, link: Link, ping: Ping | undefined): void {
+    const { clock, log } = this.#member.parts.host;
+    const beforeMs = link.clockAheadMs;
+    link.tripsMs = ping === undefined ? [] : [...link.tripsMs, ping.roundTripMs].slice(-SLOW_TRIPS);
+    link.clockAheadMs = ping && judgeClock(ping, clock.wallMs(), beforeMs);
+    if (ping === undefined || (beforeMs === undefined) === (link.clockAheadMs === undefined)) return;
+    if (link.clockAheadMs === undefined) log.info("clock drift has ended", { peer: hexId(id) });
+    else log.warn("prober found high clock drift", { peer: hexId(id), peerAheadMs: link.clockAheadMs });
+  }
+
+  #log(id: MemberId, link: Link, { isSilent, cannotConnect, isSlow, roundTripMs: ms }: LinkState): void {
+    const trouble = cannotConnect ? "no connection" : isSilent ? "silent" : isSlow ? "slow" : undefined;
+    if (trouble === link.trouble) return;
+    link.trouble = trouble;
+    const { log } = this.#member.parts.host;
+    const peer = hexId(id);
+    // The first words are etcd's, which operators search for.
+    if (trouble === undefined) log.info("peer became active", { peer });
+    else if (trouble === "slow") log.warn("prober found high round-trip time", { peer, roundTripMs: ms, expectedMs: this.#roundMs });
+    else log.warn("peer became inactive", { peer, why: trouble });
+  }
+}

@@ -1,0 +1,152 @@
+import { readFileSync } from "node:fs";
+import type { ControlServer, MasterFailure, MasterMessage, StartOthersRequest } from "../../cluster/control/index.js";
+import { DirectoryLocked, StartRefused, whenDirectoryIsGone } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { keepOwnLogShort } from "../../cluster/processes/index.js";
+import type { MasterArguments } from "../../cluster/settings/index.js";
+import { writeFailureOf } from "../../lib/host/folders/index.js";
+import { type Disposers, type Log, startOrUnwind } from "../../lib/host/index.js";
+import { createNodeLog } from "../../lib/host/node/index.js";
+import { BackendTooNew } from "../../store/backend/index.js";
+import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
+import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
+import { nameOf, openControl, type WatchedMember } from "./control.js";
+import { type RunningMaster, startMaster } from "./master.js";
+import { startOthers } from "./start-others.js";
+
+export type { MasterArguments } from "../../cluster/settings/index.js";
+
+/** The body of a master process: a specification in, signals honoured, one exit. Resolves when it serves; rejects when it cannot start. */
+export async function runMaster(
+  args: MasterArguments,
+  log: Log = createNodeLog(logOptions(args)),
+  /** Called when the control socket answers, which may be long before the master serves. */
+  controlled: () => void = () => {},
+): Promise<RunningMaster> {
+  return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
+}
+
+async function startProcess(args: MasterArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
+  const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
+  const stop = stopper(running);
+  for (const event of ["SIGTERM", "SIGINT", ...(args.attached ? ["disconnect"] : [])]) {
+    const handler = (): void => stop({ transfer: event !== "disconnect" });
+    process.on(event, handler);
+    disposers.defer(() => process.off(event, handler));
+  }
+  disposers.defer(() => running.control?.close());
+  const removed = (): void => stop({ transfer: true });
+  const restart = (): void => {
+    log.info("ending for a restart: the service starts what is installed", { member: args.name });
+    stop({ transfer: true });
+  };
+  const control = async (): Promise<void> => {
+    if (args.controlSocket === undefined || running.watched === undefined || running.control !== undefined) return;
+    const frontFd = () => (running.master === undefined ? args.frontFd : running.master.frontFd());
+    const start = (request: StartOthersRequest) => startOthers(request, { clusterDir: args.clusterDir, frontFd: frontFd() });
+    const isWaiting = (): boolean => running.master === undefined;
+    running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, start, stop });
+    controlled();
+  };
+  // The wait lasts as long as the others are down: `status` must be able to tell.
+  const waiting = (): Promise<void> => {
+    log.info("waiting for the state from the other members: no client is served until then", { member: args.name });
+    tell({ kind: "waiting" });
+    return control();
+  };
+  const opened = (watched: WatchedMember): void => {
+    running.watched = watched;
+  };
+  const master = await startMaster({ ...args, log, opened, waiting, fatal: (error) => die(log, error), removed, restart });
+  disposers.defer(() => master.stop({ transfer: false }));
+  running.master = master;
+  const { member } = master;
+  await control();
+  const report = (): void => {
+    const { leader, term } = member.status;
+    tell({ kind: "leader", leader: nameOf(member, leader), term });
+  };
+  let told = "";
+  member.observe(({ leader, term }) => {
+    if (told === `${leader} ${term}`) return;
+    told = `${leader} ${term}`;
+    report();
+  });
+  tell({ kind: "listening" });
+  report();
+  void master.serving?.then(() => tell({ kind: "serving" }));
+  return master;
+}
+
+function logOptions(args: MasterArguments): Parameters<typeof createNodeLog>[0] {
+  return {
+    ...(args.logFormat === undefined ? {} : { format: args.logFormat }),
+    ...(args.logLevel === undefined ? {} : { level: args.logLevel }),
+  };
+}
+
+/** The parent process may have ended: a channel that closes during a send is no error. */
+function tell(message: MasterMessage): void {
+  if (process.connected) process.send?.(message, undefined, undefined, () => {});
+}
+
+function die(log: Log, error: unknown): never {
+  log.error("member failed", { why: String(error), stack: error instanceof Error ? error.stack : undefined });
+  process.exit(1);
+}
+
+/** The second request ends the process at once. */
+function stopper(running: { readonly master?: RunningMaster; readonly control?: ControlServer }) {
+  let stopping = false;
+  return ({ transfer }: { readonly transfer: boolean }): void => {
+    if (stopping || !running.master) process.exit(running.master ? 1 : 0);
+    stopping = true;
+    setTimeout(() => process.exit(0), transfer ? CLUSTER_LIMITS.HAND_OVER_MS_MAX : CLUSTER_LIMITS.STOP_MS_MAX).unref();
+    void running.control?.close();
+    running.master.stop({ transfer }).then(
+      () => process.exit(0),
+      () => process.exit(1),
+    );
+  };
+}
+
+/** Why a master could not start, for the parent process. */
+export function startFailureOf(error: unknown): MasterFailure {
+  const message = error instanceof Error ? error.message : String(error);
+  if (error instanceof StartRefused) return { code: "other", message, refusal: error.refusal };
+  if (error instanceof DirectoryLocked) return { code: "locked", message };
+  if (error instanceof WrongDirectory) return { code: "wrongDirectory", message };
+  if (error instanceof WalTooNew || error instanceof BackendTooNew) return { code: "tooNew", message };
+  if (error instanceof WalCorrupt || error instanceof CannotRecover) return { code: "corrupt", message };
+  if (/EADDRINUSE|No address added out of total/.test(message)) return { code: "portInUse", message };
+  return { code: writeFailureOf(error) ?? "other", message };
+}
+
+const FIRST_CODES = ["locked", "wrongDirectory", "portInUse", "tooNew", "corrupt"] as const;
+/** The same for programs that embed a master: those that were compiled against the first releases know these codes alone. */
+export function failureOf(error: unknown): { readonly code: (typeof FIRST_CODES)[number] | "other"; readonly message: string } {
+  const { code, message } = startFailureOf(error);
+  return { code: FIRST_CODES.find((one) => one === code) ?? "other", message };
+}
+
+async function main(file: string): Promise<void> {
+  keepOwnLogShort(file);
+  const args = JSON.parse(readFileSync(file, "utf8")) as MasterArguments;
+  const log = createNodeLog(logOptions(args));
+  try {
+    await runMaster(args, log);
+    // No orderly stop: it would write into the directory again.
+    if (args.clusterDir !== undefined) whenDirectoryIsGone(args.clusterDir, () => die(log, `its directory ${args.clusterDir} is gone`));
+  } catch (error) {
+    const failure = startFailureOf(error);
+    log.error("the master cannot start", { member: args.name, code: failure.code, why: failure.message });
+    if (process.connected) await new Promise((sent) => process.send?.({ kind: "failed", failure }, undefined, undefined, sent));
+    process.exit(1);
+  }
+}
+
+if (process.argv[1]?.endsWith("master-process.js")) {
+  const file = process.argv[2];
+  if (file === undefined) throw new Error("master-process needs the file of its arguments");
+  void main(file);
+}

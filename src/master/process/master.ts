@@ -1,0 +1,363 @@
+import { createHash } from "node:crypto";
+import { closeSync } from "node:fs";
+import { join } from "node:path";
+import { DirectoryLocked, refuseUnfinishedRestore } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { apiAddress } from "../../cluster/pki/index.js";
+import { DASHBOARD_URL } from "../../cluster/processes/index.js";
+import type { ClusterSpec, MasterArguments, MasterSpec } from "../../cluster/settings/index.js";
+import { withClientFaults } from "../../faults/store/index.js";
+import { type Bytes, check, filled } from "../../lib/base/index.js";
+import { type DiskLockHeld, type Disposers, type Host, type Log, type Net, startOrUnwind } from "../../lib/host/index.js";
+import {
+  admitOwner,
+  createNodeClock,
+  createNodeDisk,
+  createNodeRandom,
+  grpcNet,
+  type WireNetOptions,
+  wireNet,
+} from "../../lib/host/node/index.js";
+import { ResponseQueue, sharedMemory } from "../../lib/wire/socket/index.js";
+import { openLevelBackend } from "../../store/backend/index.js";
+import { setAside } from "../../store/disposal/index.js";
+import { type Identity, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
+import { MEMBER_LIST_PATH, STANDING_PATH, StartGuard } from "../../store/etcd/guard/index.js";
+import { MEMBER_LIMITS, type MemberConfig, StoreMember, timesOf } from "../../store/etcd/member/index.js";
+import { FRAME_BYTES_MAX, LINK_QUEUE_BYTES_MAX } from "../../store/etcd/peer/index.js";
+import { type ClientPort, etcdMethods, GRPC_OVERHEAD_BYTES, type RpcMethod } from "../../store/etcd/rpc/index.js";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
+import { createRaft } from "../../store/raft/index.js";
+import { createWal, openWal } from "../../store/wal/index.js";
+import type { BackupKeeper } from "../backups/index.js";
+import { MasterFaults, offsetClock } from "../faults/index.js";
+import { checkFront, FrontHolder, type FrontPlace, type HolderOptions } from "../held-front/index.js";
+import { MACHINE_LIMITS } from "../machine/index.js";
+import { adminMethods } from "./admin-methods.js";
+import type { ApiArguments } from "./api/api-messages.js";
+import { type ApiThread, startApiThread } from "./api/api-thread-host.js";
+import { createAuth } from "./auth/index.js";
+import { openClientPorts, servingOf } from "./client-ports/ports.js";
+import { statusOf, type WatchedMember } from "./control.js";
+import { MasterApi } from "./former-api.js";
+import { handleHttp } from "./http.js";
+import { keepKeys } from "./keys.js";
+import { LinkWatch } from "./link-watch.js";
+import { Metrics, sumOf } from "./metrics.js";
+import { keepBackups } from "./own-backups.js";
+import { securityOf } from "./security.js";
+import { slowRequests } from "./slow-requests.js";
+import { warnOfEtcd } from "./start/foreign.js";
+import { guardParts } from "./start/guard-parts.js";
+import { sha1 } from "./start/ids.js";
+import { OldMasters } from "./start/old-masters.js";
+import { publishWhenPossible, refuseBeyondLimits, withinLogLimit } from "./start/publish.js";
+import { type StartFields, type StartKind, serviceOf, startKindOf } from "./start/start-kind.js";
+
+export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHeld): DirectoryLocked {
+  if (heldBy === 0) return new DirectoryLocked(`${directory} is in use by another process`);
+  if (doubtful === undefined) return new DirectoryLocked(`${directory} is in use by process ${heldBy}`);
+  return new DirectoryLocked(`${directory} may be in use by process ${heldBy}: if that is not Trimast, delete ${join(directory, "LOCK")}`);
+}
+
+export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
+  readonly log: Log;
+  /** Through it the caller slows this master's disk, moves its clock and cuts its links. */
+  readonly faults?: MasterFaults;
+  /** The API begins when this resolves; the start does not wait for that. Absent: it begins with the master. */
+  readonly mayServe?: Promise<void>;
+  /** All threads have their programs. `isAlone`: there is none besides this one. */
+  readonly loaded?: (isAlone: boolean) => void;
+  /** The member is open, and has not published its name yet. A rejection ends the start. */
+  readonly inspect?: (member: StoreMember) => Promise<void>;
+  /** The member is open. The start goes on after this, and may still fail. */
+  readonly opened?: (watched: WatchedMember) => void;
+  /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
+  readonly waiting?: (member: StoreMember) => Promise<void>;
+  /** An operator has asked for a restart; the process should stop the master and end. */
+  readonly restart?: () => void;
+  /** The member cannot go on; the process must end. */
+  readonly fatal: (error: unknown) => void;
+  /** The member was removed from its cluster; the process should stop it and end. */
+  readonly removed?: () => void;
+}
+
+export interface RunningMaster {
+  readonly member: StoreMember;
+  readonly api: MasterApi;
+  readonly clientPorts: readonly ClientPort[];
+  /** Resolves when the apiserver answers; undefined without that role. */
+  readonly serving: Promise<void> | undefined;
+  /** Undefined if this master saves none by itself. */
+  readonly backups?: Pick<BackupKeeper, "save"> | undefined;
+  /** The socket of the address that all masters share, if this one has it. */
+  frontFd(): number | undefined;
+  /** `transfer` (default): leadership is handed over first. Not when all members stop at once. */
+  stop(options?: { readonly transfer: boolean }): Promise<void>;
+}
+
+type StartOptions = Omit<MasterOptions, keyof StartFields> & { readonly start: StartKind; readonly faults: MasterFaults };
+
+/** A start that fails leaves nothing open, so the caller may try again. */
+export async function startMaster(given: MasterOptions): Promise<RunningMaster> {
+  const { faults = new MasterFaults() } = given;
+  const options: StartOptions = { ...given, start: startKindOf(given), cluster: withinLogLimit(given.cluster, given.log), faults };
+  const spec = options.cluster.masters.find((m) => m.name === options.name);
+  if (!spec)
+    throw new Error(`no master named ${options.name}: the configuration has ${options.cluster.masters.map((m) => m.name).join(", ")}`);
+  refuseUnfinishedRestore(options.dataDir);
+  refuseBeyondLimits(spec, options.cluster.store);
+  const frontPlace = options.cluster.holdFront ? checkFront(options.cluster) : undefined;
+  const disk = options.faults.brake.disk(await createNodeDisk(options.dataDir));
+  const lock = await disk.lock(".");
+  if ("heldBy" in lock) throw lockedError(options.dataDir, lock);
+  return startOrUnwind(async (disposers) => {
+    disposers.defer(() => lock.release());
+    const thread = disposers.use(apiThread(options, spec));
+    faults.clients.api = thread?.injector;
+    const master = await run(options, spec, { disk, disposers, thread, frontPlace });
+    // This descriptor would keep the port accepting after the API has closed its own. A failed start leaves it, because a second
+    // attempt would close whatever has its number by then.
+    if (given.spareFd !== undefined && given.spareFd !== given.apiFd) closeSync(given.spareFd);
+    return master;
+  });
+}
+
+/** Loads its program while the store opens; undefined for a master without an API. */
+function apiThread(options: StartOptions, spec: MasterSpec): ApiThread | undefined {
+  const { log, fatal, loaded = () => {} } = options;
+  const args = apiArguments(options, spec);
+  if (args === undefined) loaded(true);
+  const { clockOffsetMs } = options.faults;
+  const thread = args && { args: { ...args, clockOffsetMs }, log: log.with({ member: spec.name }), loaded: () => loaded(false), fatal };
+  return thread && startApiThread(thread);
+}
+
+const PEER_LIMITS = { linkQueueBytesMax: LINK_QUEUE_BYTES_MAX, frameBytesMax: FRAME_BYTES_MAX };
+check(CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX <= MEMBER_LIMITS.PROPOSAL_BYTES_MAX, "a leader must take what any member may propose");
+
+interface Opened {
+  readonly disk: Host["disk"];
+  readonly disposers: Disposers;
+  readonly thread: ApiThread | undefined;
+  readonly frontPlace: FrontPlace | undefined;
+}
+
+/** Undefined unless this master has an API and may hold the front's address. */
+function createFrontHolder(
+  { thread, frontPlace: place }: Opened,
+  parts: Omit<HolderOptions, "place" | "isListening">,
+): FrontHolder | undefined {
+  return place && thread && new FrontHolder({ ...parts, place, isListening: () => thread.frontFd() !== undefined });
+}
+
+/** All that comes before the member opens. */
+async function prepare(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
+  const { dataDir, start } = options;
+  const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);
+  let guard: StartGuard | undefined;
+  const log = options.log.with({ member: spec.name });
+  const security = await securityOf(options.cluster, spec, { dataDir, clusterDir: start.clusterDir ?? dataDir, log });
+  const calls = (path: string, request: Bytes): Promise<Bytes> | undefined => guard?.answer(path, request);
+  const admit = admitOwner(spec.serving?.allowedUsers ?? []);
+  const limits = { ...PEER_LIMITS, silenceMs: timesOf(options.cluster.store).linkSilenceMs };
+  const net = await peerNet({ limits, calls, security: security.peer, admit, etcdRefused: warnOfEtcd(log, spec.name) });
+  const host: Host = { clock, net, log, disk, random: createNodeRandom() };
+  const place = { ...options, clusterDir: start.clusterDir, spec, log };
+  const parts = guardParts(place, options, { ...host, security: security.peer });
+  guard = await StartGuard.check(parts);
+  const { rejoinFix, forceFix } = parts.wording;
+  return { host, security, admit, place, guard, config: { ...memberConfig(options, spec, guard.identity), rejoinFix, forceFix } };
+}
+
+async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise<RunningMaster> {
+  const { cluster, start, faults } = options;
+  const { disposers, thread } = at;
+  const { host, security, admit, place, guard, config } = await prepare(options, spec, at.disk);
+  const metrics = new Metrics();
+  let clientPorts: readonly ClientPort[] = [];
+  // The ports close after the member, so that clients are served while it hands over the leadership.
+  disposers.defer(() => Promise.all(clientPorts.map((port) => port.close())));
+  const member = await openMember(options, { host, config, removed: () => guard.removed(), metrics });
+  let stopOptions = { transfer: false };
+  disposers.defer(() => member.stop(stopOptions));
+  disposers.use(guard);
+  await guard.opened(member);
+  const oldMasters = new OldMasters(place, member, guard);
+  await options.inspect?.(member);
+  if (options.cluster.store.initialCorruptCheck && member.state.appliedIndex > 0) await member.compareData();
+  const api = new MasterApi(member);
+  const inside = new MasterApi(member, { learnersMax: MACHINE_LIMITS.MASTERS_MAX });
+  const backups = keepBackups(options, { member, api, metrics, host });
+  const isContested = (): boolean => oldMasters.isContested;
+  const front = createFrontHolder(at, { member, store: api, host, electionMs: config.electionMs, isContested });
+  // The thread started before the member, but needs it to release its Leases.
+  disposers.defer(() => Promise.all([thread?.stop().then(() => front?.stop()), backups?.stop()]));
+  disposers.use(faults.clients.store);
+  disposers.defer(() => faults.setDisk(undefined));
+  const service = serviceOf(start);
+  const links = disposers.use(new LinkWatch(member));
+  const watched = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
+  options.opened?.(watched);
+  const admin = adminMethods(member, api, { status: () => statusOf(watched), restart: service && options.restart, backups });
+  const serving = clientServing(spec, { member, api, metrics, faults, admin });
+  void oldMasters.keepNotifying();
+  await guard.admit();
+  const published = publishWhenPossible(member, spec);
+  // A joining member's store is empty until a snapshot arrives, so it serves nothing yet. Its own entry in the log follows everything older.
+  if (member.state.appliedIndex === 0) await Promise.all([options.waiting?.(member), published]);
+  clientPorts = await openClientPorts(spec, security, { admit, serving, handle: handleHttp({ member, api, metrics }) });
+  metrics.traffic = () => sumOf(clientPorts.map((p) => p.traffic()));
+  const kube = await thread?.begin({ member, methods: etcdMethods(inside), nowMs: () => host.clock.monotonicMs() }, options.mayServe);
+  if (start.clusterDir !== undefined)
+    keepKeys({ thread, dataDir: start.clusterDir, cluster, member, api: inside, security, backups, host }, disposers);
+  backups?.start();
+  if (kube !== undefined) front?.start(kube.ready);
+  return {
+    member,
+    api,
+    backups,
+    clientPorts,
+    serving: kube?.ready,
+    frontFd: () => thread?.frontFd(),
+    stop: (how = { transfer: true }) => {
+      stopOptions = how;
+      return disposers.dispose();
+    },
+  };
+}
+
+interface ServingParts {
+  readonly member: StoreMember;
+  readonly api: MasterApi;
+  readonly metrics: Metrics;
+  readonly faults: MasterFaults;
+  readonly admin: readonly RpcMethod[];
+}
+
+/** The methods and limits of the client ports. */
+function clientServing(spec: MasterSpec, { member, api, metrics, faults, admin }: ServingParts) {
+  const { clock, log } = member.parts.host;
+  const withFaults = withClientFaults({ api, gate: member.gate, clock, injector: faults.clients.store });
+  const methods = [...metrics.counted(etcdMethods(withFaults, new ResponseQueue(sharedMemory()), () => member.isLearner)), ...admin];
+  return {
+    ...observed(methods, { metrics, log, slowMs: spec.serving?.slowRequestMs }),
+    receiveBytesMax: member.parts.config.requestBytesMax + GRPC_OVERHEAD_BYTES,
+    nowMs: () => clock.monotonicMs(),
+    ...servingOf(spec.serving),
+  };
+}
+
+interface MemberParts {
+  readonly host: Host;
+  readonly config: MemberConfig;
+  readonly removed?: () => void;
+  readonly metrics: Metrics;
+}
+type MemberOptions = Pick<StartOptions, "cluster" | "dataDir" | "faults" | "fatal">;
+
+export async function openMember(options: MemberOptions, { host, config, removed = () => {}, metrics }: MemberParts): Promise<StoreMember> {
+  const { log, disk } = host;
+  const backendAt = { directory: "backend", nativeDirectory: join(options.dataDir, "backend") };
+  let member: StoreMember | undefined;
+  const late = (ms: number): void => {
+    metrics.loopLag.observe(ms);
+    if (ms <= config.heartbeatMs || member?.isLeader !== true || member.peers.views().length === 0) return;
+    metrics.lateHeartbeats++;
+    log.warn("leader failed to send out heartbeat on time", { lateMs: Math.round(ms), heartbeatMs: config.heartbeatMs });
+  };
+  member = await StoreMember.open({
+    host,
+    config,
+    walDirectory: WAL_DIRECTORY,
+    openBackend: async () => metrics.timedBackend(options.faults.brake.backend(await openLevelBackend({ log, disk, ...backendAt }))),
+    discardBackend: async () => void (await setAside(disk, backendAt.directory)),
+    openWal: async (from) => {
+      const opened = await openWal(from);
+      return opened === "absent" ? opened : { ...opened, wal: metrics.timedWal(opened.wal) };
+    },
+    createWal: async (from) => metrics.timedWal(await createWal(from)),
+    createRaft,
+    beginLoad,
+    auth: createAuth(options.cluster.store, () => host.clock.wallMs()),
+    mvccRange: { from: MVCC_FROM, to: MVCC_TO },
+    sha256: newSha256,
+    sha1: (data: Bytes) => sha1(data),
+    fatal: options.fatal,
+    removed,
+    roundTrip: (to, ms) => metrics.roundTrip(to, ms),
+    late,
+  });
+  return member;
+}
+
+/** The dashboard's address for a master that `up` did not start. */
+const dashboardOf = ({ dashboard = DASHBOARD_URL }: ClusterSpec): string | undefined => (dashboard === "off" ? undefined : dashboard);
+
+function apiAddresses({ masters }: ClusterSpec, name: string): Pick<ApiArguments["spec"], "reachedAt" | "others"> {
+  const urlsOf = (some: readonly MasterSpec[]): readonly string[] => some.flatMap((master) => apiAddress({}, master) ?? []);
+  const [reachedAt] = urlsOf(masters.filter((master) => master.name === name));
+  return { ...filled({ reachedAt }), others: urlsOf(masters.filter((master) => master.name !== name)) };
+}
+
+/** What the thread of the API needs to know, as plain data. */
+function apiArguments(options: StartOptions, { apiUrl, serving }: MasterSpec): ApiArguments | undefined {
+  if (apiUrl === undefined) return undefined;
+  const { cluster, name, start, dataDir, frontFd, joinsFront, apiFd, dashboard = dashboardOf(cluster) } = options;
+  return {
+    name,
+    settings: { ...cluster, ...filled({ serving }) },
+    spec: { url: apiUrl, ...filled({ front: cluster.front }), ...apiAddresses(cluster, name), mayGrow: serviceOf(start) === "serve" },
+    clusterDir: start.clusterDir ?? dataDir,
+    auditLog: join(dataDir, "audit.log"),
+    dashboard: dashboard === undefined ? undefined : { url: dashboard, fd: options.dashboardFd },
+    ...filled({ frontFd, joinsFront, apiFd }),
+  };
+}
+
+export function memberConfig(
+  options: Pick<StartOptions, "cluster" | "forceNewCluster" | "start">,
+  spec: MasterSpec,
+  identity: Identity,
+): MemberConfig {
+  return {
+    ...options.cluster.store,
+    name: spec.name,
+    id: identity.id,
+    clusterId: identity.clusterId,
+    initialMembers: identity.founder ? identity.members : [],
+    seeds: identity.members,
+    clientUrls: spec.advertiseClientUrls,
+    peerListenUrls: spec.peerUrls,
+    advertisePeerUrls: spec.advertisePeerUrls,
+    forceNewCluster: options.forceNewCluster ?? false,
+    waitsForPeers: serviceOf(options.start) === "serve",
+    followsMoves: options.start.kind === "service",
+  };
+}
+
+interface Observer {
+  readonly metrics: Metrics;
+  readonly log: Log;
+  readonly slowMs: number | undefined;
+}
+function observed(methods: readonly RpcMethod[], { metrics, log, slowMs }: Observer) {
+  const slow = slowMs === undefined ? undefined : slowRequests(methods, { slowMs, log });
+  const observe = (path: string, code: number, tookMs?: number): void => {
+    metrics.handled(path, code, tookMs);
+    if (tookMs !== undefined) slow?.(path, tookMs);
+  };
+  return { methods, observe };
+}
+
+function newSha256(): { update(bytes: Bytes): void; digest(): Bytes } {
+  const hash = createHash("sha256");
+  return { update: (bytes) => void hash.update(bytes), digest: () => hash.digest() };
+}
+
+async function peerNet(options: WireNetOptions): Promise<Net> {
+  if (process.env["TRIMAST_PEER_NET"] !== "grpc-js") return wireNet(options);
+  // It would speak plain text to an address that says https.
+  if (options.security !== undefined) throw new Error("TRIMAST_PEER_NET=grpc-js: peers within TLS need the usual transport");
+  return grpcNet(options.limits, options.admit, options.calls && { paths: [MEMBER_LIST_PATH, STANDING_PATH], answer: options.calls });
+}

@@ -1,0 +1,34 @@
+import { DEFAULT_BACKUPS, type MasterArguments } from "../../cluster/settings/index.js";
+import type { Host } from "../../lib/host/index.js";
+import type { MemberApi, StoreMember } from "../../store/etcd/member/index.js";
+import { BackupKeeper } from "../backups/index.js";
+import type { Metrics } from "./metrics.js";
+import type { StartKind } from "./start/start-kind.js";
+
+interface BackupParts {
+  readonly member: StoreMember;
+  readonly api: MemberApi;
+  readonly metrics: Metrics;
+  readonly host: Host;
+}
+
+/** Undefined for a master that saves no backups by itself. It begins with `start`. */
+export function keepBackups(
+  { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
+  { member, api, metrics, host }: BackupParts,
+): BackupKeeper | undefined {
+  const settings = cluster.backups ?? (start.kind === "service" ? DEFAULT_BACKUPS : undefined);
+  if (start.clusterDir === undefined || settings?.enabled !== true) return undefined;
+  const source = { snapshot: () => api.snapshot({ user: "root" }), doubt: () => findDoubt(member) };
+  const keeper = new BackupKeeper({ dataDir: start.clusterDir, name, cluster, settings, source, host });
+  metrics.backups = () => keeper.status;
+  return keeper;
+}
+
+function findDoubt(member: StoreMember): string | undefined {
+  if (member.repairing !== undefined || !member.hasState || member.state.appliedIndex === 0)
+    return "it is getting its data from the others";
+  // An alarm for member 0 means that no majority agrees on the data.
+  const isAccused = member.mvcc.alarms().some(({ alarm, memberId }) => alarm === "corrupt" && (memberId === member.id || memberId === 0n));
+  return isAccused || member.outOfService !== undefined ? "its data differs from the others'" : undefined;
+}

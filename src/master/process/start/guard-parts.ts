@@ -1,0 +1,88 @@
+import { basename, dirname, join, resolve } from "node:path";
+import { lostDataRefusal, readClusterFile } from "../../../cluster/directory/index.js";
+import { quoted } from "../../../cluster/settings/index.js";
+import type { Host } from "../../../lib/host/index.js";
+import { askEtcdVersion, callPeerPort, type PeerSecurity } from "../../../lib/host/node/index.js";
+import { openLevelBackend } from "../../../store/backend/index.js";
+import { type Flags, type StartRefused, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
+import type { GuardParts, Wording } from "../../../store/etcd/guard/index.js";
+import { timesOf } from "../../../store/etcd/member/index.js";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../../store/mvcc/index.js";
+import { openWal } from "../../../store/wal/index.js";
+import { clusterIdOf, foundersOf, memberIdOf } from "./ids.js";
+import { machineOf } from "./machine.js";
+import type { StartKind } from "./start-kind.js";
+import { adviseMaster, enclosingCluster, type StartPlace } from "./start-place.js";
+
+export interface GuardOptions extends Pick<GuardParts, "fatal" | "removed"> {
+  readonly initialState: "new" | "existing";
+  readonly start: StartKind;
+  readonly forceNewCluster?: boolean;
+}
+
+export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
+  readonly security: PeerSecurity | undefined;
+}
+
+/** The guard's ports on a real machine. */
+export function guardParts(place: StartPlace, options: GuardOptions, host: GuardHost): GuardParts {
+  const { cluster, dataDir } = place;
+  const { disk, log, security } = host;
+  return {
+    host,
+    flags: flagsOf(place, options),
+    times: timesOf(cluster.store),
+    calls: {
+      ask: (url, call) => callPeerPort(url, { ...call, security }),
+      askEtcdVersion: (url, timeoutMs) => askEtcdVersion(url, { security, timeoutMs }),
+    },
+    machine: machineOf(place),
+    wording: wordingOf(place),
+    surveyParts: ({ id, clusterId, members: seeds, founder }) => ({
+      host,
+      config: { ...cluster.store, id, clusterId, seeds, initialMembers: founder ? seeds : [], forceNewCluster: false },
+      walDirectory: WAL_DIRECTORY,
+      openWal,
+      openBackend: () => openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") }),
+      discardBackend: () => Promise.reject(new Error("a survey discards nothing")),
+      beginLoad,
+      mvccRange: { from: MVCC_FROM, to: MVCC_TO },
+    }),
+    fatal: options.fatal,
+    removed: options.removed,
+  };
+}
+
+function flagsOf(place: StartPlace, { initialState, start, forceNewCluster = false }: GuardOptions): Flags {
+  const members = foundersOf(place.cluster);
+  const peerUrls = place.spec.advertisePeerUrls;
+  return {
+    id: memberIdOf(peerUrls, place.cluster.store.token),
+    clusterId: clusterIdOf(members.map((m) => m.id)),
+    members,
+    peerUrls,
+    initialState,
+    identityFromData: start.identityFromData,
+    forceNewCluster,
+    refusesSpentForce: enclosingCluster(place) !== undefined,
+  };
+}
+
+function wordingOf(place: StartPlace): Wording {
+  const { spec, dataDir } = place;
+  return {
+    name: spec.name,
+    dataDir,
+    pathOf: (file) => quoted(join(dataDir, file)),
+    rejoinFix: adviseMaster("memberLost", place),
+    forceFix: adviseMaster("majorityLost", place),
+    ranBefore: () => ranBeforeRefusal(place),
+  };
+}
+
+/** `trimast etcd` and `open` may be given a master's directory, and know nothing of the cluster around it. */
+function ranBeforeRefusal({ dataDir, clusterDir, cluster, advice }: StartPlace): StartRefused {
+  const parent = dirname(resolve(dataDir));
+  const around = clusterDir === undefined ? readClusterFile(parent)?.spec : undefined;
+  return lostDataRefusal(parent, around ?? cluster, basename(resolve(dataDir)), advice?.config);
+}

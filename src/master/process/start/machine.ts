@@ -1,0 +1,88 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import {
+  hasLogDisk,
+  holdsMemberData,
+  holdsOurLog,
+  masterDirectory,
+  readMachineFile,
+  readStartRecord,
+  replaceFile,
+  type StartRecord,
+  writeStartRecord,
+} from "../../../cluster/directory/index.js";
+import { hexId } from "../../../lib/base/index.js";
+import { isSecure } from "../../../lib/host/index.js";
+import { createNodeDisk } from "../../../lib/host/node/index.js";
+import { IDENTITY_FILE, REMOVED_FILE, type Sibling, WAL_DIRECTORY } from "../../../store/etcd/decision/index.js";
+import type { Machine } from "../../../store/etcd/guard/index.js";
+import { MemberApi, readMemberIdentity, type StoreMember } from "../../../store/etcd/member/index.js";
+import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
+import { isSuccessor } from "./ids.js";
+import { enclosingCluster, type StartPlace } from "./start-place.js";
+
+/** What this machine knows of a master outside its directory. The directory must be locked. */
+export function machineOf(place: StartPlace): Machine {
+  const { dataDir, clusterDir } = place;
+  const record = startRecordOf(place);
+  return {
+    record,
+    hasData: holdsMemberData(dataDir),
+    hasLogDisk: hasLogDisk(dataDir),
+    readSiblings: async () => (await Promise.all(siblingDirectories(place).map(readSibling))).flat(),
+    recordStart: ({ id, clusterId }) => {
+      if (enclosingCluster(place) !== undefined || record !== undefined)
+        writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
+    },
+    // `up` would start the other masters of this directory, and they could go on as the old cluster.
+    recordForce: () => {
+      for (const directory of siblingDirectories(place)) {
+        if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
+        recordRemoval(directory);
+      }
+    },
+    recordRemoval: () => recordRemoval(dataDir),
+    readRecovery: (member) => readOwnRecovery(place, member),
+    // A master that `recover` has not finished lacks the record of its own recovery.
+    trustsRecoveries: () => usesClusterKeys(place) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
+    isRecoveredId: isSuccessor,
+  };
+}
+
+/** Outside a cluster's directory a file of that name may be anybody's, and counts only if it has an id. */
+function startRecordOf(place: StartPlace): StartRecord | undefined {
+  const record = readStartRecord(place.dataDir);
+  return enclosingCluster(place) !== undefined || record?.clusterId !== undefined ? record : undefined;
+}
+
+function recordRemoval(memberDirectory: string): void {
+  const record = readStartRecord(memberDirectory);
+  if (record !== undefined) writeStartRecord(memberDirectory, { ...record, removed: true });
+}
+
+function siblingDirectories(place: StartPlace): readonly string[] {
+  const clusterDir = enclosingCluster(place);
+  const others = place.cluster.masters.filter(({ name }) => name !== place.spec.name);
+  return clusterDir === undefined ? [] : others.map(({ name }) => masterDirectory(clusterDir, name));
+}
+
+async function readSibling(directory: string): Promise<readonly Sibling[]> {
+  try {
+    const identity = holdsOurLog(directory) ? await readMemberIdentity(await createNodeDisk(directory), WAL_DIRECTORY) : undefined;
+    const hasIdentityFile = existsSync(join(directory, IDENTITY_FILE));
+    return identity === undefined ? [] : [{ directory, clusterId: identity.clusterId, hasIdentityFile }];
+  } catch {
+    // A log that cannot be read is no evidence, and its own master reports it.
+    return [];
+  }
+}
+
+/** Only then does a connection to the peer port prove that the other side comes from this cluster. */
+export const usesClusterKeys = ({ spec }: StartPlace): boolean => spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
+
+/** Undefined unless `recover` made this very cluster. Rejects while the member serves no reads. */
+export async function readOwnRecovery(place: StartPlace, member: StoreMember): Promise<RecoveryRecord | undefined> {
+  if (!usesClusterKeys(place) || !member.hasState) return undefined;
+  const record = await readRecovery(new MemberApi(member), { user: "root" });
+  return record?.clusterId === hexId(member.parts.config.clusterId) ? record : undefined;
+}

@@ -1,0 +1,108 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { RivalStatus } from "../../../cluster/control/index.js";
+import type { OldMaster } from "../../../cluster/directory/index.js";
+import { succeeds } from "../../../store/etcd/decision/index.js";
+import type { StartGuard } from "../../../store/etcd/guard/index.js";
+import { MemberApi, type StoreMember } from "../../../store/etcd/member/index.js";
+import { asOldMasters, changeRecovery, hostOf, type RecoveryRecord, withoutMembers } from "../../machine/index.js";
+import { readOwnRecovery, usesClusterKeys } from "./machine.js";
+import type { StartPlace } from "./start-place.js";
+
+/** Old masters that return serve until they are notified. */
+const NOTIFY_EVERY_MS = 1_000;
+
+/** After `recover`: keeps notifying the old masters' addresses, because the old masters may not know any address of this cluster. */
+export class OldMasters {
+  readonly #start: StartPlace;
+  readonly #member: StoreMember;
+  readonly #guard: StartGuard;
+  /** Addresses with a notice under way: a silent one must not delay the others. */
+  readonly #pending = new Set<string>();
+  /** Of the addresses at the start: one that is learned later must not interrupt the front. */
+  #untried: Set<string> | undefined;
+  /** Undefined until the record is read. */
+  #masters: readonly OldMaster[] | undefined;
+  #failure = "";
+
+  constructor(start: StartPlace, member: StoreMember, guard: StartGuard) {
+    this.#start = start;
+    this.#member = member;
+    this.#guard = guard;
+    if (!usesClusterKeys(start)) this.#masters = [];
+  }
+
+  /** The masters of other clusters. Old masters that kept serving count even if they are unreachable now. */
+  get rivals(): readonly RivalStatus[] {
+    const serving = (this.#masters ?? []).filter((m) => m.goesOn);
+    const predecessors = serving.map((m) => ({ kind: "predecessor", at: m.name, address: hostOf(m.peerUrl) }) as const);
+    const others = this.#guard.succession.rivals.map(
+      ({ kind, at }): RivalStatus => (kind === "founding" ? { kind: "successor", at, isSecondFounding: true } : { kind, at }),
+    );
+    return [...predecessors, ...others];
+  }
+
+  /** Of two clusters that go on, the older one keeps the front. Otherwise a drill could take over production's address during an outage. */
+  get isContested(): boolean {
+    const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
+    return this.#guard.succession.isInDoubt || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
+  }
+
+  /** Resolves when the member has stopped, or no address is left. */
+  async keepNotifying(): Promise<void> {
+    while (!this.#member.stopped && this.#masters?.length !== 0) {
+      if (this.#member.hasState) await this.#beginRound().catch((error: unknown) => this.#report(error));
+      await sleep(NOTIFY_EVERY_MS, undefined, { ref: false });
+    }
+  }
+
+  async #beginRound(): Promise<void> {
+    const record = await readOwnRecovery(this.#start, this.#member);
+    this.#masters = record?.oldMasters ?? [];
+    if (record === undefined) return;
+    this.#untried ??= new Set(record.oldMasters.map(({ peerUrl }) => peerUrl));
+    for (const master of record.oldMasters.filter(({ peerUrl }) => !this.#pending.has(peerUrl))) {
+      this.#pending.add(master.peerUrl);
+      void this.#notify(master, record)
+        .catch((error: unknown) => this.#report(error))
+        .finally(() => {
+          this.#pending.delete(master.peerUrl);
+          this.#untried?.delete(master.peerUrl);
+        });
+    }
+  }
+
+  async #notify({ name, peerUrl }: OldMaster, record: RecoveryRecord): Promise<void> {
+    const { asker, identity, succession } = this.#guard;
+    if (this.#memberUrls().includes(peerUrl)) return this.#update(record, (masters) => masters);
+    const answer = await asker.list(peerUrl, "members");
+    if (answer === undefined || answer.clusterId === identity.clusterId) return;
+    const theirs = await succession.meet({ ...answer, name, url: peerUrl });
+    if (theirs === undefined) {
+      // An earlier release cannot be stopped from here.
+      if ((await asker.list(peerUrl, "quorum")) !== undefined) succession.report({ kind: "predecessor", at: name });
+    } else if (theirs.overruled.includes(record.clusterId))
+      await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
+    // It may know of masters that joined or moved after the backup.
+    else if (succeeds(await succession.standing(), theirs))
+      await this.#update(record, (masters) => [...masters, ...asOldMasters(answer.members)]);
+  }
+
+  /** Also drops the addresses that have joined again. */
+  async #update(read: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
+    const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
+      record && { ...record, oldMasters: withoutMembers(change(record.oldMasters), this.#memberUrls()) };
+    if (this.#member.isLearner || JSON.stringify(apply(read)) === JSON.stringify(read)) return;
+    await changeRecovery(new MemberApi(this.#member), { user: "root" }, apply);
+  }
+
+  /** A member has its name once it has started; until then the old master may still be at that address. */
+  #memberUrls(): readonly string[] {
+    return this.#member.state.members.list().flatMap(({ name, peerUrls }) => (name === "" ? [] : peerUrls));
+  }
+
+  #report(error: unknown): void {
+    const why = String(error);
+    if (why !== this.#failure && !this.#member.stopped) this.#start.log.warn("cannot update the list of old masters, retrying", { why });
+    this.#failure = why;
+  }
+}

@@ -1,0 +1,67 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { requestLimitWarning } from "../../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
+import type { ClusterSpec, MasterSpec, StoreSettings } from "../../../cluster/settings/index.js";
+import type { Log } from "../../../lib/host/index.js";
+import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
+import { readIdentityFile } from "../../../store/etcd/guard/index.js";
+import { MemberApi, PUBLISHED_SPEAKS, type StoreMember } from "../../../store/etcd/member/index.js";
+
+/** Name and addresses are in every checkpoint and every list of members. A DNS name has up to 253 bytes. */
+export const NAME_BYTES_MAX = 255;
+export const CLIENT_URLS_BYTES_MAX = 16 * 1024;
+/** The most that an entry needs besides the name and the addresses, and for each address. */
+const ENTRY_OVERHEAD_BYTES = 64;
+const URL_OVERHEAD_BYTES = 3;
+/** A proposal may be rejected at once, and again: without a pause the loop would starve the process. */
+const RETRY_MS = 100;
+
+/** Throws for settings with which a member could not publish itself. */
+export function refuseBeyondLimits({ name, advertiseClientUrls }: MasterSpec, { requestBytesMax }: StoreSettings): void {
+  const nameBytes = Buffer.byteLength(name);
+  const urlBytes = Buffer.byteLength(advertiseClientUrls.join(""));
+  const entryBytes = nameBytes + urlBytes + advertiseClientUrls.length * URL_OVERHEAD_BYTES + ENTRY_OVERHEAD_BYTES;
+  const setting = `maxRequest (--max-request-bytes) is ${requestBytesMax}`;
+  if (nameBytes > NAME_BYTES_MAX) throw new RangeError(`the member's name has ${nameBytes} bytes: choose one of at most ${NAME_BYTES_MAX}`);
+  if (urlBytes > CLIENT_URLS_BYTES_MAX)
+    throw new RangeError(`the advertised client URLs have ${urlBytes} bytes together: advertise at most ${CLIENT_URLS_BYTES_MAX}`);
+  if (requestBytesMax < entryBytes)
+    throw new RangeError(`${setting}: the member needs at least ${entryBytes} to publish its name and client URLs`);
+}
+
+/** Files and flags cannot set a limit beyond the log's. What earlier releases stored can, and so can programs written for them. */
+export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
+  const why = requestLimitWarning(cluster.store);
+  if (why === undefined) return cluster;
+  log.warn("maxRequest is lowered", { why });
+  return { ...cluster, store: { ...cluster.store, requestBytesMax: CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX } };
+}
+
+/** Tells the cluster the member's name and client addresses: once per start, as soon as there is a leader. A learner of `rejoin` has
+ *  caught up when it has applied that entry, and then takes its vote. */
+export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
+  const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_SPEAKS };
+  await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
+  if (!member.isLearner) return;
+  // A learner serves only its own master.
+  const inside = new MemberApi(member, member.parts.config);
+  await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
+    const identity = await readIdentityFile(member.parts.host.disk);
+    if (typeof identity === "object" && identity.wantsVote && member.isLearner) await inside.memberPromote({ user: "root" }, member.id);
+  });
+}
+
+async function retryWhileRunning(member: StoreMember, warning: string, attempt: () => Promise<unknown>): Promise<void> {
+  let isReported = false;
+  while (!member.stopped) {
+    try {
+      await attempt();
+      return;
+    } catch (error) {
+      const isExpected = error instanceof EtcdError && isUnavailable(error);
+      if (!isExpected && !isReported) member.parts.host.log.warn(warning, { why: String(error) });
+      isReported ||= !isExpected;
+      if (!member.stopped) await sleep(RETRY_MS);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+import { statSync } from "node:fs";
+import { pkiDirectory } from "../../cluster/directory/index.js";
+import { KeyRing } from "../../cluster/pki/index.js";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
+import { publicKeyHash } from "../../lib/pki/index.js";
+import { type EtcdApi, isUnavailable } from "../../store/etcd/api/index.js";
+import { CALL_MS_MAX, POLL_MS } from "./limits.js";
+import { KINDS } from "./phases.js";
+import { KeyRecord, type NewKeys, type Recorded, type Report, type Rotation } from "./record.js";
+import { exchangeRenewed, hasRenewedAuthority } from "./renewed.js";
+import { Recipient } from "./sealed.js";
+
+export interface FollowerOptions {
+  readonly dataDir: string;
+  /** This master's member id, in hexadecimal digits. */
+  readonly member: string;
+  readonly etcd: EtcdApi;
+  /** Changes with the keys below `KEYS_PREFIX` in this member's copy of the store; "" if there are none. */
+  readonly recordStamp: () => string;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Issues this master's certificates again if their CA no longer signs. */
+  readonly reissue: () => void;
+  /** Resolves when the running master uses what its files contain. */
+  readonly reload: () => Promise<void>;
+  /** The former CAs were dropped. */
+  readonly dropped: () => void;
+  /** A rotation in which this process took part has ended. */
+  readonly finished: () => void;
+}
+
+/** A master's part: it brings its files to the phase that the store names, uses them, and confirms. Idle, it costs one stat and one lookup. */
+export class KeyFollower {
+  readonly #o: FollowerOptions;
+  readonly #record: KeyRecord;
+  readonly #task: DelayedTask;
+  #recipient: Recipient | undefined;
+  /** The stamps that were last handled without a failure. */
+  #handled = { files: "", record: "" };
+  #lastFailure = "";
+  /** The phase that this process has applied last. */
+  #applied = "";
+
+  constructor(options: FollowerOptions) {
+    const { etcd, clock, log } = options;
+    this.#o = options;
+    this.#record = new KeyRecord(etcd, () => ({ user: "root", deadlineMonotonicMs: clock.monotonicMs() + CALL_MS_MAX }));
+    const failed = (error: Error): void => {
+      const { message } = error;
+      if (!isUnavailable(error) && message !== this.#lastFailure) log.warn("cannot follow the cluster's keys", { why: message });
+      this.#lastFailure = message;
+    };
+    this.#task = new DelayedTask({ clock, failed, againMs: POLL_MS, run: () => this.#check().then(() => false) });
+    this.#task.after(POLL_MS);
+  }
+  stop(): void {
+    this.#task.stop();
+  }
+
+  async #check(): Promise<void> {
+    const { dataDir, recordStamp, reissue, reload } = this.#o;
+    // Files are replaced by renaming, which changes their directory.
+    const files = String(statSync(pkiDirectory(dataDir), { throwIfNoEntry: false })?.mtimeMs ?? "");
+    const stamps = { files, record: recordStamp() };
+    if (stamps.files === this.#handled.files && stamps.record === this.#handled.record) return;
+    const seen = stamps.record === "" && !hasRenewedAuthority(dataDir) ? undefined : await this.#record.read();
+    if (seen !== undefined && (await exchangeRenewed(dataDir, this.#record, seen))) reissue();
+    await (seen?.rotation === undefined ? reload() : this.#answer(seen, seen.rotation));
+    if (seen?.rotation === undefined && this.#applied !== "") {
+      this.#applied = "";
+      this.#o.finished();
+    }
+    this.#handled = stamps;
+    this.#lastFailure = "";
+  }
+
+  async #answer(seen: Recorded, rotation: Rotation): Promise<void> {
+    const { member, log, reload } = this.#o;
+    const { kind, phase } = rotation;
+    const isReported = (report: Report): boolean => JSON.stringify(report) === JSON.stringify(seen.reports.get(member));
+    const send = async (report: Report): Promise<boolean> => !isReported(report) && this.#record.report(seen, member, report);
+    // Applying takes the directory's lock, which changes the stamp: it must not be repeated for that reason alone.
+    if (isReported({ phase, kind: "confirmed" }) && this.#applied === `${rotation.id}/${phase}`) return reload();
+    const report = await this.#apply(seen, rotation).catch(async (error: Error) => {
+      await send({ phase, kind: "failed", problem: error.message });
+      throw error;
+    });
+    if ((await send(report)) && report.kind === "confirmed") log.info("key rotation: phase confirmed", { keys: kind, phase });
+  }
+
+  async #apply(seen: Recorded, { id, kind, phase, next }: Rotation): Promise<Report> {
+    const { dataDir, reissue, reload, dropped } = this.#o;
+    const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
+    const wanted = rings.map((ring) => {
+      const key = next[ring.name];
+      if (key === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
+      if (!ring.canSign) throw new Error(`${ring.keyFile} is missing: copy it from another master`);
+      return { ring, key };
+    });
+    for (const { ring, key } of wanted) {
+      if (ring.find(key) !== undefined) continue;
+      this.#recipient ??= new Recipient();
+      const sealed = seen.deliveries.get(this.#o.member);
+      const opened = sealed && this.#recipient.open(sealed);
+      if (opened === undefined) return { phase, kind: "needsKeys", publicKey: this.#recipient.publicKey };
+      const delivered = (JSON.parse(opened) as NewKeys)[ring.name];
+      if (delivered === undefined || publicKeyHash(delivered.keyPem) !== key) throw new Error(`it was sent a wrong ${ring.name}.key`);
+      ring.trust(delivered);
+    }
+    if (phase !== "trust") for (const { ring, key } of wanted) ring.signWith(key);
+    if (phase === "drop") for (const { ring, key } of wanted) ring.dropOthers(key);
+    if (kind === "authority") reissue();
+    await reload();
+    if (kind === "authority" && phase === "drop") dropped();
+    this.#applied = `${id}/${phase}`;
+    return { phase, kind: "confirmed" };
+  }
+}

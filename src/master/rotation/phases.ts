@@ -1,0 +1,75 @@
+import type { RingName } from "../../cluster/pki/index.js";
+
+export const KINDS = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd-ca"] } as const satisfies Record<
+  string,
+  readonly RingName[]
+>;
+export type Kind = keyof typeof KINDS;
+
+/** trust: the new key is accepted beside the old one. sign: it is used. drop: the old one is refused. */
+export const PHASES = ["trust", "sign", "drop"] as const;
+export type Phase = (typeof PHASES)[number];
+
+/** What follows when all masters have confirmed a phase. */
+export interface Step {
+  /** Objects of the API that are rewritten. */
+  readonly objects: "none" | "tokenSecrets" | "bundles";
+  /** The nodes that must confirm. Hollow ones give no tokens to pods. */
+  readonly nodes: "none" | "real" | "all";
+  /** Programs need time to read what was rewritten, before the next phase makes the old content useless. */
+  readonly hasGrace: boolean;
+}
+export const STEPS: Readonly<Record<Kind, Readonly<Record<Phase, Step>>>> = {
+  tokens: {
+    trust: { objects: "none", nodes: "none", hasGrace: false },
+    sign: { objects: "tokenSecrets", nodes: "real", hasGrace: true },
+    drop: { objects: "none", nodes: "none", hasGrace: false },
+  },
+  authority: {
+    trust: { objects: "bundles", nodes: "all", hasGrace: true },
+    sign: { objects: "bundles", nodes: "all", hasGrace: false },
+    drop: { objects: "bundles", nodes: "all", hasGrace: false },
+  },
+};
+
+/** A master, node or object that has not confirmed the phase. */
+export interface Pending {
+  readonly name: string;
+  /** What it has reported. */
+  readonly problem?: string | undefined;
+}
+export interface Progress {
+  readonly kind: Kind;
+  readonly phase: Phase;
+  /** The last phase to run. */
+  readonly until: Phase;
+  readonly masters: readonly Pending[];
+  /** Undefined: not examined yet. */
+  readonly objects?: readonly Pending[];
+  readonly nodes?: readonly Pending[];
+  readonly isGraceOver?: boolean;
+}
+export type Decision =
+  | { readonly kind: "wait"; readonly on: "masters" | "objects" | "nodes"; readonly pending: readonly Pending[] }
+  | { readonly kind: "rewrite"; readonly objects: Exclude<Step["objects"], "none"> }
+  | { readonly kind: "ask"; readonly nodes: Exclude<Step["nodes"], "none"> }
+  | { readonly kind: "grace" | "pause" | "finish" }
+  | { readonly kind: "begin"; readonly phase: Phase };
+
+/** Objects come after masters, or a controller with the old keys would write them back. Nodes come last, because they copy objects into pods. */
+export function decide({ kind, phase, until, masters, objects, nodes, isGraceOver = false }: Progress): Decision {
+  const step = STEPS[kind][phase];
+  if (masters.length > 0) return { kind: "wait", on: "masters", pending: masters };
+  if (step.objects !== "none") {
+    if (objects === undefined) return { kind: "rewrite", objects: step.objects };
+    if (objects.length > 0) return { kind: "wait", on: "objects", pending: objects };
+  }
+  if (step.nodes !== "none") {
+    if (nodes === undefined) return { kind: "ask", nodes: step.nodes };
+    if (nodes.length > 0) return { kind: "wait", on: "nodes", pending: nodes };
+  }
+  const next = PHASES[PHASES.indexOf(phase) + 1];
+  if (next === undefined) return { kind: "finish" };
+  if (PHASES.indexOf(phase) >= PHASES.indexOf(until)) return { kind: "pause" };
+  return step.hasGrace && !isGraceOver ? { kind: "grace" } : { kind: "begin", phase: next };
+}

@@ -1,0 +1,38 @@
+import type { X509Certificate } from "node:crypto";
+import { isTimely, KeyRing } from "../../cluster/pki/index.js";
+import { isRenewedCa, publicKeyHash, readBundle } from "../../lib/pki/index.js";
+import { KINDS } from "./phases.js";
+import type { KeyRecord, Recorded } from "./record.js";
+
+/** A total order, so that masters which renew at the same time settle on one certificate. */
+function isNewer(one: X509Certificate, other: X509Certificate): boolean {
+  const laterMs = Date.parse(one.validTo) - Date.parse(other.validTo);
+  return laterMs === 0 ? one.fingerprint256 > other.fingerprint256 : laterMs > 0;
+}
+
+const authoritiesOf = (dataDir: string) =>
+  KINDS.authority.flatMap((name) => {
+    const ring = new KeyRing(dataDir, name);
+    return ring.certificates().map((certificate) => ({ ring, certificate }));
+  });
+const isWorthSharing = (certificate: X509Certificate): boolean => isRenewedCa(certificate) && isTimely(certificate, 0);
+export const hasRenewedAuthority = (dataDir: string): boolean =>
+  authoritiesOf(dataDir).some(({ certificate }) => isWorthSharing(certificate));
+
+/** Takes the CA certificates that other masters have renewed, and offers those that were renewed here. Returns whether a file has changed. */
+export async function exchangeRenewed(dataDir: string, record: KeyRecord, { renewed }: Recorded): Promise<boolean> {
+  let hasChanged = false;
+  for (const { ring, certificate } of authoritiesOf(dataDir)) {
+    const id = publicKeyHash(certificate);
+    const shared = readBundle(renewed.get(id) ?? "").find(
+      (one) => publicKeyHash(one) === id && one.verify(certificate.publicKey) && isTimely(one, 0),
+    );
+    if (shared !== undefined && isNewer(shared, certificate)) {
+      ring.replaceCertificate(shared);
+      hasChanged = true;
+    } else if (isWorthSharing(certificate) && (shared === undefined || isNewer(certificate, shared))) {
+      await record.shareRenewed(id, certificate.toString());
+    }
+  }
+  return hasChanged;
+}

@@ -1,0 +1,43 @@
+import type { PathHandler, RunningApiServer } from "../../control-plane/apiserver/index.js";
+import { failure } from "../../kube/meta/index.js";
+import { findRoute, type Route } from "../access/index.js";
+
+type User = Parameters<PathHandler>[2];
+export interface RoutedApi extends Pick<RunningApiServer, "serve"> {
+  readonly server: Pick<RunningApiServer["server"], "mayRequest" | "mayEverywhere" | "urlsAllowing">;
+}
+interface Request {
+  readonly user: User;
+  readonly method: string;
+  readonly path: string;
+}
+
+/** Passes the requests below `prefix` to `handle`, if they have a row and their user has its rights. */
+export function serveRoutes(api: RoutedApi, prefix: string, handle: PathHandler): void {
+  api.serve(async (request, info, user) => {
+    const [{ method }, { path }] = [request, info];
+    const route = path.startsWith(prefix) ? findRoute(method, path) : undefined;
+    if (route === undefined) return undefined;
+    if (await hasRights(api, route, { user, method, path })) return handle(request, info, user);
+    const rights = route.needs
+      .map(({ verb, group, resource }) => `the verb "${verb}" on "${resource}" in API group "${group}"`)
+      .join(" and ");
+    const named = route.orRuleFor === undefined ? "" : `, or a rule for it that begins with "${route.orRuleFor}"`;
+    const refused = `User ${JSON.stringify(user.name)} cannot ${info.verb} path ${JSON.stringify(path)}`;
+    throw failure("Forbidden", `forbidden: ${refused}: it also needs ${rights} at the cluster scope${named}`, { details: {} });
+  });
+}
+
+/** For a request that means another path too. */
+export async function mayUseRoute(api: RoutedApi, request: Request): Promise<boolean> {
+  const { user, method, path } = request;
+  const route = findRoute(method, path);
+  return route !== undefined && (await api.server.mayRequest(user, method, path)) && hasRights(api, route, request);
+}
+
+async function hasRights({ server }: RoutedApi, { needs, orRuleFor, orGroup }: Route, { user, method, path }: Request): Promise<boolean> {
+  if (orGroup !== undefined && user.groups.includes(orGroup)) return true;
+  if (orRuleFor !== undefined && (await server.urlsAllowing(user, method, path)).some((url) => url.startsWith(orRuleFor))) return true;
+  for (const right of needs) if (!(await server.mayEverywhere(user, right))) return false;
+  return true;
+}

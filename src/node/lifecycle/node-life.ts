@@ -1,0 +1,80 @@
+import { resolve } from "node:path";
+import type { ClusterFile } from "../../cluster/directory/index.js";
+import { livingProcesses, livingSupervisor, updateIfRoom } from "../../cluster/directory/index.js";
+import type { ContainerNode, ProcessPlan } from "../../cluster/processes/index.js";
+import {
+  containerNodes,
+  endForSuccessors,
+  endPods,
+  endProcesses,
+  NODES_FOLDER,
+  processPlans,
+  startProcess,
+} from "../../cluster/processes/index.js";
+
+function planOf(file: ClusterFile, node: ContainerNode): ProcessPlan {
+  const plan = processPlans(file).find(({ name }) => name === node.processName);
+  if (plan === undefined) throw new Error(`${node.name} is no node of this cluster`);
+  return plan;
+}
+
+/** Resolves when it is ready. It goes on until the cluster is stopped. */
+export async function startNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
+  const process = startProcess({ dataDir, plan: planOf(file, node), attached: false });
+  await process.ready.finally(() => process.release());
+}
+
+/** `down`: it was down before, and had left no pods. `restarts`: `up` starts its process again, which finds its containers running. */
+export type KillResult = "killed" | "restarts" | "down";
+/** Ends a node as when a machine loses power: its process is killed, and so are its containers, which would outlive that. */
+export async function killNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<KillResult> {
+  const running = livingProcesses(file).filter(({ name }) => name === node.processName);
+  if (running.length === 0 && !(await hasLeftPods(dataDir, node))) return "down";
+  await endForSuccessors({ nodes: running });
+  if (livingSupervisor(file)?.restart === true) return "restarts";
+  await endPods(dataDir, planOf(file, node));
+  return "killed";
+}
+
+/** Its pods end in order, as when a machine is shut down. */
+export async function stopNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
+  const killed = await endProcesses(livingProcesses(file).filter(({ name }) => name === node.processName));
+  if (killed.length > 0 || (await hasLeftPods(dataDir, node))) await endPods(dataDir, planOf(file, node));
+}
+
+/** Its containers go on. */
+export async function restartNode(dataDir: string, file: ClusterFile, node: ContainerNode): Promise<void> {
+  await endForSuccessors({ nodes: livingProcesses(file).filter(({ name }) => name === node.processName) });
+  if (livingSupervisor(file)?.restart !== true) await startNode(dataDir, file, node);
+}
+
+/**
+ * Ends all processes of the cluster that are not masters, and resolves when they are gone: a node shuts its pods down first. They start with the
+ * cluster again.
+ */
+export async function stopProcesses(dataDir: string): Promise<void> {
+  let before: ClusterFile | undefined;
+  updateIfRoom(dataDir, (file) => {
+    before = file;
+    return file && { ...file, nodes: [] };
+  });
+  if (before === undefined) return;
+  const { nodes = [] } = before;
+  const ending = livingProcesses(before);
+  const hadDied = nodes.filter((one) => !ending.includes(one));
+  const killed = await endProcesses(ending);
+  const plans = processPlans(before);
+  for (const node of containerNodes(dataDir, before.spec)) {
+    const plan = plans.find(({ name }) => name === node.processName);
+    // A process that did not end in order leaves packet filter rules even if it had no pods.
+    const hasCrashed = [...hadDied, ...killed].some(({ name }) => name === node.processName);
+    if (plan !== undefined && (hasCrashed || (await hasLeftPods(dataDir, node)))) await endPods(dataDir, plan).catch(() => {});
+  }
+}
+
+/** Containers outlive their node's process, and `cluster.json` forgets dead processes, so only the runtime's records show what is left. */
+export async function hasLeftPods(dataDir: string, { name }: ContainerNode): Promise<boolean> {
+  // The runtime's code is loaded only for clusters that have such nodes.
+  const { hasAbandonedPods } = await import("../containers/index.js");
+  return hasAbandonedPods(resolve(dataDir, NODES_FOLDER, name));
+}

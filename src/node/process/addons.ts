@@ -1,0 +1,77 @@
+import { type Node, RESOURCES } from "../../kube/api/index.js";
+import { pause, type RestClient } from "../../kube/client/index.js";
+import { ADDONS_KEY, type Addon, INGRESS_CLASS, OPEN_PORTS_KEY, type PortReport } from "../../kube/meta/index.js";
+import { type Clock, DelayedTask, type Log } from "../../lib/host/index.js";
+import { isHollowClass } from "../kubelet/index.js";
+
+export interface NodeAddonsOptions {
+  readonly client: RestClient;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly nodeName: string;
+  readonly addons: readonly Addon[];
+}
+const AGAIN_MS = 2_000;
+const CLASSES_MS_MAX = 5_000;
+const CLASSES_AGAIN_MS = 50;
+
+/** Tells the masters, on the node's own Node, which add-ons it has and which ports it has opened for them. They write all other objects. */
+export class NodeAddons {
+  readonly #options: NodeAddonsOptions;
+  readonly #task: DelayedTask;
+  readonly #stopped = new AbortController();
+  #ports: PortReport = { addresses: [], hasFilter: false, balancers: {}, ingress: [] };
+  #isComplete = false;
+  #written = "";
+
+  /** The node is registered. */
+  constructor(options: NodeAddonsOptions) {
+    this.#options = options;
+    const failed = ({ message }: Error): void => options.log.warn("cannot report the node's add-ons", { why: message });
+    this.#task = new DelayedTask({ clock: options.clock, failed, againMs: AGAIN_MS, run: () => this.#write() });
+    this.#task.after(0);
+  }
+  has(addon: Addon): boolean {
+    return this.#options.addons.includes(addon);
+  }
+  report(ports: Partial<PortReport>): void {
+    this.#ports = { ...this.#ports, ...ports };
+    this.#task.after(0);
+  }
+  /** All parts have reported. Until then the report of the last process stays, so that a restart takes no address from a Service. */
+  complete(): void {
+    this.#isComplete = true;
+    this.#task.after(0);
+  }
+  stop(): void {
+    this.#stopped.abort();
+    this.#task.stop();
+  }
+
+  /** Resolves when the masters have made the default classes, or after a while: an Ingress that is created before its class gets none. */
+  async untilClassesExist(): Promise<void> {
+    const { client, clock } = this.#options;
+    const { signal } = this.#stopped;
+    const exist = async (): Promise<boolean> => {
+      if (this.has("ingress")) await client.resource(RESOURCES.ingressClasses).get(INGRESS_CLASS, { signal });
+      if (!this.has("volumes")) return true;
+      const { items } = await client.resource(RESOURCES.storageClasses).list({ signal });
+      return items.length > 0 && !items.some(isHollowClass);
+    };
+    const deadline = clock.monotonicMs() + CLASSES_MS_MAX;
+    while (!signal.aborted && clock.monotonicMs() < deadline && !(await exist().catch(() => false)))
+      await pause(clock, CLASSES_AGAIN_MS, signal);
+  }
+
+  async #write(): Promise<boolean> {
+    const { client, nodeName, addons } = this.#options;
+    const annotations = { [ADDONS_KEY]: addons.join(), ...(this.#isComplete && { [OPEN_PORTS_KEY]: JSON.stringify(this.#ports) }) };
+    const text = JSON.stringify(annotations);
+    if (text === this.#written) return true;
+    await client
+      .resource<Node>(RESOURCES.nodes)
+      .unread.patch(nodeName, "merge", { metadata: { labels: { [ADDONS_KEY]: "true" }, annotations } });
+    this.#written = text;
+    return true;
+  }
+}

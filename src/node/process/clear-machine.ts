@@ -1,0 +1,21 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { linkGroup, machineNetwork } from "../../networking/network/index.js";
+import { imageSocket, runtimeDirectory } from "../containers/index.js";
+import { isServed } from "../images/service/index.js";
+import { removeMachineLeftovers } from "../kubelet/index.js";
+import { endPods } from "./end-pods.js";
+import { removeTraffic } from "./traffic/leftovers.js";
+
+export async function clearNodes(root: string): Promise<void> {
+  const names = existsSync(root) ? readdirSync(root) : [];
+  for (const nodeName of names) {
+    const folder = resolve(root, nodeName);
+    const runtime = runtimeDirectory(folder);
+    if (runtime === undefined) continue;
+    if (await isServed(imageSocket(runtime))) throw new Error(`the node ${nodeName} still runs in ${root}: stop its process first`);
+    await endPods(folder, undefined);
+    await removeTraffic(machineNetwork(), { folder, linkGroup: linkGroup(join(folder, "runtime")) });
+    await removeMachineLeftovers({ nodeName, root: folder });
+  }
+}

@@ -1,0 +1,55 @@
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { serveControl } from "../../cluster/control/index.js";
+import { whenDirectoryIsGone } from "../../cluster/directory/index.js";
+import { keepOwnLogShort, type NodesArguments, type ProcessArguments, type ProcessMessage } from "../../cluster/processes/index.js";
+import type { OwnProcess } from "../../cluster/settings/index.js";
+import { createNodeLog } from "../../lib/host/node/index.js";
+import { heldNetwork, needsNamespaces, runInNamespaces } from "./held-node.js";
+import type { OwnNodeArguments } from "./own-node.js";
+
+/** Resolves or calls `ready` when the component works; it goes on until its process is ended. */
+type Start = (args: never, ready: () => void) => Promise<void>;
+
+/** How the components of `COMPONENTS` start that have processes of their own. Each process loads one of them. */
+const STARTS: Readonly<Record<OwnProcess, Start>> = {
+  "hollow nodes": async (args: NodesArguments, ready) => (await import("./index.js")).runNodes(args, ready),
+  "container node": startNode,
+};
+const OWN_NODE_FOLDER = "node";
+
+/** The process that makes the namespaces only waits for the one inside: it loads no node. */
+async function startNode(args: OwnNodeArguments): Promise<void> {
+  const root = join(dirname(args.kubeconfig), OWN_NODE_FOLDER);
+  if (needsNamespaces()) return runInNamespaces(root, args.attached);
+  const { endPodsOf, runOwnNode } = await import("./index.js");
+  const place = { root, network: heldNetwork() };
+  if (args.endsPods !== true) return runOwnNode(args, place);
+  await endPodsOf(args, place);
+  return new Promise(() => tell({ kind: "ready" }, () => process.exit(0)));
+}
+
+function tell(message: ProcessMessage, then: () => void = () => {}): void {
+  if (process.connected) process.send?.(message, undefined, undefined, then);
+  else then();
+}
+
+async function run(file: string): Promise<void> {
+  keepOwnLogShort(file);
+  const args = JSON.parse(readFileSync(file, "utf8")) as ProcessArguments;
+  if (args.socket !== undefined) await serveControl(args.socket, { "GET /ping": () => ({ pid: process.pid }) });
+  // As at `down`: a node shuts its pods down before it ends.
+  whenDirectoryIsGone(dirname(dirname(file)), () => process.kill(process.pid, "SIGTERM"));
+  const ready = (): void => tell({ kind: "ready" });
+  await STARTS[args.component](args as never, ready);
+  ready();
+}
+
+if (process.argv[1]?.endsWith("component-process.js")) {
+  const file = process.argv[2];
+  if (file === undefined) throw new Error("component-process needs the file of its arguments");
+  run(file).catch(({ message }: Error) => {
+    createNodeLog({}).error("the component cannot start", { why: message });
+    tell({ kind: "failed", message }, () => process.exit(1));
+  });
+}

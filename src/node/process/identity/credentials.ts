@@ -1,0 +1,173 @@
+import { createHash, X509Certificate } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { replaceFile } from "../../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../../cluster/limits/index.js";
+import { type ApiServers, type HttpsOptions, readKubeconfig, StatusError } from "../../../kube/client/index.js";
+import { type Clock, DelayedTask, type Log } from "../../../lib/host/index.js";
+import { findIssuer, readBundle } from "../../../lib/pki/index.js";
+import { withClient } from "../with-client.js";
+import { shareLeft } from "./certificates.js";
+import { CLIENT, type NodePlace, requestPair, requestWithToken } from "./client-certificate.js";
+import { kubeconfigText } from "./token.js";
+
+const TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}$/;
+/** A certificate is renewed when less than this part of its life is left. Source: kubelets renew after 70 to 90 %. */
+const RENEW_SHARE = 0.3;
+
+export interface NodeCredentialsOptions {
+  /** A kubeconfig of an administrator or of a node, or one with the token of `trimast node token`. */
+  readonly kubeconfig: string;
+  /** The node's name. */
+  readonly name: string;
+  /** Where its certificate is kept. */
+  readonly directory: string;
+  /** Absent: the kubeconfig's server alone. */
+  readonly servers?: ApiServers;
+  /** An operator joins the machine, so the token replaces a certificate that is refused. A restart must not undo `trimast remove`. */
+  readonly isJoining?: boolean;
+}
+
+/** How a node reaches the API: as the kubeconfig says, or, with a token, by a certificate of its own that the token buys. */
+export async function nodeCredentials(options: NodeCredentialsOptions): Promise<HttpsOptions> {
+  const { kubeconfig, name, directory, servers } = options;
+  const given = Object.assign(readKubeconfig(kubeconfig), servers && { servers }, readKeptBundle({ kubeconfig, directory }));
+  if (!TOKEN.test(given.token?.() ?? "")) return given;
+  const { token: _token, ...server } = given;
+  const kept = CLIENT.read(directory, name);
+  const left = kept === undefined ? 0 : shareLeft(kept.cert);
+  const isOfOtherCa = kept !== undefined && findIssuer(new X509Certificate(kept.cert), readBundle(given.ca ?? "")) === undefined;
+  // The node has missed a rotation and got a new token, or the cluster has a separate CA for clients and the token may have ended.
+  const replaced = isOfOtherCa ? await requestWithToken(given, options).catch(() => undefined) : undefined;
+  if (replaced !== undefined) return { ...server, ...replaced };
+  const asNode = kept !== undefined && left > 0 ? { ...server, ...kept } : undefined;
+  if (asNode === undefined || (options.isJoining && (await isRefused(asNode))))
+    return { ...server, ...(await requestWithToken(given, options)) };
+  // A node renews in its own name: the token may have ended long ago.
+  return left > RENEW_SHARE ? asNode : { ...server, ...(await requestPair(asNode, options, "current")) };
+}
+
+/** Whether the API refuses the node's saved certificate, as it does after `trimast remove`. False if it does not answer. */
+export async function isSavedCertificateRefused({ kubeconfig, name, directory }: NodeCredentialsOptions): Promise<boolean> {
+  const kept = CLIENT.read(directory, name);
+  if (kept === undefined) return false;
+  const { token: _token, ...server } = { ...readKubeconfig(kubeconfig), ...readKeptBundle({ kubeconfig, directory }) };
+  return isRefused({ ...server, ...kept });
+}
+const isRefused = (as: HttpsOptions): Promise<boolean> =>
+  withClient(as, "kubelet", (client) => client.json({ method: "GET", path: "/version" })).then(() => false, isUnauthorized);
+const isUnauthorized = (error: unknown): boolean => error instanceof StatusError && error.status.code === 401;
+
+/** Writes another server into a kubeconfig with a token, once that has shown the cluster's CA and accepted the node's saved certificate. */
+export async function moveToServer(
+  { kubeconfig, name, directory }: NodeCredentialsOptions,
+  server: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const kept = CLIENT.read(directory, name);
+  if (kept === undefined) throw new Error("the node has no certificate");
+  const { token, ...stored } = readKubeconfig(kubeconfig);
+  const access = { ...stored, ...readKeptBundle({ kubeconfig, directory }), ...kept, server };
+  await withClient(access, "kubelet", (client) => client.json({ method: "GET", path: "/version", signal }));
+  replaceFile(kubeconfig, kubeconfigText(server, stored.ca ?? "", token?.() ?? ""));
+}
+
+type BundlePlace = Pick<NodeCredentialsOptions, "kubeconfig" | "directory">;
+const bundleFile = (directory: string): string => join(directory, "pki", "ca.crt");
+/** The first line of that file. A bundle continues one kubeconfig: with a new token or CA, the kubeconfig is right again. */
+function originOf(kubeconfig: string): string {
+  const { ca, token } = readKubeconfig(kubeconfig);
+  return `# ${createHash("sha256").update(`${ca} ${token?.()}`).digest("hex")}\n`;
+}
+/** Saves the CA bundle that the cluster has published, for the node's next start. */
+export function keepBundle({ kubeconfig, directory }: BundlePlace, ca: string): void {
+  mkdirSync(dirname(bundleFile(directory)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  replaceFile(bundleFile(directory), originOf(kubeconfig) + ca);
+}
+function readKeptBundle({ kubeconfig, directory }: BundlePlace): Pick<HttpsOptions, "ca"> {
+  if (!existsSync(bundleFile(directory))) return {};
+  const [text, origin] = [readFileSync(bundleFile(directory), "utf8"), originOf(kubeconfig)];
+  return text.startsWith(origin) && readBundle(text).length > 0 ? { ca: text.slice(origin.length) } : {};
+}
+
+/** How often a kubeconfig is checked for changes. A rotation waits for that. */
+const KUBECONFIG_MS = 1_000;
+/** How often a node that goes on for long looks at its certificate. */
+const LOOK_MS = 60 * 60_000;
+
+export interface RenewalOptions extends NodeCredentialsOptions {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** A certificate could not be renewed. */
+  readonly failed?: () => void;
+}
+/** Renews the certificate in `credentials`, with which connections are opened from then on. One of a kubeconfig is renewed by others. */
+export function keepRenewed(credentials: HttpsOptions, options: RenewalOptions): { stop(): void } {
+  if (!isKept(credentials, options)) return followKubeconfig(credentials, options);
+  const failed = ({ message }: Error): void => {
+    options.failed?.();
+    options.log.warn("cannot renew the node's certificate", { why: message });
+  };
+  const renewing = new DelayedTask({
+    clock: options.clock,
+    failed,
+    againMs: LOOK_MS,
+    run: () => renewIfDue(credentials, options, RENEW_SHARE).then(() => false),
+  });
+  renewing.after(LOOK_MS);
+  return renewing;
+}
+/** The masters renew their administrator's certificate, and people that of a node: `access` gets the file's, and its CA bundle if that changes. */
+export function followKubeconfig(
+  access: HttpsOptions,
+  { kubeconfig, clock, log }: Pick<RenewalOptions, "kubeconfig" | "clock" | "log">,
+  lookMs = KUBECONFIG_MS,
+): { stop(): void } {
+  let seen = { text: "", ca: access.cert === undefined ? undefined : readKubeconfig(kubeconfig).ca };
+  let lastFailure = "";
+  const look = new DelayedTask({
+    clock,
+    failed: ({ message }) => {
+      if (message !== lastFailure) log.warn("cannot read the kubeconfig again", { file: kubeconfig, why: message });
+      lastFailure = message;
+    },
+    againMs: lookMs,
+    run: async () => {
+      const text = readFileSync(kubeconfig, "utf8");
+      // With `credentials`, the certificate is in other files.
+      if (text === seen.text && access.credentials === undefined) return false;
+      const { cert, key, ca } = readKubeconfig(kubeconfig);
+      if (cert !== undefined && key !== undefined) Object.assign(access, { cert, key });
+      if (ca !== undefined && ca !== seen.ca) Object.assign(access, { ca });
+      seen = { text, ca };
+      return false;
+    },
+  });
+  if (access.cert !== undefined) look.after(lookMs);
+  return look;
+}
+/** `share`: of its life that has to be left. */
+export async function renewIfDue(
+  credentials: HttpsOptions,
+  { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">,
+  share: number,
+): Promise<void> {
+  if (credentials.cert === undefined || shareLeft(credentials.cert) > share) return;
+  Object.assign(credentials, await requestPair(credentials, { name, directory }, "current"));
+}
+/** For a new CA: a key that has leaked must not fit the new certificate, which is no secret. */
+export async function replaceKey(credentials: HttpsOptions, place: NodePlace): Promise<void> {
+  Object.assign(credentials, await requestPair(credentials, place, "new"));
+}
+/** The certificate is the node's own, and not a kubeconfig's. */
+export const isKept = ({ cert }: HttpsOptions, { directory, name }: Pick<NodeCredentialsOptions, "name" | "directory">): boolean =>
+  cert !== undefined && CLIENT.read(directory, name)?.cert === cert;
+
+/** Adds the cause and the fix to the 401 that a removed node gets at its start. */
+export function explainRefusal(error: unknown, { name, directory }: Pick<NodeCredentialsOptions, "name" | "directory">): unknown {
+  if (!isUnauthorized(error) || CLIENT.read(directory, name) === undefined) return error;
+  const fix = `repeat trimast join with a new token; for trimast node, delete ${join(directory, "pki", "node.key")} and start it with one`;
+  return new Error(`Unauthorized: the node ${name} was removed, or its certificate is no longer valid. To come back, ${fix}`, {
+    cause: error,
+  });
+}

@@ -1,0 +1,138 @@
+import type { NodeGroup } from "../../cluster/directory/index.js";
+import type { NodesArguments } from "../../cluster/processes/index.js";
+import { VERSION } from "../../cluster/settings/index.js";
+import { componentTransport, RestClient, readKubeconfig } from "../../kube/client/index.js";
+import { KUBERNETES_VERSION } from "../../kube/meta/index.js";
+import { createNodeClock, createNodeLog, createNodeRandom } from "../../lib/host/node/index.js";
+import { selfSigned } from "../../lib/pki/index.js";
+import {
+  type Access,
+  ApiAccess,
+  HollowNodes,
+  hollowNode,
+  hollowRuntime,
+  type MetricsServer,
+  type NodeServer,
+  parseStages,
+  parseStoredStages,
+  type Stage,
+  type StoredStages,
+  serveNode,
+} from "../kubelet/index.js";
+import { followKubeconfig } from "./identity/credentials.js";
+import { NodeTrust } from "./identity/trust.js";
+import { Masters } from "./masters.js";
+import { type Surroundings, surroundHollow } from "./surroundings.js";
+import { serveUsage } from "./usage.js";
+
+/** The nodes' own addresses do not exist; their endpoint is this machine's. */
+interface Endpoint {
+  readonly host: string;
+  /** For masters. */
+  readonly name: string;
+}
+const endpointOf = ({ address }: NodesArguments): Endpoint =>
+  address === undefined ? { host: "127.0.0.1", name: "localhost" } : { host: address, name: address };
+
+/** Kubelets of their own would each have one; with one for thousands, one master would do the work of all. */
+const NODE_CONNECTIONS = 6;
+
+/** Throws StageError. */
+export function stagesOf(group: Pick<NodeGroup, "stages">): { readonly stages: readonly Stage[]; readonly warnings: readonly string[] } {
+  const files = group.stages.map(
+    ({ name, text, isStrict }): StoredStages => (isStrict ? { stages: parseStages(text, name) } : parseStoredStages(text, name)),
+  );
+  return { stages: files.flatMap(({ stages }) => stages), warnings: files.flatMap(({ warning }) => warning ?? []) };
+}
+
+/** The body of a process that carries hollow nodes: it registers them, calls `ready`, and keeps them until it is told to stop. */
+export async function runNodes(args: NodesArguments, ready: () => void = () => {}): Promise<void> {
+  const at = endpointOf(args);
+  const clock = createNodeClock();
+  const log = createNodeLog({});
+  const { stages, warnings } = stagesOf(args);
+  for (const why of warnings) log.warn("stages of an earlier release", { why });
+  const given = readKubeconfig(args.kubeconfig);
+  const masters = new Masters(given.server);
+  const access = { ...given, servers: masters.servers, connections: NODE_CONNECTIONS };
+  followKubeconfig(access, { kubeconfig: args.kubeconfig, clock, log });
+  let carried: HollowNodes | undefined;
+  const client = new RestClient({ transport: componentTransport(access), clock, userAgent: "kubelet" });
+  const endpoint = await serveEndpoint(at, access.ca, new ApiAccess({ client, clock }), () => carried);
+  const nodes = new HollowNodes({
+    client,
+    clock,
+    random: createNodeRandom(),
+    log,
+    nodes: Array.from({ length: args.count }, (_, i) => hollowNode(`node-${args.first + i}`, args.first + i - 1)),
+    stages,
+    version: KUBERNETES_VERSION,
+    release: VERSION,
+    port: endpoint?.port ?? 0,
+    host: at.name,
+  });
+  carried = nodes;
+  let metrics: MetricsServer | undefined;
+  let surroundings: Surroundings | undefined;
+  const stop = (): void => {
+    setTimeout(() => process.exit(0), STOP_MS_MAX).unref();
+    void Promise.all([nodes.stop(), endpoint?.close(), metrics?.close(), surroundings?.stop()]).then(() => process.exit(0));
+  };
+  process.on("SIGTERM", stop);
+  process.on("SIGINT", stop);
+  if (args.attached) process.on("disconnect", stop);
+  masters.follow({ client, clock, random: createNodeRandom(), log });
+  nodes.start();
+  await nodes.registered();
+  log.info("hollow nodes registered", { first: args.first, count: args.count, port: endpoint?.port ?? 0 });
+  const names = Array.from({ length: args.count }, (_, i) => `node-${args.first + i}`);
+  const trusted = (ca: string): void => {
+    endpoint?.trust(ca);
+    // It reads the front proxy's CA again by itself.
+    metrics?.trust(ca).catch(() => {});
+  };
+  new NodeTrust({ client, clock, random: createNodeRandom(), log, access, kubeconfig: args.kubeconfig, names, trusted });
+  ready();
+  // After `ready`, because the process that started this one waits for the nodes.
+  surroundings = await surroundHollow({ client, clock, random: createNodeRandom(), log }, (name) => nodes.has(name));
+  metrics = await serveUsage(args.kubeconfig, { ...at, pods: () => nodes.bound() }, masters.servers);
+  if (access.ca !== undefined) trusted(access.ca);
+}
+const STOP_MS_MAX = 2_000;
+
+/** One endpoint for all nodes of this process; none without the cluster's authority, which authenticates its clients. */
+async function serveEndpoint(
+  at: Endpoint,
+  ca: string | undefined,
+  access: Access,
+  nodes: () => HollowNodes | undefined,
+): Promise<(NodeServer & { trust(ca: string): void }) | undefined> {
+  if (ca === undefined) return undefined;
+  const own = selfSigned({ commonName: at.name, dnsNames: ["localhost"], ips: [at.host], usages: ["server"] });
+  const runtime = hollowRuntime(
+    { pod: (namespace, name) => nodes()?.pod(namespace, name), pods: () => nodes()?.pods() ?? [] },
+    createNodeClock(),
+  );
+  const tls = { key: own.keyPem, cert: own.certPem, ca };
+  const server = await serveNode({ runtime, access, tls, host: at.host, port: 0 });
+  return { ...server, trust: (next) => server.setTls({ ...tls, ca: next }) };
+}
+
+export { untilReachable } from "./api-wait.js";
+export { drainNode, findStrandedClaims } from "./drain.js";
+export { deleteFormerNodes } from "./former-nodes.js";
+export { isSavedCertificateRefused, moveToServer, nodeCredentials, renewIfDue } from "./identity/credentials.js";
+export { enrollNode } from "./identity/enroll.js";
+export { findPlace, type Place } from "./identity/join.js";
+export { isPinned, kubeconfigFor, pinOf } from "./identity/short-token.js";
+export { createBootstrapToken, kubeconfigText } from "./identity/token.js";
+export { type KubeletArguments, type RunningKubelet, type RuntimeChoice, runKubelet } from "./kubelet.js";
+export { endPodsOf, type OwnNodeArguments, type OwnNodePlace, runOwnNode } from "./own-node.js";
+export { answeringAddresses, type ServiceAddress } from "./service-address.js";
+export { withClient } from "./with-client.js";
+
+/**
+ * Shuts down the pods of the nodes below a root directory, and removes their mounts, links, routes, packet filter rules and cgroups. It runs as root,
+ * after their processes have ended. Rejects while one runs. Their files stay: `removeNodes` deletes those.
+ */
+export const clearNodes = async (root: string): Promise<void> => (await import("./clear-machine.js")).clearNodes(root);

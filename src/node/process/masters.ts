@@ -1,0 +1,62 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { replaceFile } from "../../cluster/directory/index.js";
+import { isLoopback } from "../../cluster/settings/index.js";
+import { type EndpointSlice, RESOURCES } from "../../kube/api/index.js";
+import { ApiServers, InformerFactory, type InformerFactoryOptions, serversOf } from "../../kube/client/index.js";
+import { FRONT_ANNOTATION } from "../../kube/meta/index.js";
+import { placeOfUrl } from "../../lib/base/index.js";
+
+const FILE = "masters.json";
+
+/** The addresses of the API for one node: that of its kubeconfig, those of the living masters, and the front, which outlasts them. */
+export class Masters {
+  readonly servers: ApiServers;
+  readonly #server: string;
+  readonly #file: string | undefined;
+
+  /** `directory` keeps the addresses, so that the node starts while the master of its kubeconfig is down. */
+  constructor(server: string, directory?: string) {
+    this.#server = server;
+    this.#file = directory === undefined ? undefined : join(directory, FILE);
+    this.servers = new ApiServers(server, this.#read());
+  }
+
+  follow(parts: InformerFactoryOptions): { stop(): Promise<void> } {
+    const informers = new InformerFactory(parts);
+    // Masters on loopback publish an address that only looks like one, and a URL with a path is a proxy's.
+    if (isLoopback(placeOfUrl(this.#server).host) || new URL(this.#server).pathname !== "/") return informers;
+    const learn = (slice: EndpointSlice): void => {
+      try {
+        this.#learn([...serversOf(slice), slice.metadata.annotations?.[FRONT_ANNOTATION]]);
+      } catch (error) {
+        parts.log.warn("cannot save the masters' addresses", { why: (error as Error).message });
+      }
+    };
+    informers
+      .of<EndpointSlice>(RESOURCES.endpointSlices, { namespace: "default", fieldSelector: "metadata.name=kubernetes" })
+      .addHandlers({ add: learn, update: (_before, slice) => learn(slice) });
+    informers.start();
+    return informers;
+  }
+
+  #learn(listed: readonly (string | undefined)[]): void {
+    const before = this.servers.others.join();
+    this.servers.learn(listed.filter(isUrl));
+    const { others } = this.servers;
+    if (this.#file !== undefined && others.join() !== before)
+      replaceFile(this.#file, `${JSON.stringify({ server: this.#server, others })}\n`);
+  }
+  /** Nothing if the file is missing, damaged, or from a kubeconfig with another server: the addresses are learned again. */
+  #read(): readonly string[] {
+    if (this.#file === undefined) return [];
+    try {
+      const { server, others } = JSON.parse(readFileSync(this.#file, "utf8")) as { readonly server: unknown; readonly others: unknown };
+      return server === this.#server && Array.isArray(others) ? others.filter(isUrl) : [];
+    } catch {
+      return [];
+    }
+  }
+}
+
+const isUrl = (value: unknown): value is string => typeof value === "string" && value.startsWith("https://") && URL.canParse(value);

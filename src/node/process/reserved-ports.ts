@@ -1,0 +1,23 @@
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { clusterFilePath, readClusterFile } from "../../cluster/directory/index.js";
+import { portsOfCluster } from "../../cluster/processes/index.js";
+import type { ReservedPorts } from "../../networking/network/index.js";
+
+/**
+ * The ports of masters whose data directory holds the node's root directory or its kubeconfig. A pod or Service would get those of a master
+ * that is down, and it could not start again. They are read each time, because masters come and go.
+ */
+export function mastersPorts({ root, kubeconfig }: { readonly root: string; readonly kubeconfig: string }): ReservedPorts {
+  const directories = [...new Set([root, kubeconfig].map((path) => dirname(resolve(path))))];
+  let last: readonly number[] = [];
+  return () => {
+    try {
+      const files = directories.filter((directory) => existsSync(clusterFilePath(directory))).flatMap((one) => readClusterFile(one) ?? []);
+      last = files.flatMap(({ spec }) => portsOfCluster(spec));
+    } catch {
+      // The master reports a damaged file. Its ports stay reserved meanwhile.
+    }
+    return last;
+  };
+}

@@ -1,0 +1,44 @@
+import { randomUUID } from "node:crypto";
+import { NODE_ANNOTATIONS, WORKER_VARIABLE } from "../../cluster/processes/index.js";
+import { VERSION } from "../../cluster/settings/index.js";
+import { type Node, RESOURCES } from "../../kube/api/index.js";
+import type { InformerFactory, InformerFactoryOptions } from "../../kube/client/index.js";
+import { DelayedTask } from "../../lib/host/index.js";
+
+const RETRY_MS = 5_000;
+const WITHDRAW_MS_MAX = 1_000;
+
+interface ReportOptions extends InformerFactoryOptions {
+  readonly informers: InformerFactory;
+  readonly nodeName: string;
+}
+
+/** Keeps the Node's annotations about this process right, and passes a request for a restart to the worker's service. */
+export function reportRun({ client, clock, log, informers, nodeName }: ReportOptions, hasOwnRuntime: boolean): { stop(): Promise<void> } {
+  const run = process.env[WORKER_VARIABLE] === undefined ? null : randomUUID();
+  const own = { [NODE_ANNOTATIONS.run]: run, [NODE_ANNOTATIONS.release]: hasOwnRuntime ? null : VERSION };
+  const nodes = informers.of<Node>(RESOURCES.nodes, { fieldSelector: `metadata.name=${nodeName}` });
+  const patch = { method: "PATCH", path: `/api/v1/nodes/${nodeName}`, contentType: "application/merge-patch+json" } as const;
+  const report = async (): Promise<boolean> => {
+    const annotations = nodes.lister.get(nodeName)?.metadata.annotations ?? {};
+    if (Object.entries(own).some(([key, value]) => (annotations[key] ?? null) !== value))
+      await client.json({ ...patch, body: { metadata: { annotations: own } } });
+    // It goes on: a restored backup brings back the annotations of an earlier run.
+    return false;
+  };
+  const failed = ({ message }: Error): void => log.debug("cannot annotate the Node", { why: message });
+  const task = new DelayedTask({ clock, failed, againMs: RETRY_MS, run: report });
+  task.after(0);
+  const restartIfRequested = ({ metadata }: Node): void => {
+    if (metadata.annotations?.[NODE_ANNOTATIONS.restart] === run) process.send?.("restart", undefined, undefined, () => {});
+  };
+  nodes.addHandlers({ add: restartIfRequested, update: (_before, node) => restartIfRequested(node) });
+  return {
+    stop: async () => {
+      task.stop();
+      // An earlier release, which may start next, would leave it there.
+      const body = { metadata: { annotations: { [NODE_ANNOTATIONS.release]: null } } };
+      if (!hasOwnRuntime) await client.json({ ...patch, body, signal: AbortSignal.timeout(WITHDRAW_MS_MAX) }).catch(failed);
+    },
+  };
+}

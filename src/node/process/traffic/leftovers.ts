@@ -1,0 +1,37 @@
+import { readFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { join } from "node:path";
+import { replaceFile } from "../../../cluster/directory/index.js";
+import { type NodeNetwork, ROUTE_PROTOCOL } from "../../../networking/network/index.js";
+import { removeForwardRules } from "./forward-rules.js";
+import { removeTables, tableName } from "./table-name.js";
+import { DEVICE } from "./tunnel-plan.js";
+
+const fileIn = (folder: string): string => join(folder, "gateways.json");
+
+/** Records the addresses that a node gives to the loopback device. Unlike its routes and rules, they carry no mark. `folder`: the node's. */
+export function recordGateways(folder: string, addresses: readonly string[]): void {
+  // A restart must work on a full disk.
+  if (readGateways(folder).join() !== addresses.join()) replaceFile(fileIn(folder), `${JSON.stringify(addresses)}\n`);
+}
+
+/** Undoes what a node whose process has ended changed in the machine's network. Routes and the tunnel belong to all nodes of the machine. */
+export async function removeTraffic(
+  network: NodeNetwork,
+  { folder, linkGroup }: { readonly folder: string; readonly linkGroup: number },
+): Promise<void> {
+  await removeTables(network, linkGroup);
+  await removeForwardRules(network, tableName(linkGroup));
+  for (const family of ["-4", "-6"]) await network.try(["ip", family, "route", "flush", "proto", ROUTE_PROTOCOL]);
+  await network.try(["ip", "link", "delete", DEVICE]);
+  for (const address of readGateways(folder))
+    await network.try(["ip", "address", "delete", `${address}/${isIP(address) === 6 ? 128 : 32}`, "dev", "lo"]);
+}
+/** None for a node that never had a pod CIDR. */
+function readGateways(folder: string): readonly string[] {
+  try {
+    return (JSON.parse(readFileSync(fileIn(folder), "utf8")) as readonly string[]).filter((address) => isIP(address) !== 0);
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,36 @@
+import type { LocalCloudOptions } from "../../../control-plane/cloud/local/index.js";
+import type { ApiServers, InformerFactory, RestClient } from "../../../kube/client/index.js";
+import type { Random } from "../../../lib/base/index.js";
+import type { Clock, Log } from "../../../lib/host/index.js";
+import type { ContainerRuntime } from "../../containers/index.js";
+import type { NodeAddons } from "../addons.js";
+
+export interface TrafficOptions {
+  readonly client: RestClient;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  /** Stopped by their owner before `close`. */
+  readonly informers: InformerFactory;
+  readonly runtime: PodsNetwork;
+  readonly nodeName: string;
+  /** The node's folder. */
+  readonly folder: string;
+  readonly addons: Pick<NodeAddons, "has" | "report" | "complete">;
+  /** The machine's address. */
+  readonly address: string;
+  /** Where this process reaches the API. */
+  readonly servers: ApiServers;
+  /** Path of the socket by which masters reach pods; undefined where they are in the same network. */
+  readonly door: string | undefined;
+  /** The search path of this node's pod with an address. */
+  searches(address: string): readonly string[];
+  /** The local cloud of nodes beside the masters. Of the nodes with the same key, one opens the machine's ports and runs it. */
+  readonly cloud: (Pick<LocalCloudOptions, "isFormer"> & { readonly key: string }) | undefined;
+}
+
+/** Where pods' links end, whichever runtime made them. */
+export interface PodsNetwork extends Pick<ContainerRuntime, "network" | "linkGroup" | "hasIpv6"> {
+  /** An engine made the links: they lack their group. */
+  readonly lacksGroups?: true;
+}

@@ -1,0 +1,105 @@
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { BackupUnreadable } from "../../master/backups/index.js";
+import type { BackupRecord } from "../../master/backups/read/index.js";
+import { readAlarms, readDatabase } from "../../master/backups/read/index.js";
+import { type EtcdEntry, EtcdLogTail, LogDamaged } from "../../store/etcd/database/index.js";
+import { type NewMember, type Restored, stageMember, whileMarked } from "./new-member.js";
+
+export interface ImportOptions extends NewMember {
+  /** Data directory of a stopped etcd. It is only read. */
+  readonly etcdDirectory: string;
+  /** Where its --wal-dir was another than `member/wal`. */
+  readonly etcdWalDirectory: string | undefined;
+}
+
+export interface Imported extends Restored {
+  /** Entries of its log that its database did not have. */
+  readonly entries: number;
+}
+
+/** Makes the data of a real etcd a member of a new cluster. */
+export const importEtcd = (options: ImportOptions): Promise<Imported> => whileMarked(options, () => stageEtcd(options));
+
+async function stageEtcd(options: ImportOptions): Promise<Imported> {
+  const database = join(options.etcdDirectory, "member", "snap", "db");
+  const directory = options.etcdWalDirectory ?? join(options.etcdDirectory, "member", "wal");
+  const before = stampOf(database, directory);
+  if (isLocked(database)) throw new BackupUnreadable(`an etcd runs in ${options.etcdDirectory}: stop it first`);
+  const entries = readTail(database, directory);
+  const checkStopped = (): void => {
+    if (stampOf(database, directory) !== before)
+      throw new BackupUnreadable(`${options.etcdDirectory} changed meanwhile: stop the etcd that runs there`);
+  };
+  // Of the contents, not of the files: those differ between members of an etcd that have the same data.
+  const hash = createHash("sha256");
+  for (const { data } of entries) hash.update(data);
+  const records = function* (): Generator<BackupRecord> {
+    for (const record of readDatabase(database)) {
+      if (record.kind === "checkpoint") hash.update(`${record.checkpoint.index} ${record.checkpoint.term}`);
+      if (record.kind === "pair") hash.update(record.key, "latin1").update(record.value);
+      yield record;
+    }
+    checkStopped();
+  };
+  const restored = await stageMember(options, {
+    records,
+    checksum: () => hash.digest("hex"),
+    tail: { entries, alarms: readAlarms(database) },
+  });
+  return { ...restored, entries: entries.length };
+}
+
+function readTail(database: string, directory: string): readonly EtcdEntry[] {
+  const index = lastIndexOf(database);
+  const segments = segmentsOf(directory);
+  // The newest that begins at the tail or before it: etcd keeps older ones, of 64 MB each.
+  const first = segments.findLastIndex((s) => s.from <= index + 1);
+  if (first < 0) throw new BackupUnreadable(`${directory} begins behind entry ${index}, which is the last in ${database}`);
+  const tail = new EtcdLogTail(index);
+  const needed = segments.slice(first);
+  for (const [i, { file }] of needed.entries()) {
+    try {
+      tail.add(readFileSync(file), i === needed.length - 1);
+    } catch (error) {
+      if (!(error instanceof LogDamaged || error instanceof RangeError)) throw error;
+      throw new BackupUnreadable(`${file}: ${error.message}`, { cause: error });
+    }
+  }
+  return tail.entries;
+}
+
+function lastIndexOf(database: string): number {
+  for (const record of readDatabase(database)) if (record.kind === "checkpoint") return record.checkpoint.index;
+  throw new BackupUnreadable(`${database} is empty`);
+}
+
+/** Names are the segment's number and its first entry, 16 hexadecimal digits each. */
+function segmentsOf(directory: string): readonly { readonly file: string; readonly from: number }[] {
+  return listOf(directory).map((name) => ({ file: join(directory, name), from: Number.parseInt(name.slice(17, 33), 16) }));
+}
+function listOf(directory: string): readonly string[] {
+  const names = existsSync(directory) ? readdirSync(directory).filter((name) => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name)) : [];
+  if (names.length === 0) throw new BackupUnreadable(`${directory} holds no log of etcd's`);
+  return names.sort();
+}
+
+/** Another one afterwards means that an etcd writes there. */
+function stampOf(database: string, directory: string): string {
+  if (!existsSync(database)) throw new BackupUnreadable(`${database} does not exist: name the directory that etcd had as --data-dir`);
+  const files = [database, ...listOf(directory).map((name) => join(directory, name))];
+  return files.map((file) => `${file} ${statSync(file).mtimeMs}`).join("\n");
+}
+
+/** etcd locks its database while it runs. Linux lists the locks by inode; elsewhere only a change of the files tells. */
+function isLocked(file: string): boolean {
+  try {
+    const { ino } = statSync(file);
+    return readFileSync("/proc/locks", "latin1")
+      .split("\n")
+      .some((line) => line.includes("FLOCK") && line.includes(`:${ino} `));
+  } catch {
+    return false;
+  }
+}

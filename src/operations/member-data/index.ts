@@ -1,0 +1,15 @@
+export { type Imported, type ImportOptions, importEtcd } from "./import.js";
+export type { NewMember, Restored } from "./new-member.js";
+export type { Rejoined, RejoinOptions } from "./rejoin.js";
+export { rejoinMember } from "./rejoin.js";
+export { becomeMember, recoverMember, type StoppedMaster, snapshotAlone, storedIds } from "./replacement.js";
+export { type Replayed, type ReplayOptions, replayRecording } from "./replay.js";
+export {
+  type BackupFacts,
+  type BackupOrigin,
+  describeBackup,
+  holdsKubernetes,
+  type RestoreOptions,
+  readOrigin,
+  restoreBackup,
+} from "./restore.js";

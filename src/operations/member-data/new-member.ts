@@ -1,0 +1,166 @@
+import { join } from "node:path";
+import { Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { type ClusterId, check, copyBytes, hexId, type Index, index, type Term, term } from "../../lib/base/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { createNodeDisk } from "../../lib/host/node/index.js";
+import { BackupUnreadable } from "../../master/backups/index.js";
+import type { BackupRecord } from "../../master/backups/read/index.js";
+import { COST, clusterIdOf, createPasswords, foundersOf, lockedError, memberIdOf, restoredClusterId } from "../../master/process/index.js";
+import { openLevelBackend, type Replacement } from "../../store/backend/index.js";
+import type { EtcdTail } from "../../store/etcd/database/index.js";
+import { writeIdentity } from "../../store/etcd/guard/index.js";
+import { beginIncarnation, ClusterMembers, restoredSource, SPEAKS } from "../../store/etcd/member/index.js";
+import {
+  beginLoad,
+  encodeNumbers,
+  META_ALARM,
+  META_COMPACT,
+  MVCC_FROM,
+  MVCC_TO,
+  recordRevision,
+  StoreContradiction,
+} from "../../store/mvcc/index.js";
+import { createWal } from "../../store/wal/index.js";
+
+export interface NewMember {
+  /** The new cluster. Every member is written from the same records with the same cluster. */
+  readonly cluster: ClusterSpec;
+  readonly name: string;
+  /** The member's own directory. */
+  readonly dataDir: string;
+  /** Raises the revision by so much and marks all before as compacted: clients that saw revisions which the backup does not have never
+   *  see one of them again with another meaning, and watchers are told to list anew. 0: not. */
+  readonly bumpRevision: number;
+  readonly log: Log;
+  /** The caller has marked the cluster's directory, and moves the files of all members into place when all are written. */
+  readonly stageOnly?: boolean;
+  /** Id of the cluster that this one replaces. It makes the new id differ even if that cluster was restored from the same backup. All
+   *  members need the same value. */
+  readonly replaces?: string;
+  /** The new cluster's id, if it has one member. Default: it follows from the source, as on every machine that restores it. */
+  readonly clusterId?: ClusterId;
+}
+
+export interface Restored {
+  readonly revision: number;
+  readonly pairs: number;
+  readonly clusterId: string;
+  readonly memberId: string;
+}
+
+export interface MemberSource {
+  readonly records: () => AsyncIterable<BackupRecord> | Iterable<BackupRecord>;
+  /** What a real etcd's log has beyond them. */
+  readonly tail?: EtcdTail;
+  /** Tells this source from others; part of the new cluster's id. Called after the records were read. */
+  readonly checksum: () => string;
+}
+
+/** Pairs handed to the backend at once. */
+const BATCH_PAIRS = 1_000;
+/** A log that begins behind index 1 has all of the history, and a damaged state would be made anew from it: there is none here. */
+const FIRST_INDEX = 2;
+
+/** Runs `stage` while the member's directory is marked as `restoring`, then moves what it wrote into place. An error leaves nothing. */
+export async function whileMarked<T>(
+  { dataDir, stageOnly }: Pick<NewMember, "dataDir" | "stageOnly">,
+  stage: () => Promise<T>,
+): Promise<T> {
+  if (stageOnly) return stage();
+  const restoration = Restoration.begin(dataDir, { members: ["."] });
+  try {
+    const result = await stage();
+    restoration.publish();
+    restoration.finish();
+    return result;
+  } catch (error) {
+    restoration.abandon();
+    throw error;
+  }
+}
+
+export async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
+  const lock = await (await createNodeDisk(directory)).lock(".");
+  if ("heldBy" in lock) throw lockedError(directory, lock);
+  return work().finally(() => lock.release());
+}
+
+/** Writes into the staging folder what a member finds at a start after a clean stop: a checkpoint that holds the records under new members,
+ *  and a log that begins right behind it. */
+export async function stageMember(options: NewMember, source: MemberSource): Promise<Restored> {
+  try {
+    return await whileLocked(options.dataDir, () => writeFiles({ ...options, dataDir: join(options.dataDir, STAGING_FOLDER) }, source));
+  } catch (error) {
+    // Each record reads well, and together they cannot be what a store had.
+    if (!(error instanceof StoreContradiction)) throw error;
+    throw new BackupUnreadable(error.message, { cause: error });
+  }
+}
+
+async function writeFiles(options: NewMember, source: MemberSource): Promise<Restored> {
+  const { dataDir, cluster, name, log } = options;
+  const disk = await createNodeDisk(dataDir);
+  const spec = cluster.masters.find((m) => m.name === name);
+  check(spec !== undefined, `no master named ${name}`);
+  const founders = foundersOf(cluster);
+  const foundersId = clusterIdOf(founders.map((m) => m.id));
+  const memberId = memberIdOf(spec.advertisePeerUrls, cluster.store.token);
+  const backend = await openLevelBackend({ log, disk, directory: "backend", nativeDirectory: join(dataDir, "backend") });
+  try {
+    const replacement = await backend.beginReplace();
+    const { at, pairs } = await fill(options, source, replacement);
+    const origin = [source.checksum(), options.bumpRevision, options.replaces ?? ""];
+    const members = new ClusterMembers(options.clusterId ?? restoredClusterId(foundersId, origin), founders);
+    members.clusterVersion = SPEAKS;
+    await replacement.commit({ appliedIndex: at.index, appliedTerm: at.term, state: members.encode() });
+    // Loads all of it as a start does: what a start would refuse is refused here.
+    const hashPassword = createPasswords(COST.normal).hash;
+    const replay = { backend, members, beginLoad, mvccRange: { from: MVCC_FROM, to: MVCC_TO }, hashPassword };
+    const loaded = await restoredSource(replay, source.tail ?? { entries: [], alarms: [] });
+    const identity = { clusterId: members.clusterId, memberId };
+    await beginIncarnation(loaded, {
+      backend,
+      beginLog: async (start, hardState) => (await createWal({ disk, directory: "wal", log, identity, start, hardState })).close(),
+    });
+    await writeIdentity(disk, { id: memberId, clusterId: members.clusterId, founders: foundersId });
+    return { revision: loaded.state.mvcc.revision(), pairs, clusterId: hexId(members.clusterId), memberId: hexId(memberId) };
+  } finally {
+    await backend.close();
+  }
+}
+
+/** The revision that a store with this pair has at least. */
+export const revisionOf = ({ key, value }: Extract<BackupRecord, { kind: "pair" }>): number =>
+  key === META_COMPACT ? Number(Buffer.from(value).readBigUInt64BE(0)) : (recordRevision(key)?.main ?? 0);
+
+interface Filled {
+  readonly at: { readonly index: Index; readonly term: Term };
+  readonly pairs: number;
+}
+
+async function fill({ bumpRevision }: NewMember, { records }: MemberSource, replacement: Replacement): Promise<Filled> {
+  let at = { index: index(FIRST_INDEX), term: term(1) };
+  let revision = 1;
+  let pairs = 0;
+  let batch: (readonly [string, Uint8Array])[] = [];
+  for await (const record of records()) {
+    if (record.kind === "checkpoint") {
+      const { checkpoint } = record;
+      at = { index: index(Math.max(FIRST_INDEX, checkpoint.index)), term: term(Math.max(1, checkpoint.term)) };
+    }
+    // Alarms name members that are no more; the compaction mark is written once the revision is known.
+    if (record.kind !== "pair" || record.key.startsWith(META_ALARM)) continue;
+    revision = Math.max(revision, revisionOf(record));
+    if (record.key === META_COMPACT && bumpRevision > 0) continue;
+    pairs++;
+    batch.push([record.key, copyBytes(record.value)]);
+    if (batch.length >= BATCH_PAIRS) {
+      await replacement.put(batch);
+      batch = [];
+    }
+  }
+  if (bumpRevision > 0) batch.push([META_COMPACT, encodeNumbers(revision + bumpRevision)]);
+  if (batch.length > 0) await replacement.put(batch);
+  return { at, pairs };
+}

@@ -1,0 +1,71 @@
+import { holdsMemberData, readStartRecord } from "../../cluster/directory/index.js";
+import type { MasterSpec } from "../../cluster/settings/index.js";
+import { hexId } from "../../lib/base/index.js";
+import { createNodeDisk } from "../../lib/host/node/index.js";
+import { AdmissionRefused, admitMember, isAt } from "../../master/machine/index.js";
+import type { EtcdApi, Member } from "../../store/etcd/api/index.js";
+import { type Ids, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
+import { writeIdentity } from "../../store/etcd/guard/index.js";
+import { readMemberIdentity } from "../../store/etcd/member/index.js";
+import { whileLocked } from "./new-member.js";
+import { setAside } from "./replacement.js";
+
+export interface RejoinOptions {
+  /** Another member of the cluster to join. */
+  readonly api: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
+  readonly master: MasterSpec;
+  /** The master's own directory. */
+  readonly dataDir: string;
+  /** For each request. */
+  readonly timeoutMs: number;
+}
+export interface Rejoined {
+  readonly id: string;
+  readonly clusterId: string;
+  readonly removedId: string | undefined;
+  /** Where the master's earlier data is now. */
+  readonly setAside: string | undefined;
+}
+
+/**
+ * Makes a stopped master a new member under a new id, so that it cannot vote twice. Its data is set aside only after the cluster has shown a
+ * quorum without it, which then has every acknowledged write. An interrupted call can be repeated.
+ */
+export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
+  const { dataDir } = options;
+  return whileLocked(dataDir, async () => {
+    const { id, clusterId, replaced } = (await findUnusedEntry(options)) ?? (await replaceEntry(options));
+    const aside = setAside(dataDir);
+    await writeIdentity(await createNodeDisk(dataDir), { id, clusterId, wantsVote: true });
+    return { id: hexId(id), clusterId: hexId(clusterId), removedId: replaced && hexId(replaced.id), setAside: aside };
+  });
+}
+
+type Entry = Ids & { readonly replaced?: Member | undefined };
+
+/** A member that was added and never started. If it is the second voter, there is no quorum until it does, so this must not need one. */
+async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<Entry | undefined> {
+  const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
+  const entry = members.find((m) => isAt(m, master.advertisePeerUrls));
+  if (entry?.name !== "" || readStartRecord(dataDir)?.id === hexId(entry.id)) return undefined;
+  return (await mayHaveLogOf(dataDir, entry)) ? undefined : { id: entry.id, clusterId: header.clusterId };
+}
+
+async function mayHaveLogOf(dataDir: string, { id }: Member): Promise<boolean> {
+  if (!holdsMemberData(dataDir)) return false;
+  // A log that cannot be read may be anybody's.
+  const owner = await readMemberIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
+  return owner === undefined || owner.memberId === id;
+}
+
+/** Only the member at this master's address is known to be stopped, whatever its name is. */
+async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<Entry> {
+  const peerUrls = master.advertisePeerUrls;
+  const { members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: true });
+  const stopped = members.find((m) => isAt(m, peerUrls));
+  const namesake = members.find((m) => m.name === master.name && m !== stopped);
+  if (namesake !== undefined)
+    throw new AdmissionRefused(`the cluster has a ${master.name} at ${namesake.peerUrls.join()}, member ${hexId(namesake.id)}`);
+  const isSilent = (name: string): boolean => name === stopped?.name;
+  return admitMember({ name: stopped?.name || master.name, peerUrls }, { etcd: api, isSilent, attemptMs: timeoutMs });
+}

@@ -1,0 +1,143 @@
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import {
+  holdsMemberData,
+  IDENTITY_FILE,
+  isIgnoredFile,
+  MEMBER_FOLDER,
+  masterDirectory,
+  removeOwned,
+  syncDirectory,
+  writeStartRecord,
+} from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import type { ClusterSpec, MasterSpec } from "../../cluster/settings/index.js";
+import { clusterId, hexId, memberId } from "../../lib/base/index.js";
+import { type Log, NO_NET } from "../../lib/host/index.js";
+import { createNodeClock, createNodeDisk, createNodeRandom } from "../../lib/host/node/index.js";
+import { MasterFaults } from "../../master/faults/index.js";
+import { Metrics, memberConfig, openMember, successorClusterId } from "../../master/process/index.js";
+import type { SnapshotChunk } from "../../store/etcd/api/index.js";
+import { type Ids, WAL_DIRECTORY } from "../../store/etcd/decision/index.js";
+import { readIdentityFile, writeIdentity } from "../../store/etcd/guard/index.js";
+import { MemberApi, readMemberIdentity } from "../../store/etcd/member/index.js";
+import { type Restored, whileLocked } from "./new-member.js";
+import { restoreBackup } from "./restore.js";
+
+/** A stopped master whose member `join` or `recover` replaces. Its data is set aside, never deleted. */
+export interface StoppedMaster {
+  /** The cluster's directory. */
+  readonly dataDir: string;
+  readonly cluster: ClusterSpec;
+  readonly master: MasterSpec;
+  readonly log: Log;
+}
+
+/** These files do not belong to one member id. */
+const STAYS = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
+
+/** Moves a member's data into a folder inside the directory, which may be a mount point. */
+export function setAside(dataDir: string): string | undefined {
+  const names = readdirSync(dataDir).filter((name) => !STAYS.test(name) && !isIgnoredFile(name));
+  if (names.length === 0) return undefined;
+  let number = 1;
+  while (existsSync(join(dataDir, `before-rejoin-${number}`))) number++;
+  const folder = join(dataDir, `before-rejoin-${number}`);
+  mkdirSync(folder, { mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  for (const name of names) renameSync(join(dataDir, name), join(folder, name));
+  syncDirectory(folder);
+  syncDirectory(dataDir);
+  return folder;
+}
+
+/** From the log; or from identity.json, which a joiner has before its first start. */
+export async function storedIds(memberDirectory: string): Promise<Ids | undefined> {
+  if (!existsSync(memberDirectory)) return undefined;
+  const disk = await createNodeDisk(memberDirectory);
+  const logged = await readMemberIdentity(disk, WAL_DIRECTORY).catch(() => undefined);
+  if (logged !== undefined) return { id: memberId(logged.memberId), clusterId: clusterId(logged.clusterId) };
+  const file = await readIdentityFile(disk);
+  return typeof file === "string" ? undefined : file;
+}
+
+/** Prepares the directory for a member that the cluster has just added. Resolves with the folder of its earlier data. */
+export function becomeMember(
+  directory: string,
+  ids: { readonly memberId: string; readonly clusterId: string },
+): Promise<string | undefined> {
+  return whileLocked(directory, async () => {
+    const aside = setAside(directory);
+    await writeIdentity(await createNodeDisk(directory), {
+      id: memberId(BigInt(`0x${ids.memberId}`)),
+      clusterId: clusterId(BigInt(`0x${ids.clusterId}`)),
+    });
+    return aside;
+  });
+}
+
+/** Runs `work` in a folder of the recovery, which holds only copies and is empty before and after. */
+async function inScratch<T>(dataDir: string, name: "old" | "new", work: (directory: string) => Promise<T>): Promise<T> {
+  const parent = join(dataDir, "recovering");
+  const clear = (): void => void removeOwned(parent, { files: /^$/, folders: [[/^(old|new)$/, MEMBER_FOLDER]] }, "LOCK");
+  clear();
+  mkdirSync(join(parent, name), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  return work(join(parent, name)).finally(clear);
+}
+
+const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
+
+/**
+ * Hands `save` a snapshot of all that the member's log has, committed or not: the lost masters may have acknowledged any of it. That takes
+ * going on alone, which is done in a copy, so that the member can still return to its cluster.
+ */
+export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIterable<SnapshotChunk>) => Promise<T>): Promise<T> {
+  const directory = masterDirectory(stopped.dataDir, stopped.master.name);
+  const { cluster, master, log } = stopped;
+  const copyAndSave = async (copy: string): Promise<T> => {
+    const ids = await storedIds(directory);
+    if (ids === undefined) throw new Error(`${directory} has no log that can be read`);
+    if (!holdsMemberData(directory)) throw new Error(`${directory} holds no data`);
+    for (const name of MEMBER_FILES.filter((one) => existsSync(join(directory, one))))
+      cpSync(join(directory, name), join(copy, name), { recursive: true, dereference: true });
+    const host = { clock: createNodeClock(), random: createNodeRandom(), disk: await createNodeDisk(copy), net: NO_NET, log };
+    const alone = { cluster, forceNewCluster: true, start: { kind: "standalone", identityFromData: true } } as const;
+    const config = memberConfig(alone, master, { ...ids, members: [], founder: false, isRestored: false });
+    let fail: (error: unknown) => void = () => {};
+    const options = { cluster, dataDir: copy, faults: new MasterFaults(), fatal: (error: unknown) => fail(error) };
+    const member = await openMember(options, { host, config, metrics: new Metrics() });
+    const saved = new Promise<T>((resolve, reject) => {
+      fail = reject;
+      save(new MemberApi(member).snapshot({ user: "root" })).then(resolve, reject);
+    });
+    return saved.finally(() => member.stop({ transfer: false }));
+  };
+  return whileLocked(directory, () => inScratch(stopped.dataDir, "old", copyAndSave));
+}
+
+export interface Recovered extends Restored {
+  /** Where the master's earlier data is now. */
+  readonly setAside: string | undefined;
+}
+
+/** Makes the master the only member of a new cluster with the backup's data. An interrupted call can be repeated. `replaces`: the
+ *  old cluster's id, if this machine knows it. */
+export function recoverMember(
+  { dataDir, cluster, master, log }: StoppedMaster,
+  backup: string,
+  replaces = "0",
+  bumpRevision: number = CLUSTER_LIMITS.KUBERNETES_BUMP,
+): Promise<Recovered> {
+  const directory = masterDirectory(dataDir, master.name);
+  const restoreAndMove = async (staged: string): Promise<Recovered> => {
+    const alone = { cluster: { ...cluster, masters: [master] }, name: master.name, dataDir: staged, log };
+    const newId = successorClusterId(clusterId(BigInt(`0x${replaces}`)));
+    const restored = await restoreBackup({ ...alone, file: backup, bumpRevision, clusterId: newId });
+    const aside = setAside(directory);
+    // The log moves last: a directory with a log counts as a member's.
+    for (const name of ["backend", IDENTITY_FILE, WAL_DIRECTORY]) renameSync(join(staged, name), join(directory, name));
+    syncDirectory(directory);
+    writeStartRecord(directory, { id: restored.memberId, clusterId: hexId(newId) });
+    return { ...restored, setAside: aside };
+  };
+  return whileLocked(directory, () => inScratch(dataDir, "new", restoreAndMove));
+}

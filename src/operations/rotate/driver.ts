@@ -1,0 +1,289 @@
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { masterDirectory, REMOVED_FILE } from "../../cluster/directory/index.js";
+import { KeyRing, kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
+import { httpsTransport, pause, RestClient, readKubeconfig, repeatIfUnknown } from "../../kube/client/index.js";
+import { hexId } from "../../lib/base/index.js";
+import type { Clock } from "../../lib/host/index.js";
+import { publicKeyHash, writeBundle } from "../../lib/pki/index.js";
+import {
+  type Decision,
+  decide,
+  KeyRecord,
+  KINDS,
+  type Kind,
+  ROTATION_LIMITS as LIMITS,
+  type NewKeys,
+  type Pending,
+  type Phase,
+  type Progress,
+  type Recorded,
+  type Rotation,
+  seal,
+} from "../../master/rotation/index.js";
+import { GRPC, type Member, RemoteError } from "../../store/etcd/api/index.js";
+import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import { type AskedNodes, askNodes, withdrawRequest } from "./nodes.js";
+import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
+
+/** Nothing was changed. */
+export class RotationRefused extends Error {
+  override readonly name = "RotationRefused";
+  readonly fix: string;
+  constructor(message: string, fix: string) {
+    super(message);
+    this.fix = fix;
+  }
+}
+
+export type Wait = Extract<Decision, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
+export type News =
+  | { readonly kind: "resumed" | "confirmed"; readonly phase: Phase }
+  | { readonly kind: "waiting"; readonly phase: Phase; readonly wait: Wait }
+  | { readonly kind: "grace"; readonly phase: Phase; readonly ms: number };
+export type Outcome =
+  | { readonly kind: "finished"; readonly rotated: readonly RingName[] }
+  | { readonly kind: "paused"; readonly phase: Phase }
+  | { readonly kind: "timedOut"; readonly phase: Phase; readonly wait: Wait };
+
+export interface DriverOptions {
+  /** Of a master on this machine. */
+  readonly dataDir: string;
+  readonly kind: Kind;
+  readonly until: Phase;
+  readonly skippedNodes: readonly string[];
+  /** Default: by the kinds of nodes that the cluster has. */
+  readonly graceMs: number | undefined;
+  /** For the confirmations of one phase. */
+  readonly timeoutMs: number;
+  readonly endpoints: readonly string[];
+  /** Reads the credentials again. */
+  readonly remote: (endpoints: readonly string[]) => RemoteOptions;
+  readonly clock: Clock;
+  readonly tell: (news: News) => void;
+}
+
+const ID_BYTES = 6;
+
+/** Begins a rotation, or resumes the one that the store records. Throws RotationRefused, or the store's error if it cannot begin. */
+export const rotateKeys = (options: DriverOptions): Promise<Outcome> => new Driver(options).run();
+
+interface Store {
+  readonly record: KeyRecord;
+  readonly seen: Recorded;
+  readonly members: readonly Member[];
+}
+const nameOf = ({ name, id }: Member): string => name || hexId(id);
+
+class Driver {
+  readonly #o: DriverOptions;
+  #endpoints: readonly string[];
+  #nodes: AskedNodes | undefined;
+  /** When the current phase was confirmed. */
+  #confirmedMs: number | undefined;
+  constructor(options: DriverOptions) {
+    this.#o = options;
+    this.#endpoints = options.endpoints;
+  }
+
+  async run(): Promise<Outcome> {
+    const { clock, timeoutMs, tell } = this.#o;
+    let rotation = await this.#withStore((store) => this.#open(store));
+    let [sinceMs, told] = [clock.monotonicMs(), ""];
+    for (;;) {
+      const result = await this.#withStore((store) => this.#advance(store, rotation)).catch((error: Error): Wait => {
+        if (error instanceof RotationRefused) throw error;
+        return { kind: "error", message: error.message };
+      });
+      if (result.kind === "finished" || result.kind === "paused") return result;
+      const nowMs = clock.monotonicMs();
+      if (result.kind === "going") [rotation, sinceMs] = [result.rotation, nowMs];
+      else {
+        const news = { phase: rotation.phase, wait: result };
+        if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...news };
+        if (nowMs - sinceMs >= LIMITS.QUIET_MS && told !== JSON.stringify(news)) {
+          told = JSON.stringify(news);
+          tell({ kind: "waiting", ...news });
+        }
+      }
+      await pause(clock, LIMITS.POLL_MS);
+    }
+  }
+
+  #context() {
+    return { deadlineMonotonicMs: this.#o.clock.monotonicMs() + LIMITS.CALL_MS_MAX };
+  }
+  async #withStore<T>(work: (store: Store) => Promise<T>): Promise<T> {
+    const etcd = new RemoteEtcd(this.#o.remote(this.#endpoints));
+    try {
+      const record = new KeyRecord(etcd, () => this.#context());
+      const seen = await record.read();
+      const { members } = await etcd.memberList(this.#context(), { linearizable: true });
+      return await work({ record, seen, members });
+    } catch (error) {
+      // The next round begins with another member: this one may hang, or be a learner.
+      this.#endpoints = [...this.#endpoints.slice(1), ...this.#endpoints.slice(0, 1)];
+      throw error;
+    } finally {
+      etcd.close();
+    }
+  }
+  /** Undefined in a cluster without an API. `work` brings objects to the state of the phase, so it may run twice. */
+  async #withApi<T>(work: (client: RestClient) => Promise<T>): Promise<T | undefined> {
+    const { dataDir, clock } = this.#o;
+    if (!new KeyRing(dataDir, "ca").isUsed) return undefined;
+    const client = new RestClient({ transport: httpsTransport(readKubeconfig(kubeconfigPath(dataDir))), clock, userAgent: "trimast" });
+    return repeatIfUnknown(() => work(client)).finally(() => client.close());
+  }
+
+  async #open({ record, seen, members }: Store): Promise<Rotation> {
+    const { dataDir, kind, tell } = this.#o;
+    const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
+    this.#checkDirectory(rings, members);
+    await this.#checkReleases(members);
+    const existing = seen.rotation;
+    if (existing !== undefined && existing.kind !== kind)
+      throw new RotationRefused(`a rotation of the ${existing.kind} is in phase ${existing.phase}`, `trimast rotate ${existing.kind}`);
+    if (existing !== undefined) {
+      const holders = members.filter(({ id }) => seen.reports.get(hexId(id))?.kind === "confirmed").map(nameOf);
+      if (this.#readKeys(existing) !== undefined) {
+        tell({ kind: "resumed", phase: existing.phase });
+        return existing;
+      }
+      if (holders.length > 0)
+        throw new RotationRefused("this master does not have the new keys yet", `repeat the command on ${holders.join(" or ")}`);
+      // No remaining master has confirmed these keys, so none signs with them: they can be replaced.
+    }
+    const keys = rings.map((ring) => ({ ring, key: ring.generate() }));
+    // On disk first: a rotation whose keys were lost could not be resumed.
+    for (const { ring, key } of keys) ring.trust(key);
+    const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
+    const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: seen.cluster, kind, phase: "trust", next };
+    if (!(await record.begin(seen, rotation))) throw new RotationRefused("another rotation has just begun", "repeat the command");
+    return rotation;
+  }
+  #checkDirectory(rings: readonly KeyRing[], members: readonly Member[]): void {
+    const { dataDir, kind } = this.#o;
+    const isHere = ({ name }: Member): boolean =>
+      name !== "" && existsSync(masterDirectory(dataDir, name)) && !existsSync(join(masterDirectory(dataDir, name), REMOVED_FILE));
+    if (!members.some(isHere))
+      throw new RotationRefused(`no member of the cluster has its data in ${dataDir}`, "run the command on a master");
+    if (rings.length === 0)
+      throw new RotationRefused(
+        `the cluster has no ${kind === "tokens" ? "API, and so no tokens" : "CA of its own"}`,
+        "trimast config print",
+      );
+    const keyless = rings.find((ring) => !ring.canSign);
+    if (keyless !== undefined)
+      throw new RotationRefused(
+        `${keyless.keyFile} is missing, and a rotation would leave the new key there`,
+        "copy it to every master first",
+      );
+  }
+  /** A master that does not answer is not refused: it holds the first phase until it confirms. */
+  async #checkReleases(members: readonly Member[]): Promise<void> {
+    const isEarlier = async ({ clientUrls }: Member): Promise<boolean> => {
+      if (clientUrls.length === 0) return false;
+      const admin = new RemoteAdmin(this.#o.remote(clientUrls));
+      const failure: unknown = await admin.status(this.#context()).catch((error: unknown) => error);
+      admin.close();
+      return failure instanceof RemoteError && failure.code === GRPC.unimplemented;
+    };
+    const earlier = (await Promise.all(members.map(async (member) => ((await isEarlier(member)) ? [nameOf(member)] : [])))).flat();
+    if (earlier.length > 0)
+      throw new RotationRefused(
+        `an earlier release, which cannot change its keys, runs on ${earlier.join(", ")}`,
+        "install this release there, then: trimast restart --rolling",
+      );
+  }
+  #readKeys({ kind, next }: Rotation): NewKeys | undefined {
+    const names = KINDS[kind].filter((name) => next[name] !== undefined);
+    const keys = names.map((name) => [name, new KeyRing(this.#o.dataDir, name).find(next[name] ?? "")] as const);
+    return keys.every(([, key]) => key !== undefined) ? Object.fromEntries(keys) : undefined;
+  }
+
+  /** One round. */
+  async #advance(store: Store, known: Rotation): Promise<Wait | Exclude<Outcome, { kind: "timedOut" }> | Going> {
+    const { record, seen } = store;
+    const { rotation } = seen;
+    const finished = { kind: "finished", rotated: KINDS[known.kind].filter((name) => known.next[name] !== undefined) } as const;
+    // Another command, or a write whose response was lost, may have gone on.
+    if (rotation === undefined) return finished;
+    if (rotation.id !== known.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
+    if (rotation.phase !== known.phase) {
+      [this.#confirmedMs, this.#nodes] = [undefined, undefined];
+      return { kind: "going", rotation };
+    }
+    const decision = await this.#observe(store, rotation);
+    if (decision.kind === "wait") {
+      this.#confirmedMs = undefined;
+      return decision;
+    }
+    this.#noteConfirmed(rotation.phase, decision);
+    if (decision.kind === "pause") return { kind: "paused", phase: rotation.phase };
+    if (decision.kind === "begin" && this.#hasWaited(rotation.kind === "authority" ? LIMITS.SETTLE_MS : 0)) {
+      if (rotation.kind === "authority" && decision.phase === "sign") await this.#withApi(deleteJoinTokens);
+      await record.advance(seen, { ...rotation, phase: decision.phase });
+    }
+    if (decision.kind !== "finish") return { kind: "going", rotation };
+    if (rotation.kind === "authority") await this.#withApi(deleteJoinTokens);
+    await this.#withApi(withdrawRequest);
+    return (await record.finish(seen)) ? finished : { kind: "going", rotation };
+  }
+  #noteConfirmed(phase: Phase, decision: Decision): void {
+    if (this.#confirmedMs !== undefined) return;
+    this.#confirmedMs = this.#o.clock.monotonicMs();
+    this.#o.tell({ kind: "confirmed", phase });
+    if (decision.kind === "grace" && this.#graceMs() > 0) this.#o.tell({ kind: "grace", phase, ms: this.#graceMs() });
+  }
+  #hasWaited(ms: number): boolean {
+    return this.#confirmedMs !== undefined && this.#o.clock.monotonicMs() - this.#confirmedMs >= ms;
+  }
+  #graceMs(): number {
+    const { count = 0, hasReal = false } = this.#nodes ?? {};
+    return this.#o.graceMs ?? (hasReal ? LIMITS.PODS_GRACE_MS : count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0);
+  }
+
+  /** Finds out what `decide` asks for, until it has decided. */
+  async #observe(store: Store, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
+    const { dataDir, until, skippedNodes: skipped } = this.#o;
+    const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());
+    const masters = await this.#askMasters(store, rotation);
+    let progress: Progress = { ...rotation, until, masters, isGraceOver: this.#hasWaited(this.#graceMs()) };
+    for (;;) {
+      const decision = decide(progress);
+      if (decision.kind === "rewrite") {
+        const objects = await this.#withApi((client) =>
+          decision.objects === "bundles"
+            ? publishBundles(client, rotation, { ca: bundle("ca"), frontProxyCa: bundle("front-proxy-ca") })
+            : renewTokenSecrets(client, rotation),
+        );
+        progress = { ...progress, objects: objects ?? [] };
+      } else if (decision.kind === "ask") {
+        this.#nodes = await this.#withApi((client) => askNodes(client, { rotation, which: decision.nodes, skipped, ca: bundle("ca") }));
+        progress = { ...progress, nodes: this.#nodes?.pending ?? [] };
+      } else return decision;
+    }
+  }
+  /** Seals the new keys for each master that asks for them, and returns those that have not confirmed. */
+  async #askMasters({ record, seen, members }: Store, rotation: Rotation): Promise<readonly Pending[]> {
+    const pending: Pending[] = [];
+    for (const member of members) {
+      const id = hexId(member.id);
+      const last = seen.reports.get(id);
+      const report = last?.phase === rotation.phase ? last : undefined;
+      if (report?.kind === "confirmed") continue;
+      pending.push({ name: nameOf(member), problem: report?.kind === "failed" ? report.problem : undefined });
+      if (report?.kind !== "needsKeys" || seen.deliveries.get(id)?.to === report.publicKey) continue;
+      const keys = this.#readKeys(rotation);
+      if (keys === undefined) throw new Error(`the new keys are no longer in ${this.#o.dataDir}`);
+      await record.deliver(seen, id, seal(JSON.stringify(keys), report.publicKey));
+    }
+    return pending;
+  }
+}
+interface Going {
+  readonly kind: "going";
+  readonly rotation: Rotation;
+}

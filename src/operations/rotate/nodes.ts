@@ -1,0 +1,48 @@
+import { type ConfigMap, type Node, RESOURCES } from "../../kube/api/index.js";
+import { isNotFound, type RestClient } from "../../kube/client/index.js";
+import { isHollowNode, NODE_TRUST, ROTATION_ANNOTATION, ROTATION_PROBLEM_ANNOTATION, type RotationRequest } from "../../kube/meta/index.js";
+import type { Pending, Rotation } from "../../master/rotation/index.js";
+
+const trustMaps = (client: RestClient) => client.resource<ConfigMap>(RESOURCES.configMaps, NODE_TRUST.namespace);
+
+export interface AskedNodes {
+  readonly pending: readonly Pending[];
+  readonly count: number;
+  readonly hasReal: boolean;
+}
+interface Asking {
+  readonly rotation: Rotation;
+  readonly which: "real" | "all";
+  readonly skipped: readonly string[];
+  /** PEM, for a cluster in which no controller publishes it. */
+  readonly ca: string;
+}
+
+/** Publishes the phase where nodes watch for it, and returns those that have not confirmed it. */
+export async function askNodes(client: RestClient, { rotation, which, skipped, ca }: Asking): Promise<AskedNodes> {
+  const { id, phase, next } = rotation;
+  const request: RotationRequest = { step: `${id}/${phase}`, phase, ...(next.ca === undefined ? {} : { authority: next.ca }) };
+  const annotations = { [ROTATION_ANNOTATION]: JSON.stringify(request) };
+  const maps = trustMaps(client);
+  const map = await maps.get(NODE_TRUST.name).catch(unlessMissing);
+  if (map === undefined) await maps.create({ metadata: { ...NODE_TRUST, annotations }, data: { "ca.crt": ca } });
+  else if (map.metadata.annotations?.[ROTATION_ANNOTATION] !== annotations[ROTATION_ANNOTATION])
+    await maps.patch(NODE_TRUST.name, "merge", { metadata: { annotations } });
+  const { items } = await client.resource<Node>(RESOURCES.nodes).listAll();
+  const nodes = items.filter((node) => (which === "all" || !isHollowNode(node)) && !skipped.includes(node.metadata.name));
+  const pending = nodes
+    .filter(({ metadata }) => metadata.annotations?.[ROTATION_ANNOTATION] !== request.step)
+    .map(({ metadata }) => ({ name: metadata.name, problem: metadata.annotations?.[ROTATION_PROBLEM_ANNOTATION] }));
+  return { pending, count: nodes.length, hasReal: nodes.some((node) => !isHollowNode(node)) };
+}
+
+export async function withdrawRequest(client: RestClient): Promise<void> {
+  await trustMaps(client)
+    .patch(NODE_TRUST.name, "merge", { metadata: { annotations: { [ROTATION_ANNOTATION]: null } } })
+    .catch(unlessMissing);
+}
+
+export function unlessMissing(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+  return undefined;
+}

@@ -1,0 +1,15 @@
+import { statfsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ROOM_LOOK_MS, START_ROOM_BYTES_MIN } from "../../master/machine/index.js";
+
+/** A machine with a node runs as root, which may use the reserved blocks. A file system that reports no size is not full. */
+export function isDiskFull(dataDir: string): boolean {
+  const { blocks, bfree, bsize } = statfsSync(dataDir);
+  return blocks > 0 && bfree * bsize < START_ROOM_BYTES_MIN;
+}
+
+/** Lasts as long as the disk is full: giving up would end the node that frees it. */
+export async function waitForRoom(dataDir: string, atLeastMs: number): Promise<void> {
+  await sleep(atLeastMs);
+  while (isDiskFull(dataDir)) await sleep(ROOM_LOOK_MS);
+}

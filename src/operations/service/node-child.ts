@@ -1,0 +1,69 @@
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import { bundled, WORKER_VARIABLE } from "../../cluster/processes/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { startChild, waitForEnd } from "../../lib/host/programs/index.js";
+import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/index.js";
+import { recordProcess, serviceProcesses } from "./processes.js";
+
+export const nodeRoot = (dataDir: string): string => join(dataDir, "node");
+/** A worker's: the cluster's address and CA, and the token that it joined with. */
+export const joinKubeconfigPath = (dataDir: string): string => join(dataDir, "join.kubeconfig");
+
+/** Arguments of `trimast`. `cluster`: a master's settings; a worker has none. */
+export function nodeArguments(dataDir: string, { role, name, address, node }: MachineFile, cluster?: ClusterSpec): readonly string[] {
+  const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
+  const images = [...(node?.images ?? []), ...(cluster?.images ?? [])];
+  const { podLogsDir, containerLogsDir, seccompDefault } = cluster ?? node ?? {};
+  return [
+    ...[
+      "node",
+      "--kubeconfig",
+      kubeconfig,
+      "--runtime",
+      "containers",
+      "--root-dir",
+      nodeRoot(dataDir),
+      "--name",
+      name,
+      "--address",
+      address,
+    ],
+    ...(seccompDefault ? ["--seccomp-default"] : []),
+    ...(podLogsDir === undefined ? [] : ["--pod-logs-dir", podLogsDir]),
+    ...(containerLogsDir === undefined ? [] : ["--container-logs-dir", containerLogsDir]),
+    ...(images.length === 0 ? [] : ["--images", ...images]),
+  ];
+}
+
+let keeping: Promise<never> | undefined;
+
+/** Keeps the node running for as long as this process does. The node ends when its channel to this process closes. */
+export function keepNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
+  // A master's start can fail on a full disk before or after it has started the node.
+  keeping ??= restartNode(dataDir, args, log);
+  return keeping;
+}
+
+async function restartNode(dataDir: string, args: () => readonly string[], log: Log): Promise<never> {
+  // The node of the service's last run may still be ending.
+  while (serviceProcesses(dataDir).node !== undefined) await sleep(NODE_RESTART_MS_MIN / 10);
+  // A master is restarted only through the store's port: the right to patch Nodes must not reach the quorum.
+  const env = { ...process.env, [WORKER_VARIABLE]: readMachineFile(dataDir)?.role === "worker" ? "1" : undefined };
+  for (let pauseMs = NODE_RESTART_MS_MIN; ; ) {
+    const beganMs = performance.now();
+    const child = startChild(process.execPath, [bundled("trimast.js"), ...args()], { env, stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    child.once("message", () => {
+      log.info("ending for a restart: the service starts what is installed", {});
+      process.kill(process.pid, "SIGTERM");
+    });
+    if (child.pid !== undefined) recordProcess(dataDir, "node", child.pid);
+    await waitForEnd(child);
+    pauseMs = performance.now() - beganMs > NODE_RESTART_MS_MAX ? NODE_RESTART_MS_MIN : Math.min(2 * pauseMs, NODE_RESTART_MS_MAX);
+    log.warn("the node has ended, starting it again", { code: child.exitCode ?? child.signalCode ?? "", afterMs: pauseMs });
+    await sleep(pauseMs);
+  }
+}

@@ -1,0 +1,54 @@
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isAlive, replaceFile, signal } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { ignoreFullDisk } from "../../lib/host/folders/index.js";
+import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
+import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
+import { stopUnit } from "./systemd.js";
+
+/** The process of `serve`, and its node's. */
+type ServiceProcesses = Partial<Record<"service" | "node", ProcessRef>>;
+
+const pathOf = (dataDir: string): string => join(dataDir, "run", "service.pids");
+const POLL_MS = 50;
+
+/** Those that are alive. */
+export function serviceProcesses(dataDir: string): ServiceProcesses {
+  try {
+    const all = JSON.parse(readFileSync(pathOf(dataDir), "utf8")) as Required<ServiceProcesses>;
+    return Object.fromEntries(Object.entries(all).filter(([, ref]) => isAlive(ref)));
+  } catch {
+    // The service has not run yet, or a power cut has emptied the file.
+    return {};
+  }
+}
+
+export function recordProcess(dataDir: string, which: keyof ServiceProcesses, pid: number): void {
+  mkdirSync(dirname(pathOf(dataDir)), { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  const text = JSON.stringify({ ...serviceProcesses(dataDir), [which]: refOf(pid) });
+  try {
+    replaceFile(pathOf(dataDir), text);
+  } catch (error) {
+    ignoreFullDisk(error);
+    const existing = statSync(pathOf(dataDir), { throwIfNoEntry: false });
+    if (existing === undefined) throw error;
+    // The file of the last run has its block already.
+    writeFileSync(pathOf(dataDir), text.padEnd(existing.size), { flag: "r+" });
+  }
+}
+
+/** Ends the master and the node; containers go on. Another service manager than systemd starts `serve` again, so the caller first takes the
+ *  machine out of the phase `ready`. */
+export async function stopService(dataDir: string): Promise<void> {
+  await stopUnit(dataDir);
+  const running = (): readonly ProcessRef[] => Object.values(serviceProcesses(dataDir));
+  for (const name of ["SIGTERM", "SIGKILL"] as const) {
+    for (const one of running()) signal(one, name);
+    const deadlineMs = performance.now() + SERVICE_STOP_MS_MAX;
+    while (running().length > 0 && performance.now() < deadlineMs) await sleep(POLL_MS);
+  }
+  const [stuck] = running();
+  if (stuck !== undefined) throw new Error(`process ${stuck.pid} of the service does not end`);
+}

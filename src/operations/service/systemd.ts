@@ -1,0 +1,87 @@
+import { chmodSync, existsSync, readFileSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
+import { MACHINE_DIRECTORY, replaceFile } from "../../cluster/directory/index.js";
+import { ENGINE_FLAGS, MASTER_ENVIRONMENT } from "../../cluster/processes/index.js";
+import { runProgram } from "../../lib/host/programs/index.js";
+import { SERVICE_STOP_MS_MAX } from "../../master/machine/index.js";
+
+export const UNIT = "trimast.service";
+export const UNIT_PATH = `/etc/systemd/system/${UNIT}`;
+const UNIT_MODE = 0o644;
+
+/** As sd_booted(3) decides it. Only root can add a system unit. */
+export const hasSystemd = (): boolean => existsSync("/run/systemd/system") && process.getuid?.() === 0;
+
+const markOf = (dataDir: string): string => `# Written by trimast for ${JSON.stringify(resolve(dataDir))}; trimast uninstall removes it.`;
+
+/** Whether the unit runs this data directory. `other`: it was written by hand, or for another directory, and is never touched. */
+export function unitOf(dataDir: string): "absent" | "own" | "other" {
+  if (!existsSync(UNIT_PATH)) return "absent";
+  return readFileSync(UNIT_PATH, "utf8").startsWith(`${markOf(dataDir)}\n`) ? "own" : "other";
+}
+
+export interface UnitFacts {
+  readonly dataDir: string;
+  readonly node: string;
+  /** The path of the command, which stays when another release is installed. */
+  readonly program: string;
+  /** The exit code of a machine that must not start until an operator acts. */
+  readonly stayDownCode: number;
+}
+
+/** systemd.syntax(7): quotes as in C, and `%` and `$` doubled. */
+const quote = (word: string): string => (/^[\w/.=@-]+$/.test(word) ? word : JSON.stringify(word).replace(/[%$]/g, "$&$&"));
+
+export function unitText({ dataDir, node, program, stayDownCode }: UnitFacts): string {
+  const directory = resolve(dataDir);
+  const command = [node, ...ENGINE_FLAGS, program, "serve", ...(directory === MACHINE_DIRECTORY ? [] : ["--data-dir", directory])];
+  const environment = Object.entries(MASTER_ENVIRONMENT).map(([name, value]) => `${name}=${value}`);
+  return `${markOf(dataDir)}
+# For changes of your own: systemctl edit trimast
+[Unit]
+Description=Trimast
+Wants=network-online.target
+After=network-online.target time-sync.target
+RequiresMountsFor=${JSON.stringify(directory).replaceAll("%", "%%")}
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=${command.map(quote).join(" ")}
+Environment=${environment.join(" ")}
+Restart=always
+RestartSec=1
+RestartPreventExitStatus=${stayDownCode}
+# Containers outlive a restart.
+KillMode=process
+# Pods are killed before the master and the node, and a killed child does not stop the service.
+OOMScoreAdjust=-999
+OOMPolicy=continue
+LimitNOFILE=1048576
+TasksMax=infinity
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+const systemctl = (...args: readonly string[]): Promise<unknown> => runProgram("systemctl", args, { timeoutMs: 4 * SERVICE_STOP_MS_MAX });
+
+export async function installUnit(facts: UnitFacts): Promise<void> {
+  replaceFile(UNIT_PATH, unitText(facts));
+  chmodSync(UNIT_PATH, UNIT_MODE);
+  await systemctl("daemon-reload");
+  await systemctl("enable", "--now", UNIT);
+}
+
+export async function stopUnit(dataDir: string): Promise<void> {
+  if (hasSystemd() && unitOf(dataDir) === "own") await systemctl("stop", UNIT);
+}
+
+/** False if there was none. */
+export async function removeUnit(dataDir: string): Promise<boolean> {
+  if (!hasSystemd() || unitOf(dataDir) !== "own") return false;
+  await systemctl("disable", "--now", UNIT);
+  rmSync(UNIT_PATH);
+  await systemctl("daemon-reload");
+  return true;
+}

@@ -1,0 +1,95 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  type ClusterFile,
+  ClusterFileTooNew,
+  clusterFilePath,
+  clusterKindOf,
+  pkiDirectory,
+  readClusterFile,
+  withOwnProcesses,
+} from "../../cluster/directory/index.js";
+import { advise } from "../../cluster/settings/index.js";
+import { type Finding, messageOf, sound, unknown, unreadable, unsound } from "./checks.js";
+
+/** `finding` is undefined if the directory is no cluster's. */
+export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFile; readonly finding?: Finding } {
+  const path = clusterFilePath(dataDir);
+  let text: string | undefined;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (error) {
+    if (!["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? ""))
+      return { finding: unreadable("configuration", error) };
+  }
+  try {
+    const file = readClusterFile(dataDir);
+    if (file === undefined) return {};
+    // A file that is damaged or gone is made again in memory, from the arguments of the last start.
+    if (isTextOf(file, text, dataDir)) return { file, finding: sound("configuration", `${path} is intact`) };
+    return {
+      file,
+      finding: unsound(
+        "configuration",
+        `${path} is missing or damaged`,
+        `${advise("stopped", clusterKindOf(dataDir))}; a start writes it again`,
+      ),
+    };
+  } catch (error) {
+    if (error instanceof ClusterFileTooNew) return { finding: unknown("configuration", error.message, "use the release that wrote it") };
+    if ((error as NodeJS.ErrnoException).code !== undefined) return { finding: unreadable("configuration", error) };
+    return { finding: unsound("configuration", messageOf(error), advise("clusterFileLost", clusterKindOf(dataDir))) };
+  }
+}
+
+function isTextOf(file: ClusterFile, text: string | undefined, dataDir: string): boolean {
+  const stored = parsed(() => withOwnProcesses(JSON.parse(text ?? "") as ClusterFile, dataDir));
+  return JSON.stringify(stored) === JSON.stringify(file);
+}
+
+function parsed<T>(parse: () => T): T | undefined {
+  try {
+    return parse();
+  } catch {
+    return undefined;
+  }
+}
+
+/** What these keys have signed would be refused if they were replaced. */
+const IRREPLACEABLE = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
+const fixFor = (name: string): string =>
+  IRREPLACEABLE.test(name)
+    ? "put it back from a backup: snapshot save writes the keys to FILE.cluster"
+    : "the next start makes it again if the CA's key is here; otherwise copy it from the machine that has that key";
+
+/** The keys and certificates that are there: each parses, and each pair belongs together. */
+export function inspectKeys(dataDir: string): readonly Finding[] {
+  const directory = pkiDirectory(dataDir);
+  if (!existsSync(directory)) return [];
+  try {
+    const names = readdirSync(directory).filter((name) => /\.(key|crt)$/.test(name));
+    const faults = names.flatMap((name) => {
+      const fault = faultOf(join(directory, name));
+      return fault === undefined ? [] : [unsound("keys", `${join(directory, name)} ${fault}`, fixFor(name))];
+    });
+    return faults.length > 0 ? faults : [sound("keys", `the ${names.length} keys and certificates in ${directory} are intact`)];
+  } catch (error) {
+    return [unreadable("keys", error)];
+  }
+}
+
+function faultOf(path: string): string | undefined {
+  const pem = readFileSync(path, "utf8");
+  if (path.endsWith(".crt")) {
+    const certificate = parsed(() => new X509Certificate(pem));
+    if (certificate === undefined) return "is damaged";
+    return Date.parse(certificate.validTo) < Date.now() ? `expired on ${certificate.validTo}` : undefined;
+  }
+  const key = parsed(() => createPrivateKey(pem));
+  if (key === undefined) return "is damaged";
+  const certificateFile = path.replace(/key$/, "crt");
+  const certificatePem = existsSync(certificateFile) ? readFileSync(certificateFile, "utf8") : "";
+  const fits = parsed(() => new X509Certificate(certificatePem))?.checkPrivateKey(key) ?? true;
+  return fits ? undefined : `does not belong to ${certificateFile}`;
+}

@@ -1,0 +1,127 @@
+import type { HashKvResult } from "../../store/etcd/api/index.js";
+import { about, type Check, CLUSTER, type Finding, messageOf, sound, unknown, unsound } from "./checks.js";
+
+/** One member's data: a running member's, or the checkpoint of a stopped one. */
+export interface Replica {
+  readonly name: string;
+  /** Where its files are, if that is known. */
+  readonly directory: string | undefined;
+  readonly appliedIndex: number;
+  /** Its revision at `appliedIndex`. */
+  readonly revision: number;
+  /** The newest revision to compare. Running members share one. */
+  readonly upTo: number;
+  hashAt(revision: number): Promise<HashKvResult>;
+}
+
+export type Outcome =
+  | { readonly kind: "same"; readonly revision: number }
+  | { readonly kind: "different"; readonly why: string }
+  | { readonly kind: "unknown"; readonly why: string };
+
+export interface Pair {
+  readonly a: Replica;
+  readonly b: Replica;
+  readonly outcome: Outcome;
+}
+
+/** Compares every two replicas at the newest revision that both have. Each hash is computed once. */
+export function comparePairs(replicas: readonly Replica[]): Promise<readonly Pair[]> {
+  const cached = replicas.map(withCache);
+  return Promise.all(cached.flatMap((a, at) => cached.slice(at + 1).map(async (b) => ({ a, b, outcome: await comparePair(a, b) }))));
+}
+
+function withCache(replica: Replica): Replica {
+  const hashes = new Map<number, Promise<HashKvResult>>();
+  const hashAt = (revision: number): Promise<HashKvResult> => {
+    const hash = hashes.get(revision) ?? replica.hashAt(revision).catch((error) => Promise.reject(noHash(replica, revision, error)));
+    hashes.set(revision, hash);
+    return hash;
+  };
+  return { ...replica, hashAt };
+}
+const noHash = ({ name }: Replica, revision: number, cause: unknown): Error =>
+  new Error(`${name} gives no hash of revision ${revision}: ${messageOf(cause)}`, { cause });
+
+/** A member that skipped the newest writes has the others' hash at every revision that it knows. */
+const lacksWrites = (a: Replica, b: Replica): boolean => a.appliedIndex >= b.appliedIndex && a.revision < b.revision;
+
+async function comparePair(a: Replica, b: Replica): Promise<Outcome> {
+  if (lacksWrites(a, b) || lacksWrites(b, a)) {
+    const at = ({ name, revision, appliedIndex }: Replica): string => `${name} has revision ${revision} at index ${appliedIndex}`;
+    return { kind: "different", why: `${at(a)}, ${at(b)}` };
+  }
+  const revision = Math.min(a.upTo, b.upTo);
+  try {
+    const [ofA, ofB] = await Promise.all([a.hashAt(revision), b.hashAt(revision)]);
+    // A hash covers the history since the last compaction.
+    if (ofA.compactRevision !== ofB.compactRevision)
+      return { kind: "unknown", why: `${a.name} is compacted at revision ${ofA.compactRevision}, ${b.name} at ${ofB.compactRevision}` };
+    if (ofA.hash === ofB.hash) return { kind: "same", revision };
+    return { kind: "different", why: `at revision ${revision} ${a.name} has the hash ${ofA.hash}, ${b.name} ${ofB.hash}` };
+  } catch (error) {
+    return { kind: "unknown", why: messageOf(error) };
+  }
+}
+
+const has = ({ a, b }: Pair, name: string): boolean => a.name === name || b.name === name;
+const othersWith = (pairs: readonly Pair[], name: string, kind: Outcome["kind"]): readonly string[] =>
+  pairs
+    .filter((pair) => has(pair, name) && pair.outcome.kind === kind)
+    .map(({ a, b }) => (a.name === name ? b.name : a.name))
+    .sort();
+
+/** A majority that agrees within itself and differs from this member; undefined if there is none. */
+function majorityAgainst(pairs: readonly Pair[], name: string, voters: number): readonly string[] | undefined {
+  const against = othersWith(pairs, name, "different");
+  return against
+    .map((one) => against.filter((other) => other === one || othersWith(pairs, one, "same").includes(other)))
+    .find((group) => group.length * 2 > voters);
+}
+
+const rebuildFix = ({ name, directory = "DATA-DIR" }: Replica): string =>
+  `stop ${name}; move ${directory}/backend out of the data directory, and keep it: it may hold writes that the others lack; start ${name}: it rebuilds its state from its log or from the others; then etcdctl alarm disarm`;
+const NO_MAJORITY_FIX =
+  "bring all members up and verify again. If there is still no majority: stop writing, save a snapshot of each member, and restore the cluster from the one whose data is right";
+const COMPARE_FIX = "verify again while all members run";
+
+/** `voters`: how many the cluster has, compared or not. */
+export function judge(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
+  const outvoted = new Set(replicas.map(({ name }) => name).filter((name) => majorityAgainst(pairs, name, voters) !== undefined));
+  const amongRest = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
+  const undecided = whys(amongRest, "different");
+  if (undecided.length > 0)
+    return about(CLUSTER, unsound("data", `the members' data differ, and no majority agrees: ${undecided.join("; ")}`, NO_MAJORITY_FIX));
+  return replicas.flatMap((replica) => {
+    const majority = majorityAgainst(pairs, replica.name, voters);
+    if (majority === undefined) return about(replica.name, agreement(replica.name, amongRest));
+    const [why] = whys(
+      pairs.filter((pair) => has(pair, replica.name)),
+      "different",
+    );
+    return about(replica.name, unsound("data", `differs from the majority (${majority.join(", ")}): ${why}`, rebuildFix(replica)));
+  });
+}
+
+const whys = (pairs: readonly Pair[], kind: "different" | "unknown"): readonly string[] =>
+  pairs.flatMap(({ outcome }) => (outcome.kind === kind ? [outcome.why] : []));
+
+function agreement(name: string, pairs: readonly Pair[]): Finding {
+  const own = pairs.filter((pair) => has(pair, name));
+  const revisions = own.flatMap(({ outcome }) => (outcome.kind === "same" ? [outcome.revision] : []));
+  const [why = "no other member's data is at hand"] = whys(own, "unknown");
+  if (revisions.length === 0) return unknown("data", `not compared: ${why}`, COMPARE_FIX);
+  const upTo = Math.max(...revisions);
+  const newest = own.filter(({ outcome }) => outcome.kind === "same" && outcome.revision === upTo);
+  return sound("data", `the same as on ${othersWith(newest, name, "same").join(", ")}, up to revision ${upTo}`);
+}
+
+/** For a cluster of one. Hashing reads every record. */
+export async function readAlone(replica: Replica): Promise<readonly Check[]> {
+  try {
+    await replica.hashAt(0);
+    return about(replica.name, sound("data", "all records are readable; there is no other member to compare with"));
+  } catch (error) {
+    return about(replica.name, unknown("data", messageOf(noHash(replica, replica.upTo, error)), "remove the cause, and verify again"));
+  }
+}

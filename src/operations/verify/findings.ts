@@ -1,0 +1,103 @@
+import { adviceFor, type Findings, type OpenPlan, planOpen, type Survey } from "../../store/etcd/member/index.js";
+import { type Finding, sound, unknown, unsound } from "./checks.js";
+
+/* Puts into words what a survey found, and what a start would do about it. */
+
+export type Advised = Parameters<typeof adviceFor>[1];
+type Resume = Extract<OpenPlan, { kind: "resume" }>;
+
+export interface Described {
+  readonly member: Advised;
+  /** The configuration of the next start is known. For `trimast etcd` it is in flags that no file keeps. */
+  readonly isConfigured: boolean;
+  readonly hasLogDisk?: boolean;
+}
+
+export function describeSurvey(survey: Survey, { member, isConfigured, hasLogDisk }: Described): readonly Finding[] {
+  const { findings } = survey;
+  const plan = planOpen(isConfigured ? findings : withFlags(findings, { hasConfiguredPeers: true }));
+  if (plan.kind === "bootstrap") return [noData(member)];
+  const parts = [recordFinding(survey), logFinding(findings, plan), stateFinding(survey, plan)];
+  if (hasLogDisk && findings.log.kind === "absent")
+    return [...parts, startFinding({ kind: "refuse", refusal: "logAbsent", why: "the log is missing" }, member, parts)];
+  const start = startFinding(plan, member, parts);
+  if (isConfigured) return [...parts, start];
+  const alone = startFinding(planOpen(withFlags(findings, { hasConfiguredPeers: false })), member, parts);
+  if (alone.detail === start.detail) return [...parts, start];
+  const detail = `depends on the flags. With other members in --initial-cluster, ${start.detail}; without, ${alone.detail}`;
+  return [...parts, unknown("start", detail, `with other members: ${start.fix ?? "nothing"}. Without: ${alone.fix ?? "nothing"}`)];
+}
+
+/** A founder is started with the flags that it was founded with. */
+const withFlags = (findings: Findings, flags: Pick<Findings, "hasConfiguredPeers">): Findings => ({
+  ...findings,
+  ...flags,
+  founders: findings.founders === "unknown" ? "configured" : findings.founders,
+});
+
+export const noData = (member: Advised): Finding =>
+  unsound("directory", "holds no data", `if ${member.name} has never run, start it. Otherwise: ${adviceFor("oldCopy", member)}`);
+
+function recordFinding({ copies }: Survey): Finding {
+  if (copies.record === "absent") return sound("record", "none yet, as after a restore or a release before 0.4.0");
+  if (copies.record === "damaged") return unsound("record", "no copy of the promise record (term and vote) is readable");
+  if (copies.unsound.length > 0) return unsound("record", `${copies.unsound.join()} is missing or damaged; the other copy is intact`);
+  return sound("record", `both copies are intact, term ${copies.record.term}`);
+}
+
+function logFinding({ log }: Findings, plan: OpenPlan): Finding {
+  if (log.kind === "absent") return unsound("log", "the log is missing");
+  if (log.kind === "damaged") return unsound("log", log.why);
+  if (plan.kind === "refuse" && (plan.refusal === "onlyLogLost" || plan.refusal === "votesUnknown") && !plan.why.includes("promise record"))
+    return unsound("log", plan.why);
+  if (plan.kind === "resume" && plan.floor?.isProven) return unsound("log", `acknowledged entries are missing: ${lossOf(plan)}`);
+  if (plan.kind === "resume" && plan.floor !== undefined)
+    return unknown("log", `entries may be missing, as after a power cut: ${lossOf(plan)}`, "start the member, and verify again");
+  const last = log.runs.at(-1)?.entries.at(-1) ?? log.start;
+  return sound("log", `all checksums match, up to index ${last?.index ?? 0}`);
+}
+const lossOf = ({ logDamage }: Resume): string => logDamage ?? "an earlier start found that, and the member has not caught up since";
+
+function stateFinding({ findings: { state: found }, state }: Survey, plan: OpenPlan): Finding {
+  if (found.kind === "damaged") return unsound("state", found.why);
+  if (found.kind === "empty" || state === undefined) return unsound("state", "the stored state is missing");
+  if (plan.kind === "resume" && plan.stateDamage !== undefined) return unsound("state", plan.stateDamage);
+  if (plan.kind === "refuse" && plan.refusal === "onlyStateLost") return unsound("state", plan.why);
+  const { mvcc, appliedIndex } = state;
+  return sound("state", `all checksums match: ${mvcc.keyCount()} keys, revision ${mvcc.revision()}, index ${appliedIndex}`);
+}
+
+function startFinding(plan: OpenPlan, member: Advised, parts: readonly Finding[]): Finding {
+  if (plan.kind === "bootstrap") return noData(member);
+  if (plan.kind === "refuse") return unsound("start", `the next start refuses: ${plan.why}`, adviceFor(plan.refusal, member));
+  const isRecordRewritten = parts.some(({ part, verdict }) => part === "record" && verdict !== "sound");
+  const repairs = [...(isRecordRewritten ? ["rewrites the promise record"] : []), ...repairsOf(plan)];
+  if (repairs.length === 0) return sound("start", "the next start loads this data as it is");
+  const detail = `the next start ${repairs.join(", and ")}`;
+  const needsPeers = plan.hasPeers && (plan.state === "snapshot" || plan.floor !== undefined);
+  const fix = needsPeers ? `start ${member.name} while the other members run` : `start ${member.name}`;
+  return parts.some(({ verdict }) => verdict === "unsound") ? unsound("start", detail, fix) : sound("start", detail);
+}
+
+const STATE_REPAIRS = {
+  load: [],
+  replay: ["rebuilds the state from the log"],
+  snapshot: ["fetches the state from the other members"],
+} as const satisfies Record<Resume["state"], readonly string[]>;
+
+function repairsOf({ state, log, floor, hasPeers }: Resume): readonly string[] {
+  const missing = hasPeers ? "fetches missing entries from the other members" : "goes on without the incomplete end of the log";
+  return [
+    ...(log === "rewrite" ? ["rewrites the log from what is readable"] : []),
+    ...(floor === undefined ? [] : [missing]),
+    ...STATE_REPAIRS[state],
+  ];
+}
+
+export function alarmFinding(alarm: string, concerns: string): Finding {
+  const fix =
+    alarm === "corrupt"
+      ? "repair the member whose data differs, if one does; then etcdctl alarm disarm"
+      : "free disk space, or compact and defragment, or raise the quota; then etcdctl alarm disarm";
+  return unsound("alarm", `${alarm.toUpperCase()} is raised for ${concerns}`, fix);
+}

@@ -1,0 +1,52 @@
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { type Disk, DiskError } from "../../lib/host/index.js";
+import { type Backend, withBackendCopy } from "../../store/backend/index.js";
+
+/** The code that reads a directory at a start may also repair it. Through this disk it cannot. */
+export function readOnlyDisk(disk: Disk): Disk {
+  const refuse = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
+  return {
+    open: (path, mode) => (mode === "read" ? disk.open(path, mode) : refuse(path)),
+    readFile: (path) => disk.readFile(path),
+    list: (directory) => disk.list(directory),
+    freeBytes: () => disk.freeBytes(),
+    replaceFile: refuse,
+    makeDirectory: refuse,
+    remove: refuse,
+    rename: refuse,
+    syncDirectory: refuse,
+    lock: refuse,
+  };
+}
+
+/** Temporary copies of backends. They stay open until `close`, so that members can be compared with each other. */
+export class BackendCopies {
+  readonly #releases: (() => void)[] = [];
+  readonly #uses: Promise<void>[] = [];
+
+  open(directory: string): Promise<Backend> {
+    return new Promise((resolve, reject) => {
+      const use = withBackendCopy(directory, (backend) => {
+        resolve(backend);
+        return new Promise<void>((release) => this.#releases.push(release));
+      });
+      this.#uses.push(use.catch(reject));
+    });
+  }
+
+  async close(): Promise<void> {
+    for (const release of this.#releases) release();
+    await Promise.all(this.#uses);
+  }
+}
+
+/** Changes when a member writes. The lock does not show a member in another network namespace, nor one that starts meanwhile. */
+export async function writeStamp(directory: string): Promise<string> {
+  // A file that cannot be looked at is reported by the code that needs it.
+  const stampOf = (path: string): Promise<string> => stat(path).then(({ size, mtimeMs }) => `${path} ${size} ${mtimeMs}`, String);
+  const below = async (path: string): Promise<readonly string[]> =>
+    (await readdir(path, { recursive: true }).catch(() => [])).map((name) => join(path, name));
+  const paths = [join(directory, "LOCK"), ...(await below(join(directory, "wal"))), ...(await below(join(directory, "backend")))];
+  return (await Promise.all(paths.sort().map(stampOf))).join("\n");
+}

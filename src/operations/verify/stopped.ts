@@ -1,0 +1,178 @@
+import { existsSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import {
+  clusterKindOf,
+  hasLogDisk,
+  IDENTITY_FILE,
+  isSpread,
+  refuseLostData,
+  refuseUnfinishedRestore,
+  StartRefused,
+} from "../../cluster/directory/index.js";
+import { advise, type ClusterSpec, DEFAULT_STORE, type MasterSpec, type Problem } from "../../cluster/settings/index.js";
+import { type ClusterId, clusterId, hexId, type MemberId, memberId } from "../../lib/base/index.js";
+import { type Disk, SILENT } from "../../lib/host/index.js";
+import { createNodeDisk } from "../../lib/host/node/index.js";
+import { clusterIdOf, memberIdOf } from "../../master/process/index.js";
+import { BackendTooNew } from "../../store/backend/index.js";
+import { listSetAside } from "../../store/disposal/index.js";
+import type { HashKvResult, Member } from "../../store/etcd/api/index.js";
+import { MEMBER_LIMITS, readMemberIdentity, type Survey, surveyMember, WrongDirectory } from "../../store/etcd/member/index.js";
+import { beginLoad, MVCC_FROM, MVCC_TO } from "../../store/mvcc/index.js";
+import { openWal, WalCorrupt, WalTooNew } from "../../store/wal/index.js";
+import { type Finding, unknown, unreadable, unsound } from "./checks.js";
+import type { Replica } from "./compare.js";
+import { type Advised, alarmFinding, describeSurvey, noData } from "./findings.js";
+import { type BackendCopies, readOnlyDisk, writeStamp } from "./read-only.js";
+
+export interface MemberDirectory {
+  readonly name: string;
+  readonly directory: string;
+  /** Undefined for a member's directory by itself. */
+  readonly configured?: { readonly cluster: ClusterSpec; readonly master: MasterSpec } | undefined;
+}
+
+interface Ids {
+  readonly id: MemberId;
+  readonly clusterId: ClusterId;
+}
+
+export interface StoppedMember {
+  readonly name: string;
+  readonly findings: readonly Finding[];
+  readonly ids?: Ids;
+  /** From a sound state. */
+  readonly loaded?: { readonly replica: Replica; readonly members: readonly Member[] };
+}
+
+const WAL_DIRECTORY = "wal";
+type LoadedState = NonNullable<Survey["state"]>;
+
+/** Reads a directory as a start does, and writes nothing there. The replica can be hashed until `copies` is closed. */
+export async function inspectStopped(at: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
+  const { name, directory } = at;
+  const before = await writeStamp(directory);
+  const inspected = await inspect(at, copies).catch((error: unknown) => ({ name, findings: [failureFinding(error)] }));
+  if ((await writeStamp(directory)) === before) return inspected;
+  const fix = "stop the member that uses it, or ask it: trimast verify --endpoints URL";
+  return { name, findings: [unknown("directory", `${directory} changed while it was read`, fix)] };
+}
+
+function failureFinding(error: unknown): Finding {
+  if (error instanceof StartRefused) return unsound("start", `the next start refuses: ${error.refusal.what}`, error.refusal.fix);
+  if (error instanceof WrongDirectory) return unsound("start", `the next start refuses: ${error.message}`);
+  if (error instanceof WalTooNew || error instanceof BackendTooNew)
+    return unknown("directory", error.message, "verify it with the release that wrote it");
+  return unreadable("directory", error);
+}
+
+async function inspect(at: MemberDirectory, copies: BackendCopies): Promise<StoppedMember> {
+  const { name, directory, configured } = at;
+  refuseUnfinishedRestore(directory);
+  if (configured !== undefined) refuseLostData(dirname(directory), configured.cluster, [name]);
+  // Opening a disk would create the directory.
+  if (statSync(directory, { throwIfNoEntry: false }) === undefined)
+    return { name, findings: [noData(advised(at, configuredIds(at)?.id ?? memberId(0n)))] };
+  const disk = readOnlyDisk(await createNodeDisk(directory));
+  const ids = await idsOf(at, disk);
+  if (ids === undefined) return { name, findings: [unsound("directory", NO_OWNER, NO_OWNER_FIX)] };
+  const survey = await surveyOf(at, { disk, ids, copies });
+  await survey.wal?.close();
+  const { state } = survey;
+  const member = advised(at, ids.id, state?.members.get(ids.id));
+  const findings = [
+    ...describeSurvey(survey, { member, isConfigured: configured !== undefined, hasLogDisk: hasLogDisk(directory) }),
+    ...(await setAsideFindings(disk)),
+    ...(state === undefined ? [] : alarmFindings(state)),
+  ];
+  const loaded = state && { replica: replicaOf({ ...at, name: member.name }, state), members: state.members.list() };
+  return { name: member.name, findings, ids, ...(loaded === undefined ? {} : { loaded }) };
+}
+
+const NO_OWNER = "neither a promise record nor a log says which member this is";
+const NO_OWNER_FIX = "with other members: remove this one, move its directory away and add it again. Without: restore a snapshot";
+
+function advised({ name, directory, configured }: MemberDirectory, id: MemberId, stored?: Member): Advised {
+  const advertisePeerUrls = configured?.master.advertisePeerUrls ?? stored?.peerUrls ?? ["PEER-URL"];
+  if (configured === undefined) return { id, name: stored?.name || name, advertisePeerUrls };
+  const dataDir = dirname(directory);
+  const fixFor = (problem: Problem): string => advise(problem, clusterKindOf(dataDir), { name, dataDir });
+  return { id, name, advertisePeerUrls, rejoinFix: fixFor("memberLost"), forceFix: fixFor("majorityLost") };
+}
+
+const foundersOf = ({ masters, store }: ClusterSpec): readonly Member[] =>
+  masters.map(({ name, advertisePeerUrls: peerUrls }) => ({
+    id: memberIdOf(peerUrls, store.token),
+    name,
+    peerUrls,
+    clientUrls: [],
+    isLearner: false,
+  }));
+
+function configuredIds({ configured }: MemberDirectory): Ids | undefined {
+  if (configured === undefined) return undefined;
+  const { cluster, master } = configured;
+  return { id: memberIdOf(master.advertisePeerUrls, cluster.store.token), clusterId: clusterIdOf(foundersOf(cluster).map((m) => m.id)) };
+}
+
+/** The ids that a start would open the directory with. Founders on one machine are held to their configuration. */
+async function idsOf(at: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
+  const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
+  const identityFromData = at.configured === undefined || isSpread(at.configured.cluster, at.configured.master) || hasOwnIds;
+  const expected = hasOwnIds ? undefined : configuredIds(at);
+  if (!identityFromData) return expected;
+  const owner = await readMemberIdentity(disk, WAL_DIRECTORY).catch((error: unknown) => {
+    if (error instanceof WalCorrupt) return undefined;
+    throw error;
+  });
+  return owner === undefined ? expected : { id: memberId(owner.memberId), clusterId: clusterId(owner.clusterId) };
+}
+
+function surveyOf(at: MemberDirectory, from: { readonly disk: Disk; readonly ids: Ids; readonly copies: BackendCopies }): Promise<Survey> {
+  const { disk, ids, copies } = from;
+  const own = configuredIds(at);
+  const founders = at.configured === undefined ? [] : foundersOf(at.configured.cluster);
+  const isFounder = own?.id === ids.id && own.clusterId === ids.clusterId;
+  const seeds = founders.filter((m) => m.id !== own?.id);
+  const store = at.configured?.cluster.store ?? DEFAULT_STORE;
+  return surveyMember(
+    {
+      host: { disk, log: SILENT },
+      config: { ...store, ...ids, initialMembers: isFounder ? founders : [], seeds, forceNewCluster: false },
+      walDirectory: WAL_DIRECTORY,
+      openWal,
+      openBackend: () => copies.open(join(at.directory, "backend")),
+      discardBackend: () => disk.remove("backend"),
+      beginLoad,
+      mvccRange: { from: MVCC_FROM, to: MVCC_TO },
+    },
+    { hooks: { onQuotaExceeded: () => {} } },
+  );
+}
+
+async function setAsideFindings(disk: Disk): Promise<readonly Finding[]> {
+  const paths = [...(await listSetAside(disk, ".")), ...(await listSetAside(disk, WAL_DIRECTORY))];
+  if (paths.length === 0) return [];
+  const fix = "start the member: it removes these files when it has verified what replaces them";
+  return [unsound("repair", `an earlier repair has not finished, and keeps the damaged files: ${paths.join(", ")}`, fix)];
+}
+
+const alarmFindings = ({ mvcc, members }: LoadedState): readonly Finding[] =>
+  mvcc.alarms().map(({ alarm, memberId: id }) => alarmFinding(alarm, nameIn(members.list(), memberId(id))));
+
+export const nameIn = (members: readonly Member[], id: MemberId): string =>
+  id === 0n ? "all members" : members.find((m) => m.id === id)?.name || hexId(id);
+
+function replicaOf({ name, directory }: MemberDirectory, { mvcc, appliedIndex }: LoadedState): Replica {
+  const hashAt = async (revision: number): Promise<HashKvResult> => {
+    const run = mvcc.beginHash(revision);
+    for (;;) {
+      const result = run.step(MEMBER_LIMITS.HASH_RECORDS);
+      if (result !== undefined) return result;
+    }
+  };
+  return { name, directory, appliedIndex, revision: mvcc.revision(), upTo: mvcc.revision(), hashAt };
+}
+
+const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"] as const;
+export const looksLikeMember = (directory: string): boolean => MEMBER_FILES.some((name) => existsSync(join(directory, name)));

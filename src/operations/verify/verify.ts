@@ -1,0 +1,155 @@
+import { existsSync, readdirSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { clusterKindOf, isElsewhere, isRemovedMaster, masterDirectory, readMark } from "../../cluster/directory/index.js";
+import { advise, type ClusterSpec } from "../../cluster/settings/index.js";
+import { hexId } from "../../lib/base/index.js";
+import { isDirectoryLocked } from "../../lib/host/node/index.js";
+import type { Member } from "../../store/etcd/api/index.js";
+import { about, type Check, CLUSTER, sound, unknown, unreadable, unsound, type Verdict, verdictOf } from "./checks.js";
+import { inspectClusterFile, inspectKeys } from "./cluster-files.js";
+import { comparePairs, judge, type Replica, readAlone } from "./compare.js";
+import { BackendCopies } from "./read-only.js";
+import { inspectRunning, type Reach, type RunningCluster, replicasOf } from "./running.js";
+import { inspectStopped, looksLikeMember, type MemberDirectory, type StoppedMember } from "./stopped.js";
+
+export interface VerifyOptions extends Reach {
+  /** A cluster's directory or one member's. */
+  readonly dataDir: string | undefined;
+  /** Instead of the addresses in the cluster's file. */
+  readonly endpoints: readonly string[] | undefined;
+}
+
+export interface VerifyReport {
+  readonly verdict: Verdict;
+  readonly checks: readonly Check[];
+}
+
+interface Layout {
+  readonly checks: readonly Check[];
+  readonly directories: readonly MemberDirectory[];
+  /** Masters on other machines. */
+  readonly elsewhere: readonly Endpoint[];
+  /** The directory is one member's: the others are not expected in it. */
+  readonly isOneMember: boolean;
+}
+interface Endpoint {
+  readonly name: string;
+  readonly url: string;
+}
+const NOTHING: Layout = { checks: [], directories: [], elsewhere: [], isOneMember: false };
+
+/** A compaction during a comparison spoils it, and etcd's status may show a revision before its index. */
+const COMPARISONS_MAX = 3;
+
+/** Checks stopped members on disk and running ones over the network, and compares them. No checks: there is nothing of Trimast's. */
+export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
+  const layout = options.dataDir === undefined ? NOTHING : layoutOf(options.dataDir);
+  const copies = new BackendCopies();
+  try {
+    const { stopped, inUse } = await inspectDirectories(layout.directories, copies);
+    const endpoints = options.endpoints?.map((url) => ({ name: url, url })) ?? [...inUse.flatMap(endpointOf), ...layout.elsewhere];
+    const isStopped = (member: Member): boolean => stopped.some(({ ids, name }) => (ids ? ids.id === member.id : name === member.name));
+    const running = await inspectRunning(endpoints, options, isStopped);
+    const checks = [
+      ...layout.checks,
+      ...stopped.flatMap(({ name, findings }) => about(name, ...findings)),
+      ...(options.endpoints === undefined ? inUse.filter((at) => endpointOf(at).length === 0).flatMap(unasked) : []),
+      ...running.checks,
+      ...(await compareMembers({ layout, stopped, running }, options)),
+    ];
+    return { verdict: verdictOf(checks), checks };
+  } finally {
+    await copies.close();
+  }
+}
+
+function layoutOf(dataDir: string): Layout {
+  try {
+    const { file, finding } = inspectClusterFile(dataDir);
+    const checks = finding === undefined ? [] : about(CLUSTER, finding, ...inspectKeys(dataDir));
+    if (file !== undefined) return clusterLayout(dataDir, file.spec, checks);
+    if (!existsSync(dataDir)) return { ...NOTHING, checks };
+    const below = readdirSync(dataDir).map((name) => ({ name, directory: masterDirectory(dataDir, name) }));
+    const directories = below.filter(({ directory }) => looksLikeMember(directory));
+    const isOneMember = looksLikeMember(dataDir) || (directories.length === 0 && readMark(dataDir) !== "absent");
+    if (isOneMember) return { ...NOTHING, isOneMember, directories: [{ name: basename(resolve(dataDir)), directory: dataDir }] };
+    if (finding !== undefined || directories.length === 0) return { ...NOTHING, checks, directories };
+    const missing = unsound(
+      "configuration",
+      `${dataDir} has no cluster.json`,
+      advise("clusterFileLost", clusterKindOf(dataDir, "unknown")),
+    );
+    return { ...NOTHING, checks: about(CLUSTER, missing), directories };
+  } catch (error) {
+    return { ...NOTHING, checks: about(CLUSTER, unreadable("directory", error)) };
+  }
+}
+
+function clusterLayout(dataDir: string, cluster: ClusterSpec, checks: readonly Check[]): Layout {
+  const removed = cluster.masters.filter(({ name }) => isRemovedMaster(dataDir, name));
+  const all = cluster.masters
+    .filter((master) => !removed.includes(master))
+    .map((master) => ({ name: master.name, directory: masterDirectory(dataDir, master.name), configured: { cluster, master } }));
+  const remote = all.filter(({ configured }) => isElsewhere(dataDir, configured.master));
+  return {
+    checks: [...checks, ...removed.flatMap(({ name }) => about(name, sound("directory", "not read: it was removed from the cluster")))],
+    directories: all.filter((at) => !remote.includes(at)),
+    elsewhere: remote.flatMap(endpointOf),
+    isOneMember: false,
+  };
+}
+
+const endpointOf = ({ name, configured }: MemberDirectory): readonly Endpoint[] =>
+  configured?.master.advertiseClientUrls.slice(0, 1).map((url) => ({ name, url })) ?? [];
+
+const unasked = ({ name, directory }: MemberDirectory): readonly Check[] =>
+  about(
+    name,
+    unknown("directory", `${directory} is in use, so it was not read`, "ask the member: trimast verify --endpoints URL; or stop it first"),
+  );
+
+/** One after the other: each reads a whole store. */
+async function inspectDirectories(directories: readonly MemberDirectory[], copies: BackendCopies) {
+  const stopped: StoppedMember[] = [];
+  const inUse: MemberDirectory[] = [];
+  for (const at of directories) {
+    try {
+      if (await isDirectoryLocked(at.directory)) inUse.push(at);
+      else stopped.push(await inspectStopped(at, copies));
+    } catch (error) {
+      stopped.push({ name: at.name, findings: [unreadable("directory", error)] });
+    }
+  }
+  return { stopped, inUse };
+}
+
+interface Inspected {
+  readonly layout: Layout;
+  readonly stopped: readonly StoppedMember[];
+  readonly running: RunningCluster;
+}
+
+async function compareMembers({ layout, stopped, running }: Inspected, reach: Reach): Promise<readonly Check[]> {
+  const loaded = stopped.flatMap((member) => member.loaded ?? []).sort((a, b) => b.replica.appliedIndex - a.replica.appliedIndex);
+  const clusterIds = new Set(
+    [running.clusterId, ...stopped.map((member) => member.loaded && member.ids?.clusterId)].flatMap((id) => id ?? []),
+  );
+  if (clusterIds.size > 1) {
+    const detail = `the members belong to different clusters: ${[...clusterIds].map(hexId).join(", ")}`;
+    return about(CLUSTER, unsound("data", detail, "replace the members that are of the wrong cluster, and keep their directories"));
+  }
+  const members = running.members ?? loaded[0]?.members ?? [];
+  const voters = members.filter((member) => !member.isLearner).length;
+  const directoryOf = (name: string): string | undefined => layout.directories.find((at) => at.name === name)?.directory;
+  for (let attempt = 1; ; attempt++) {
+    const live = (await replicasOf(running.comparable, reach)).map((replica) => ({ ...replica, directory: directoryOf(replica.name) }));
+    const replicas: readonly Replica[] = [...live, ...loaded.map(({ replica }) => replica)];
+    const [only] = replicas;
+    if (only === undefined) return [];
+    if (replicas.length === 1 && members.length === 1) return readAlone(only);
+    if (layout.isOneMember && live.length === 0) return [];
+    const pairs = await comparePairs(replicas);
+    const isSettled = live.length === 0 || pairs.every(({ outcome }) => outcome.kind === "same");
+    if (isSettled || attempt === COMPARISONS_MAX) return judge(replicas, pairs, voters);
+  }
+}

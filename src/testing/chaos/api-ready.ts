@@ -1,0 +1,17 @@
+import { get } from "node:https";
+import type { Access } from "../../cluster/pki/index.js";
+import { trustIn } from "../../lib/base/index.js";
+
+const READY_MS_MAX = 10_000;
+const HTTP_OK = 200;
+
+/** Rejects unless the API at a master's own address is ready. */
+export function requireApiReady(url: string, { ca, admin }: Access): Promise<void> {
+  const options = { ...trustIn(ca), cert: admin.certPem, key: admin.keyPem, agent: false, signal: AbortSignal.timeout(READY_MS_MAX) };
+  return new Promise((resolve, reject) => {
+    get(`${url}/readyz`, options, (response) => {
+      if (response.resume().statusCode === HTTP_OK) resolve();
+      else reject(new Error(`the API at ${url} is not ready`));
+    }).on("error", reject);
+  });
+}

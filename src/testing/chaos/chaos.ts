@@ -1,0 +1,98 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type AuditResult, type FaultRecord, MINORITY_ATTACKS, Nemesis, WriteAudit } from "../../faults/chaos/index.js";
+import { JournalReader } from "../../faults/journal/index.js";
+import { seededRandom } from "../../lib/base/index.js";
+import { type ClientSummary, ClientTally } from "./client.js";
+import { ClusterMasters } from "./masters.js";
+
+/** A pause or a cut lasts 2 to 4 s, which is longer than the default election timeout. */
+const HARM_MS = 2_000;
+const CALM_MS = 1_500;
+const READ_EVERY_MS = 250;
+
+export interface ChaosOptions {
+  readonly dataDir: string;
+  /** The folder into which the masters write their journals. */
+  readonly journals: string;
+  readonly seed: number;
+  /** The command's end. */
+  readonly ended: Promise<unknown>;
+  /** The user no longer waits for the last check. */
+  readonly givenUp: Promise<unknown>;
+}
+
+/** Times are the wall clock's, as in the journals. */
+export interface ChaosReport {
+  readonly seed: number;
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly faults: readonly FaultRecord[];
+  /** What went wrong with the masters, beyond the faults. */
+  readonly troubles: readonly string[];
+  /** Why `client` and `audit` have not seen all events. */
+  readonly journalProblem: string | undefined;
+  readonly client: ClientSummary;
+  readonly audit: AuditResult;
+}
+
+/** Fails masters until the command has ended, then heals them and checks the last writes. */
+export async function runChaos({ dataDir, journals, seed, ended, givenUp }: ChaosOptions): Promise<ChaosReport> {
+  const startMs = Date.now();
+  const masters = new ClusterMasters(dataDir);
+  const audit = new WriteAudit(masters.names, (name, range) => masters.history(name, range));
+  const [reader, stopping] = [new JournalReader(journals), new AbortController()];
+  let readMs = startMs;
+  const readJournals = (beforeMs: number): void => {
+    readMs = beforeMs;
+    for (const entry of reader.read(beforeMs)) {
+      tally.add(entry);
+      if (entry.kind === "write") audit.add(entry.changed.map((change) => ({ ...change, side: entry.side, resource: entry.resource })));
+    }
+  };
+  const nemesis = new Nemesis({
+    masters,
+    attacks: MINORITY_ATTACKS,
+    random: seededRandom(seed),
+    harmMs: HARM_MS,
+    calmMs: CALM_MS,
+    nowMs: Date.now,
+    wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
+    // The command may have killed a master itself, and one more would be a majority.
+    beforeFault: async () => {
+      await masters.heal();
+      await audit.check();
+      if (!stopping.signal.aborted) await tally.judgeWatches(readMs);
+    },
+  });
+  const tally: ClientTally = new ClientTally(nemesis.done, (queries) => masters.matchingEvents(queries));
+  const troubles: string[] = [];
+  readJournals(startMs);
+  const reading = setInterval(() => readJournals(Date.now() - READ_EVERY_MS), READ_EVERY_MS);
+  const attacking = nemesis.run().catch((error: Error) => troubles.push(`the faults ended early: ${error.message}`));
+  await ended;
+  const endMs = Date.now();
+  clearInterval(reading);
+  nemesis.stop();
+  stopping.abort();
+  readJournals(Number.POSITIVE_INFINITY);
+  const checkLast = async (): Promise<readonly string[]> => {
+    await attacking;
+    if (troubles.length === 0) await masters.heal().catch((error: Error) => troubles.push(error.message));
+    await audit.check();
+    await tally.judgeLastWatches(endMs);
+    return [];
+  };
+  const unchecked = await Promise.race([checkLast(), givenUp.then(() => ["the last check was interrupted"])]);
+  masters.release();
+  if (masters.endedOtherwise.size > 0) troubles.push(`${[...masters.endedOtherwise].join(",")} ended without a fault of --chaos`);
+  return {
+    seed,
+    startMs,
+    endMs,
+    faults: nemesis.done,
+    troubles,
+    journalProblem: reader.problem,
+    client: tally.summary,
+    audit: { ...audit.result, unknown: [...audit.result.unknown, ...unchecked] },
+  };
+}

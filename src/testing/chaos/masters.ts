@@ -1,0 +1,110 @@
+import { controlPost, type FaultRequest } from "../../cluster/control/index.js";
+import { type ClusterFile, isAlive, livingMasters, type MasterProcess, readClusterFile, signal } from "../../cluster/directory/index.js";
+import { EXIT_TIMEOUT_MS, observeMembers, pollUntil, startMasters } from "../../cluster/members/index.js";
+import { adminAccess } from "../../cluster/pki/index.js";
+import type { ChangesPage, Masters, RevisionRange } from "../../faults/chaos/index.js";
+import type { EventsQuery, MatchingEvents } from "../../faults/resumption/index.js";
+import { requireApiReady } from "./api-ready.js";
+
+const ANSWER_MS_MAX = 30_000;
+const HEAL_MS_MAX = 60_000;
+const HEAL_RETRY_MS = 200;
+/** `clear` would also end the faults that the command has aimed at clients. */
+const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
+
+/** The masters of a data directory. */
+export class ClusterMasters implements Masters {
+  readonly names: readonly string[];
+  /** Masters that were found down without a kill from here. */
+  readonly endedOtherwise = new Set<string>();
+  readonly #dataDir: string;
+  readonly #killed = new Set<string>();
+  #isReleased = false;
+
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+    this.names = this.#readFile().spec.masters.map(({ name }) => name);
+  }
+
+  async leader(): Promise<string | undefined> {
+    return (await observeMembers(this.#dataDir, this.#readFile())).quorum.leader ?? undefined;
+  }
+  async kill(name: string): Promise<void> {
+    const master = this.#processOf(name);
+    this.#killed.add(name);
+    signal(master, "SIGKILL");
+    if (!(await pollUntil(EXIT_TIMEOUT_MS, () => !isAlive(master) || undefined))) throw new Error(`${name} does not end`);
+  }
+  pause(name: string): void {
+    signal(this.#processOf(name), "SIGSTOP");
+  }
+  async cut(side: readonly string[]): Promise<void> {
+    const rest = this.names.filter((name) => !side.includes(name));
+    for (const name of this.names) await this.#setLinks(name, { peers: side.includes(name) ? rest : side, drop: true });
+  }
+  slow(name: string, delayMs: number): Promise<void> {
+    return this.#setLinks(name, { peers: "all", delayMs });
+  }
+  history(name: string, range: RevisionRange): Promise<ChangesPage> {
+    return this.#post(name, "/changes", range);
+  }
+  /** Any master will do, because each first catches up with the leader. */
+  async matchingEvents(queries: readonly EventsQuery[]): Promise<readonly MatchingEvents[]> {
+    return this.#post(livingMasters(this.#readFile())[0]?.name ?? "every master", "/matching-events", { queries });
+  }
+
+  async heal(): Promise<void> {
+    let why = "";
+    const attempt = () =>
+      this.#healOnce(this.#requireRunning()).then(
+        () => true,
+        (error: Error) => {
+          why = error.message;
+          return undefined;
+        },
+      );
+    if (!(await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS))) throw new Error(`the masters did not recover: ${why}`);
+    this.#killed.clear();
+  }
+  /** A `heal` that is still under way starts no more masters. */
+  release(): void {
+    this.#isReleased = true;
+  }
+
+  /** Without its supervisor the cluster was stopped on purpose, and masters that start now would outlive the run. */
+  #requireRunning(): ClusterFile {
+    const file = this.#readFile();
+    if (this.#isReleased || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
+    return file;
+  }
+  async #healOnce(file: ClusterFile): Promise<void> {
+    const living = livingMasters(file);
+    for (const master of living) signal(master, "SIGCONT");
+    await Promise.all(living.map(({ name }) => this.#setLinks(name, END_LINK_FAULTS)));
+    const down = this.names.filter((name) => !living.some((master) => master.name === name));
+    for (const name of down) if (!this.#killed.has(name)) this.endedOtherwise.add(name);
+    this.#requireRunning();
+    await startMasters(this.#dataDir, { file, spec: file.spec }, down);
+    for (const name of this.names) await this.#post(name, "/probe", {});
+    // An API starts later than its store, and the next fault must not take a second one away.
+    const access = adminAccess(this.#dataDir, file.spec);
+    for (const { apiUrl } of file.spec.masters) if (access !== undefined && apiUrl !== undefined) await requireApiReady(apiUrl, access);
+  }
+
+  #readFile(): ClusterFile {
+    const file = readClusterFile(this.#dataDir);
+    if (file === undefined) throw new Error("the cluster was deleted");
+    return file;
+  }
+  #processOf(name: string): MasterProcess {
+    const master = livingMasters(this.#readFile()).find((one) => one.name === name);
+    if (master === undefined) throw new Error(`${name} is down`);
+    return master;
+  }
+  async #post<T>(name: string, path: string, body: object): Promise<T> {
+    return controlPost<T>(this.#processOf(name).socket, path, body, { timeoutMs: ANSWER_MS_MAX });
+  }
+  #setLinks(name: string, request: FaultRequest): Promise<void> {
+    return this.#post(name, "/faults", request);
+  }
+}

@@ -1,0 +1,154 @@
+import { signerOf } from "../../cluster/pki/index.js";
+import type { Loop } from "../../cluster/settings/index.js";
+import { type ApiServerOptions, REPAIR_MS_MAX, type RunningApiServer } from "../../control-plane/apiserver/index.js";
+import type { Injector } from "../../faults/injector/index.js";
+import { SILENT, startOrUnwind, type Timer } from "../../lib/host/index.js";
+import type { Dial } from "../../lib/http/index.js";
+import { type RunningLoops, startLoops } from "../../master/loops/index.js";
+import type { MemoryMember } from "../../master/memory/index.js";
+import { assembleApi } from "../../master/process/api-assembly/index.js";
+import { asRoot } from "./as-root.js";
+import type { MortalClock } from "./mortal-clock.js";
+import { tlsOf, type World } from "./world.js";
+
+/** What the masters of a cluster have in common. */
+export interface Shared {
+  readonly world: World;
+  readonly loops: readonly Loop[];
+  readonly injector: Injector;
+  readonly dial: Dial;
+  /** The name of the master that serves now. */
+  readonly serving: () => string | undefined;
+  /** Whether an API that starts now takes over from another master's. A real master would have started its API with the cluster. */
+  readonly isFailover: () => boolean;
+}
+
+/** For a master's API to load. Without a quorum that never ends. */
+const LOAD_MS_MAX = 10_000;
+/** For an API that has loaded to become ready. A webhook may hold its repairs for all the time that they are allowed. */
+const FINISH_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
+/** Documentation's address (RFC 5737): endpoints must not be loopback. */
+const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
+
+/** One master from its start to its death. Its API and its loops start when it is first needed to serve. */
+export class MasterLife {
+  readonly name: string;
+  readonly store: MemoryMember;
+  /** Undefined until it is ready. */
+  api: RunningApiServer | undefined;
+  readonly #clock: MortalClock;
+  readonly #shared: Shared;
+  /** Each breaks off a request or a stream of a client. */
+  readonly #calls = new Set<() => void>();
+  #starting: Promise<RunningApiServer> | undefined;
+  #assembled: RunningApiServer | undefined;
+  #loops: RunningLoops | undefined;
+
+  constructor(name: string, store: MemoryMember, clock: MortalClock, shared: Shared) {
+    this.name = name;
+    this.store = store;
+    this.#clock = clock;
+    this.#shared = shared;
+  }
+
+  get isHealthy(): boolean {
+    return this.store.member.health.sickness === undefined;
+  }
+  /** Returns what the call does when it is over. */
+  track(breakOff: () => void): () => void {
+    this.#calls.add(breakOff);
+    return () => void this.#calls.delete(breakOff);
+  }
+
+  serve(): Promise<RunningApiServer> {
+    this.#loops?.setAside(false);
+    this.#starting ??= this.#start();
+    return this.#starting;
+  }
+  /** As `serve`, but it gives up: an API that starts without a quorum, or dies meanwhile, is never ready. */
+  ready(): Promise<RunningApiServer> {
+    if (this.api !== undefined) return Promise.resolve(this.api);
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(new Error(`the API of ${this.name} does not start: it has no quorum, or was killed`));
+      const [late, forget] = [this.whenOverdue(giveUp), this.track(giveUp)];
+      const done = (): void => {
+        late.cancel();
+        forget();
+      };
+      this.serve().then(resolve, reject).finally(done);
+    });
+  }
+  /** Calls `giveUp` when a start of the API has taken too long. Cancel it when the API is ready. */
+  whenOverdue(giveUp: () => void): Timer {
+    let timer = this.#clock.after(LOAD_MS_MAX, () => {
+      if (this.#assembled?.isAnswering()) timer = this.#clock.after(FINISH_MS_MAX, giveUp);
+      else giveUp();
+    });
+    return { cancel: () => timer.cancel() };
+  }
+  /** Its clients come again, to another master. */
+  stepAside(): void {
+    this.#loops?.setAside(true);
+    const calls = [...this.#calls];
+    this.#calls.clear();
+    for (const breakOff of calls) breakOff();
+  }
+  die(): void {
+    this.#clock.die();
+    this.#loops = undefined;
+    this.stepAside();
+  }
+  /** Gives its Leases back, which needs a quorum. */
+  async stopServing(): Promise<void> {
+    await this.#loops?.stop();
+    await this.api?.stop();
+  }
+
+  async #start(): Promise<RunningApiServer> {
+    const { world, loops, serving } = this.#shared;
+    const { keys, random, election } = world;
+    const api = await startOrUnwind((disposers) => assembleApi(this.#apiOptions(), disposers));
+    this.#assembled = api;
+    await api.ready;
+    this.api = api;
+    if (loops.length === 0) return api;
+    // Only the master that serves has loops that work, so the Leases of any other are free.
+    const links = { isDown: (master: string) => master !== serving(), onLost: () => ({ stop: () => {} }) };
+    const host = { clock: this.#clock, random: random.fork("loops"), log: SILENT };
+    this.#loops = startLoops({
+      loops,
+      api,
+      host,
+      name: this.name,
+      links,
+      caPem: keys.ca,
+      signer: signerOf(keys),
+      ...(election && { election }),
+    });
+    if (serving() !== this.name) this.#loops.setAside(true);
+    return api;
+  }
+  #apiOptions(): Omit<ApiServerOptions, "audit"> {
+    const { world, loops, injector, dial, isFailover } = this.#shared;
+    const { keys, ids } = world;
+    return {
+      etcd: world.ownsStore ? asRoot(this.store.api) : this.store.api,
+      clock: this.#clock,
+      dial,
+      localWebhook: world.localWebhook,
+      log: SILENT,
+      injector,
+      ...(ids && { ids }),
+      // Without controllers nothing makes the account that a pod gets if it names none.
+      admission: { settings: { enabled: [], disabled: [], assumesDefaultAccount: !loops.includes("controllers") } },
+      tokenKey: keys.serviceAccountKey,
+      kubeletClient: keys.kubeletClient,
+      ...(keys.frontProxy && { frontProxy: keys.frontProxy }),
+      caPem: keys.ca,
+      advertise: ADVERTISED,
+      keepsRoles: isFailover(),
+      tls: tlsOf(keys),
+      listen: [],
+    };
+  }
+}

@@ -1,0 +1,36 @@
+import { isMastersCount, LOOPS } from "../../cluster/settings/index.js";
+import { nearest } from "../../lib/base/index.js";
+import type { ClusterOptions } from "./types.js";
+
+const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
+const OF_VIRTUAL_TIME = ["time", "seed", "startsAt"];
+
+/** Throws for a wrong value. An unknown name only gets a warning: programs pass objects with fields of their own. */
+export function checkOptions(options: ClusterOptions): void {
+  const { masters, loops, nodes, apply } = options;
+  if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters is 1, 3 or 5, not ${JSON.stringify(masters)}`);
+  if (nodes !== undefined) checkNodes(nodes);
+  if (loops && loops !== true && !(Array.isArray(loops) && loops.every((loop) => LOOPS.includes(loop))))
+    throw new RangeError(`loops is true, or a list of ${LOOPS.join(", ")}, not ${JSON.stringify(loops)}`);
+  if (apply !== undefined && !Array.isArray(apply)) throw new TypeError('apply is a list of files and folders, such as ["config/crd"]');
+  if (options.stages?.length && nodeCountOf(nodes) === 0)
+    process.emitWarning("the option stages has no effect without nodes", "TrimastWarning");
+  for (const [name, value] of Object.entries(options))
+    if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredText(name), "TrimastWarning");
+}
+
+/** Programs for release 0.3.0 pass `Number(process.env.N)` or `n / 2`. They get the nodes that they got then: none for NaN, else rounded down. */
+function checkNodes(nodes: number): void {
+  if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
+    throw new RangeError(`nodes is a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);
+  const count = nodeCountOf(nodes);
+  if (count !== nodes) process.emitWarning(`nodes is a count: ${nodes} is taken as ${count}`, "TrimastWarning");
+}
+export const nodeCountOf = (nodes = 0): number => (nodes > 0 ? Math.floor(nodes) : 0);
+
+function ignoredText(name: string): string {
+  if (OF_VIRTUAL_TIME.includes(name))
+    return `the option ${name} has no effect: it is for startCluster({ time: "virtual" }), and not for clones`;
+  const near = nearest(name, [...OPTIONS, ...OF_VIRTUAL_TIME]);
+  return `a cluster has no option ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`;
+}

@@ -1,0 +1,127 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { clientEnvironment } from "../../cluster/processes/index.js";
+import { type ApiRequest, type ApiResponse, listen, withPasswords } from "../../control-plane/apiserver/index.js";
+import type { Injector } from "../../faults/injector/index.js";
+import { withClientFaults } from "../../faults/store/index.js";
+import { ANONYMOUS_USER, type Side } from "../../faults/table/index.js";
+import { present } from "../../lib/base/index.js";
+import { openLoopbackPort } from "../../master/process/index.js";
+import { type CallContext, type EtcdApi, EtcdError } from "../../store/etcd/api/index.js";
+import type { Masters } from "./masters.js";
+import { type Endpoints, openEndpoints, type Port } from "./outages.js";
+import { HOST } from "./relay.js";
+import { tlsOf, type World } from "./world.js";
+
+/** The identity of a client outside this process. */
+export interface Credentials {
+  /** Default: the administrator in the API, and system:anonymous in the store. */
+  readonly user?: string;
+  /** Default: system:masters, which may do everything. With [] RBAC decides. */
+  readonly groups?: readonly string[];
+  /** The user gets ports of its own, at which faults of connections can hit it. They cost a copy of all its traffic. */
+  readonly outages?: boolean;
+  /** The number of the store's URLs, 1 or 3, which are then separated by commas. 3 implies `outages` for the store. */
+  readonly endpoints?: number;
+}
+
+interface Served {
+  readonly world: World;
+  readonly masters: Masters;
+  readonly injector: Injector;
+  readonly handle: (request: ApiRequest) => Promise<ApiResponse>;
+  readonly etcd: EtcdApi;
+}
+
+const OWNER_ONLY = 0o600;
+const keyOf = (side: Side, user: string, relays: number): string => `${side} ${relays} ${user}`;
+
+/** The sockets and files of a cluster. Each is made when it is first asked for. */
+export class Ports {
+  readonly #served: Served;
+  /** The store knows no users, so each has a port of its own. The API has one for all users without `outages`. */
+  readonly #opened = new Map<string, Promise<Endpoints>>();
+  #directory: string | undefined;
+  #files = 0;
+  #isClosed = false;
+
+  constructor(served: Served) {
+    this.#served = served;
+  }
+
+  async https({ user, groups, outages }: Credentials = {}): Promise<{ readonly server: string; readonly kubeconfig: string }> {
+    if (outages && user === undefined) throw new TypeError("outages are aimed at a user: give `user` too");
+    const { ports } = await (outages && user !== undefined ? this.#open("api", user, 1) : this.#open("api", "", 0));
+    const server = `https://${HOST}:${ports[0]}`;
+    return { server, kubeconfig: this.#served.world.keys.kubeconfig(server, user, groups) };
+  }
+
+  async grpc({ user = ANONYMOUS_USER, outages, endpoints = 1 }: Credentials = {}): Promise<string> {
+    if (endpoints !== 1 && endpoints !== 3) throw new RangeError(`endpoints is 1 or 3, not ${endpoints}`);
+    const { ports } = await this.#open("store", user, outages || endpoints > 1 ? endpoints : 0);
+    return ports.map((port) => `http://${HOST}:${port}`).join();
+  }
+
+  /** At how many endpoints faults of connections can hit this user. */
+  relaysOf(side: Side, user: string): number {
+    return [3, 1].find((relays) => this.#opened.has(keyOf(side, user, relays))) ?? 0;
+  }
+
+  /** This process's environment, without what would lead a client to another cluster. */
+  async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
+    const [{ kubeconfig }, endpoint] = await Promise.all([this.https(credentials), this.grpc(credentials)]);
+    this.#refuseIfClosed();
+    this.#directory ??= mkdtempSync(join(this.#served.world.temporary ?? tmpdir(), "trimast-testing-"));
+    const file = join(this.#directory, `kubeconfig-${++this.#files}`);
+    writeFileSync(file, kubeconfig, { mode: OWNER_ONLY });
+    return clientEnvironment({ kubeconfig: file, endpoints: [endpoint], temporary: this.#directory });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const opened = await Promise.allSettled(this.#opened.values());
+    await Promise.all(opened.map((port) => port.status === "fulfilled" && port.value.close()));
+    if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #refuseIfClosed(): void {
+    if (this.#isClosed) throw new Error("the cluster is stopped");
+  }
+  #open(side: Side, user: string, relays: number): Promise<Endpoints> {
+    this.#refuseIfClosed();
+    const open = async (): Promise<Endpoints> => {
+      const server = await (side === "api" ? this.#openApi() : this.#openStore(user));
+      if (relays === 0) return { ports: [server.port], close: () => server.close() };
+      return openEndpoints(server, { injector: this.#served.injector, side, user, endpoints: relays });
+    };
+    const opened = this.#opened.get(keyOf(side, user, relays)) ?? open();
+    this.#opened.set(keyOf(side, user, relays), opened);
+    return opened;
+  }
+  async #openApi(): Promise<Port> {
+    const { world } = this.#served;
+    const handle = withPasswords((request) => {
+      world.heard?.();
+      return this.#served.handle(request);
+    });
+    const [listener] = await listen({ handle, clock: world.clock, tls: tlsOf(world.keys) }, [{ host: HOST, port: 0 }]);
+    const { port, leaving, close } = present(listener, "a listener");
+    return { port, sendAway: () => leaving.sendAway(), close };
+  }
+  #openStore(portUser: string): Promise<Port> {
+    const { world, masters, injector, etcd } = this.#served;
+    const member = () => {
+      if (masters.serving === undefined) throw new EtcdError("stopped");
+      return masters.serving.store.member;
+    };
+    const gate = {
+      get on() {
+        return !world.ownsStore && masters.serving?.store.member.gate.on === true;
+      },
+      identify: (context: CallContext) => member().gate.identify(context),
+    };
+    const api = withClientFaults({ api: etcd, injector, clock: world.clock, gate, portUser });
+    return openLoopbackPort({ api, member, nowMs: () => world.clock.monotonicMs() });
+  }
+}

@@ -1,0 +1,68 @@
+import type { Loop } from "../../cluster/settings/index.js";
+import type { ClientsView } from "../../faults/conduct/index.js";
+import type { FaultKind } from "../../faults/table/index.js";
+import type { RestClient } from "../../kube/client/index.js";
+import type { Stage } from "../../node/kubelet/index.js";
+import type { EtcdApi } from "../../store/etcd/api/index.js";
+import type { FaultHandle, FaultOptions } from "./faults.js";
+import type { Credentials } from "./ports.js";
+import type { Duration } from "./world.js";
+
+export interface ClusterOptions {
+  /** 1 (the default), 3 or 5, named m1 and so on. A clone has as many as its original. */
+  readonly masters?: number;
+  /** What acts beside the apiserver; none by default, so that nothing changes but by the test. true: all. */
+  readonly loops?: boolean | readonly Loop[];
+  /** Hollow nodes, named node-1 and so on. They need the loops to be of use. */
+  readonly nodes?: number;
+  /** What becomes of their pods, before the default: they run and are ready. */
+  readonly stages?: readonly Stage[];
+  /** Manifests to begin with: YAML or JSON files, and folders of them. CRDs are established before the start resolves. */
+  readonly apply?: readonly string[];
+}
+
+/**
+ * A whole cluster in this process: the real apiserver on the real store, in memory. Nothing is left behind.
+ * The type argument has no effect, and is kept for programs that pass one.
+ */
+export interface TestCluster<_Kind extends FaultKind = never> {
+  /** As an administrator, without a socket. */
+  readonly client: RestClient;
+  /** As another user, with the permissions that RBAC gives. */
+  as(user: string, groups?: readonly string[]): RestClient;
+  /** The store below. No fault hits these calls. */
+  readonly etcd: EtcdApi;
+  /** Opens a socket on loopback for kubectl and other clients. It stays the same whichever masters die. */
+  https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
+  /** The same for clients of the store: its URL. */
+  grpc(credentials?: Credentials): Promise<string>;
+  /** The environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS. */
+  env(credentials?: Credentials): Promise<Record<string, string | undefined>>;
+
+  /** The name of the Raft leader; undefined while there is none. */
+  leader(): string | undefined;
+  /** Kills a master, "leader" or "follower" without warning. Resolves to its name when the others serve, or at once if they are too few. */
+  kill(master: string): Promise<string>;
+  /** Starts a killed master on its data. */
+  start(master: string): Promise<void>;
+  /** Cuts a master off from the others, until `heal` or for a time. Resolves to its name. */
+  partition(master: string, lasts?: Duration): Promise<string>;
+  /** Aims a fault at one client. */
+  fault(options: FaultOptions): Promise<FaultHandle>;
+  /** Ends all partitions and all faults of clients. */
+  heal(): Promise<void>;
+  /** Watches, lag and conduct of each client, from the first call or the first fault on. */
+  clients(): ClientsView;
+
+  /** Waits until the probe returns something else than undefined or false, which is the result. One that throws is asked again. */
+  until<T>(probe: () => T | Promise<T>, within: Duration): Promise<Exclude<Awaited<T>, undefined | false>>;
+  /** Waits until the assertions hold. Fails with the last one that did not. */
+  eventually(assertions: () => unknown, within: Duration): Promise<void>;
+
+  /** Writes what the store remembers into a file that `trimast replay` reads. Values of Secrets are left out. */
+  record(file: string): Promise<void>;
+  /** Another cluster with everything that is stored in this one, with its own life from now on. */
+  clone(options?: ClusterOptions): Promise<TestCluster>;
+  stop(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}

@@ -1,0 +1,112 @@
+import { temporaryPki } from "../../cluster/pki/index.js";
+import type { FaultKind } from "../../faults/table/index.js";
+import { type Random, seededRandom } from "../../lib/base/index.js";
+import type { Identifiers } from "../../lib/host/index.js";
+import { type Image, startIn } from "./cluster.js";
+import { followStore } from "./front.js";
+import { checkOptions } from "./options.js";
+import { Trace } from "./trace.js";
+import type { ClusterOptions, TestCluster } from "./types.js";
+import { VirtualTime } from "./virtual-time.js";
+import { virtualWaiting, waitingMethods } from "./waiting.js";
+import { type Duration, millisecondsOf, type World } from "./world.js";
+
+export interface VirtualOptions extends ClusterOptions {
+  /** Time stands still until the test moves it. Default: the machine's time. */
+  readonly time: "virtual";
+  /** Seed of all random choices: the same seed and the same steps give the same trace. Default: 1. */
+  readonly seed?: number;
+  /** The cluster's time at its start. Default: 2026-01-01T00:00:00Z. */
+  readonly startsAt?: Date;
+}
+
+/** A cluster whose time is the test's: an hour passes as fast as its work can be done. */
+export interface VirtualCluster<_Kind extends FaultKind = never> extends TestCluster {
+  readonly seed: number;
+  now(): Date;
+  /** Lets so much time pass, with all work that falls due in it. */
+  advance(time: Duration): Promise<void>;
+  /** A hash over each change that the store made so far, in order. */
+  trace(): string;
+  clone(options?: ClusterOptions): Promise<VirtualCluster>;
+}
+
+const STARTS_AT = Date.UTC(2026, 0, 1);
+/** The only candidate renews its Leases 30 times less often than Kubernetes: that would be most of an idle hour's work. */
+const ELECTION = { leaseMs: 450_000, renewDeadlineMs: 300_000, retryPeriodMs: 60_000 };
+/** Bits that say that a UUID has version 4 and RFC 9562's variant. */
+const UUID_VERSION = 0x40;
+const UUID_VARIANT = 0x80;
+
+/** Keys of all clusters in virtual time: stored objects contain them, so new keys would change the trace. They are valid at any time. */
+let keys: World["keys"] | undefined;
+const sharedKeys = (): World["keys"] => {
+  keys ??= temporaryPki({ notBefore: new Date(Date.UTC(2000, 0, 1)), days: 36_500 });
+  return keys;
+};
+
+export async function startVirtual({ time, seed = 1, startsAt, ...options }: VirtualOptions): Promise<VirtualCluster> {
+  if (time !== "virtual") throw new RangeError(`time is "virtual", or left out for the machine's, not ${JSON.stringify(time)}`);
+  if (Number.isNaN(startsAt?.getTime())) throw new RangeError("startsAt is an invalid Date");
+  return startAt({ seed, startMs: startsAt?.getTime() ?? STARTS_AT, from: undefined }, options);
+}
+
+interface Beginning {
+  readonly seed: number;
+  readonly startMs: number;
+  readonly from: Image | undefined;
+}
+async function startAt({ seed, startMs, from }: Beginning, options: ClusterOptions): Promise<VirtualCluster> {
+  checkOptions(options);
+  const time = new VirtualTime(startMs);
+  const random = seededRandom(seed);
+  const during: World["during"] = (work) => time.during(work);
+  const world: World = {
+    clock: time.clock,
+    random,
+    ids: identifiersOf(random.fork("ids")),
+    keys: sharedKeys(),
+    election: ELECTION,
+    during,
+  };
+  const { cluster, masters, image } = await time.during(startIn(world, options, from));
+  time.watchElsewhere(() => masters.serving?.api?.requestsElsewhere() ?? 0);
+  const member = () => masters.serving?.store.member;
+  const trace = new Trace();
+  const following = followStore(cluster.etcd, world, from === undefined ? 0 : (member()?.mvcc.revision() ?? 0), (events) =>
+    trace.add(events),
+  );
+  const now = (): Date => new Date(time.clock.wallMs());
+  const stop = async (): Promise<void> => {
+    following.stop();
+    await cluster.stop();
+    time.end();
+  };
+  return {
+    ...cluster,
+    ...waitingMethods(virtualWaiting(time, () => member()?.state.appliedIndex ?? 0)),
+    seed,
+    now,
+    advance: async (ms) => time.reach(time.nowMs + millisecondsOf(ms)),
+    trace: () => trace.read(),
+    clone: async (more = {}) => {
+      const from = await image();
+      return startAt({ seed, startMs: now().getTime(), from }, more);
+    },
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+export function identifiersOf(random: Random): Identifiers {
+  return {
+    below: (bound) => random.below(bound),
+    uuid: () => {
+      const bytes = Buffer.alloc(16);
+      for (let at = 0; at < bytes.length; at += 4) bytes.writeUInt32BE(random.uint32(), at);
+      bytes[6] = ((bytes[6] ?? 0) & 0x0f) | UUID_VERSION;
+      bytes[8] = ((bytes[8] ?? 0) & 0x3f) | UUID_VARIANT;
+      return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+    },
+  };
+}

@@ -1,0 +1,46 @@
+import type { temporaryPki } from "../../cluster/pki/index.js";
+import { parseDuration } from "../../cluster/settings/index.js";
+import type { ApiServerOptions } from "../../control-plane/apiserver/index.js";
+import type { Host } from "../../lib/host/index.js";
+import { createNodeClock, createNodeRandom } from "../../lib/host/node/index.js";
+import type { LoopsOptions } from "../../master/loops/index.js";
+
+export type Keys = ReturnType<typeof temporaryPki>;
+
+/** What a cluster gets from outside: the machine's, or a simulated one. */
+export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
+  readonly keys: Keys;
+  readonly election?: LoopsOptions["election"];
+  /** Where files for child processes go. Default: the system's temporary directory. */
+  readonly temporary?: string;
+  /** Hears of each request on the API's socket. */
+  readonly heard?: () => void;
+  /** If a client turns on the store's authentication, the API and `etcd` act as root, and faults still know clients by their ports. */
+  readonly ownsStore?: boolean;
+  /** Around everything that the test itself waits for: time passes as far as that needs it. */
+  readonly during: <T>(work: Promise<T>) => Promise<T>;
+}
+
+export const realWorld = (keys: Keys): World => ({ clock: createNodeClock(), random: createNodeRandom(), keys, during: (work) => work });
+
+/** The certificate is made when the first socket is opened. */
+export const tlsOf = ({ server, ca }: Keys) => ({
+  get key() {
+    return server.key;
+  },
+  get cert() {
+    return server.cert;
+  },
+  ca,
+});
+
+/** Milliseconds, or a text such as "90s" and "1h30m". */
+export type Duration = number | string;
+
+export function millisecondsOf(time: Duration): number {
+  const ms = typeof time === "number" ? time : parseDuration(time);
+  if (ms === undefined || !(ms >= 0 && Number.isFinite(ms))) {
+    throw new RangeError(`${JSON.stringify(time)} is no time to wait: give milliseconds, or a text such as "90s" or "1h30m"`);
+  }
+  return ms;
+}

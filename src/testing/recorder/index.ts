@@ -1,0 +1,1 @@
+export { type RecordedFacts, type RecordOptions, recordCluster } from "./record.js";

@@ -1,0 +1,131 @@
+// The runs without faults, as a plan's file carries them. It is a cache: whatever does not fit is learned again.
+import { createHash } from "node:crypto";
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { VERSION } from "../../../cluster/settings/index.js";
+import {
+  type Difference,
+  type Finding,
+  type Item,
+  idOf,
+  learnReference,
+  type Phase,
+  type Reference,
+  type Snapshot,
+} from "../../../faults/search/index.js";
+import { CARRIED_BYTES_MAX, CARRIED_TEXT_BYTES_MAX } from "../limits.js";
+import type { Scenario } from "../types.js";
+import { symptomsOf } from "./alarms.js";
+import { isIgnoredBy } from "./ignore.js";
+
+/** What the setup has left. It runs again for each search, with other UIDs and another CA, so only the differences from it are carried. */
+export interface Ground {
+  readonly scenario: Scenario;
+  readonly start: Snapshot;
+  readonly ca: string;
+}
+export interface Carried {
+  readonly reference: Reference;
+  /** For the invariants. */
+  readonly resources: readonly string[];
+  /** `fingerprintOf` the alarm that the plan raised. */
+  readonly alarm: string;
+}
+
+type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
+/** The relations cannot be learned from digests. */
+type Packed = Omit<Carried, "reference"> & Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
+interface Body {
+  readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
+  readonly data?: Record<string, string>;
+}
+
+/** Valid base64, as a Secret's data must be. */
+const digestOf = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
+/** The values of objects with random names are compared as one sorted list. */
+const isDigestOf = ({ expected, actual }: Difference): boolean =>
+  expected === digestOf(actual) || expected === actual.split(", ").map(digestOf).sort().join(", ");
+
+export const fingerprintOf = (finding: Finding, step: number): string =>
+  digestOf(JSON.stringify([step, symptomsOf(finding), finding.differences.map(({ actual }) => actual)]));
+
+/** Ties the data to the release and the scenario that it was learned with, and shows damage. */
+const sealOf = (scenario: Scenario, data: string): string => digestOf(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
+
+function trim(item: Item): Item {
+  if (item.resource === "") return item;
+  const body = JSON.parse(item.text) as Body;
+  const { metadata = {}, data = {} } = body;
+  metadata.managedFields = undefined;
+  if (item.resource === "secrets") {
+    const { annotations = {} } = metadata;
+    for (const [key, value] of Object.entries(data)) data[key] = digestOf(value);
+    // kubectl and kopf keep a copy of the object in an annotation.
+    for (const [key, value] of Object.entries(annotations)) if (value.startsWith("{")) annotations[key] = digestOf(value);
+  }
+  return { ...item, text: JSON.stringify(body) };
+}
+
+const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** Pairs of a value that each setup draws again and its lasting name, as they appear in the packed JSON. */
+function placeholdersOf({ start, ca }: Ground): readonly (readonly [string, string])[] {
+  const uids = [...start].flatMap(([id, { resource, text }]) => {
+    const uid = resource === "" ? undefined : (JSON.parse(text) as Body).metadata?.uid;
+    return uid ? [[uid, `<uid ${digestOf(id)}>`] as const] : [];
+  });
+  return [[escapeJson(escapeJson(ca)), "<the cluster's CA>"], ...uids];
+}
+
+const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
+/** Shorter values appear by chance. */
+const CREDENTIAL_CHARS_MIN = 8;
+
+/** A password of the environment or a Secret may be copied to any object. Once compressed, no reviewer or scanner would see it there. */
+function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.ProcessEnv[]): boolean {
+  const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
+  const ofSecrets = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
+    .flatMap((text) => Object.entries((JSON.parse(text) as Body).data ?? {}))
+    .map(([key, value]) => [key, Buffer.from(value, "base64").toString()] as const);
+  return [...envs.flatMap((env) => Object.entries(env)), ...ofSecrets]
+    .flatMap(([name, value = ""]) => (CREDENTIAL_NAME.test(name) && value.trim().length >= CREDENTIAL_CHARS_MIN ? [value.trim()] : []))
+    .flatMap((value) => [escapeJson(value), escapeJson(escapeJson(value)), Buffer.from(value).toString("base64")])
+    .some((spelling) => json.includes(spelling));
+}
+
+/** Undefined if it is unfit for a file that people commit: too large, or with a credential. `envs`: what the program got besides this process's environment. */
+export function packReference({ reference, ...rest }: Carried, ground: Ground, envs: readonly NodeJS.ProcessEnv[]): string | undefined {
+  const { start, scenario } = ground;
+  const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
+    ...phase,
+    changes: changes.filter(({ item }) => item.resource !== "events").map((change) => ({ ...change, item: trim(change.item) })),
+    items: [...snapshot.values()].filter((item) => item.resource !== "events" && start.get(idOf(item))?.text !== item.text).map(trim),
+    gone: [...start.keys()].filter((id) => !snapshot.has(id)),
+  });
+  const packed: Packed = { ...rest, relations: reference.relations, runs: reference.runs.map((run) => run.map(packPhase)) };
+  const json = JSON.stringify(packed);
+  if (Buffer.byteLength(json) > CARRIED_TEXT_BYTES_MAX || hasCredential(json, reference, [process.env, ...envs])) return undefined;
+  const text = placeholdersOf(ground).reduce((sofar, [value, name]) => sofar.replaceAll(value, name), json);
+  // The default quality would stall the clusters of the other jobs for seconds.
+  const data = brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } }).toString("base64");
+  return data.length > CARRIED_BYTES_MAX ? undefined : `${sealOf(scenario, data)}:${data}`;
+}
+
+/** Undefined if it is damaged, or of another release or scenario. */
+export function unpackReference(sealed: string, ground: Ground): Carried | undefined {
+  const { start, scenario } = ground;
+  const [seal, data = ""] = sealed.split(":");
+  if (seal !== sealOf(scenario, data)) return undefined;
+  const text = brotliDecompressSync(Buffer.from(data, "base64"), { maxOutputLength: 2 * CARRIED_TEXT_BYTES_MAX }).toString();
+  const { runs, relations, ...rest } = JSON.parse(
+    placeholdersOf(ground).reduce((sofar, [value, name]) => sofar.replaceAll(name, value), text),
+  ) as Packed;
+  const unpackPhase = ({ items, gone, ...phase }: PackedPhase): Phase => ({
+    ...phase,
+    snapshot: new Map([...[...start].filter(([id]) => !gone.includes(id)), ...items.map((item) => [idOf(item), item] as const)]),
+  });
+  const learned = learnReference(
+    runs.map((run) => run.map(unpackPhase)),
+    (one) => isDigestOf(one) || isIgnoredBy(scenario.ignore ?? [], one),
+  );
+  return learned.kind === "agreed" ? { ...rest, reference: { ...learned.reference, relations } } : undefined;
+}

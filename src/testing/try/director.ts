@@ -1,0 +1,317 @@
+import type { Armed } from "../../faults/injector/index.js";
+import {
+  type Action,
+  type Cue,
+  earlyReadiness,
+  type Finding,
+  isSameWatch,
+  leasesIn,
+  type Plan,
+  type PlannedFault,
+} from "../../faults/search/index.js";
+import { killsClient, LEASES, rowOf } from "../../faults/table/index.js";
+import { atHit } from "../cluster/inside/index.js";
+import { Copy } from "./copies.js";
+import { cordonNodes, type Damage, damageChild } from "./damage.js";
+import { SECOND_FAULT_MS, STALE_MS, TAKEOVER_MS_MAX } from "./limits.js";
+import { RivalWatch } from "./rival.js";
+import { PROGRAM, SECOND_COPY, type Stage } from "./stage.js";
+
+const isOutage = (action: Action): boolean => action.do === "set" && rowOf(action.fault.kind).at === "connection";
+
+/** Carries out the actions of one plan, each at its cue. */
+export class Director {
+  /** Started by the plan, while the first copy still runs. */
+  second: Copy | undefined;
+  /** The plan has taken away what the program stands on, so that it is right to exit. */
+  excusesExit: boolean;
+  /** The run ends when the program has repaired this. */
+  damage: Damage | undefined;
+  /** What only this plan can show. */
+  finding: Finding | undefined;
+  /** A rival has added an annotation, which the program may copy or hash. So states are no longer compared, and the run ends at the next rest. */
+  rival: RivalWatch | undefined;
+  isPaused = false;
+  /** What the plan keeps up over the end of a step, besides held events. */
+  withheld: "program" | "nodes" | undefined;
+  /** Why the run says nothing about the program. */
+  spoiled: string | undefined;
+  readonly #stage: Stage;
+  readonly #copy: Copy;
+  readonly #plan: Plan | undefined;
+  readonly #armed: Armed[] = [];
+  /** Those that end after a time. */
+  readonly #timed: Armed[] = [];
+  readonly #work = new Set<Promise<unknown>>();
+  #held: Armed | undefined;
+  /** A delay whose time begins when the step does. */
+  #delay: { readonly armed: Armed; readonly forMs: number } | undefined;
+  /** A watch is still held, so that its successor meets the second fault before any event. */
+  #again: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly isBack: boolean } | undefined;
+  #hasActed = false;
+  #takeoverMs: number | undefined;
+
+  constructor(stage: Stage, copy: Copy, plan: Plan | undefined) {
+    this.#stage = stage;
+    this.#copy = copy;
+    this.#plan = plan;
+    this.excusesExit = plan?.excusesExit === true;
+    stage.hasOutages = plan?.actions.some(isOutage) === true;
+  }
+
+  get hasHit(): boolean {
+    return this.#hasActed || this.damage !== undefined || this.#armed.some(({ hits }) => hits > 0);
+  }
+  /** Events, the program or its pods are held back over the end of a step. */
+  get isHolding(): boolean {
+    return (this.#held ?? this.withheld) !== undefined;
+  }
+  /** A fault is under way that will end by itself. */
+  get isBusy(): boolean {
+    return this.#work.size > 0 || this.rival?.isOpen === true || (this.#takeoverMs ?? this.#again) !== undefined || this.#hasRunningTimer;
+  }
+  get hasTimedFault(): boolean {
+    return this.#delay !== undefined || this.#hasRunningTimer;
+  }
+  get #hasRunningTimer(): boolean {
+    return this.#stage.injector.faults().some(({ leftMs }) => leftMs !== undefined);
+  }
+  /** A step may lose its own connection from the kill of the leader until the other masters serve. */
+  get leaderKill(): "none" | "under way" | "over" {
+    if (this.#plan?.kind !== "kill-leader" || !this.hasHit) return "none";
+    return this.#work.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
+  }
+
+  /** The program loses its connections just before that step, and may take long to notice. */
+  isCutOffAt(step: number): boolean {
+    return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
+  }
+  /** Its webhook rightly refuses a step if it cannot read. */
+  get failedReads(): number {
+    const ofReads = this.#armed.filter(({ fault }) => ["read", "page", "discovery"].includes(rowOf(fault.kind).at));
+    return ofReads.reduce((sum, { hits }) => sum + hits, 0);
+  }
+  /** A pod would be started again and again until the server is back. That shows nothing more, and restarts are limited. */
+  programHasExited(): void {
+    if (this.#plan?.graceMs !== undefined) for (const { id, hits } of this.#timed) if (hits > 0) this.#stage.injector.end(id);
+  }
+
+  /** Returns whether the plan has an action there. */
+  async cue(cue: Cue): Promise<boolean> {
+    const isDue = (action: Cue): boolean =>
+      "before" in cue ? "before" in action && action.before === cue.before : "after" in action && action.after === cue.after;
+    const actions = this.#plan?.actions.filter(isDue) ?? [];
+    for (const action of actions) await this.#carryOut(action);
+    return actions.length > 0;
+  }
+  /** The step has reached the cluster, or will not. */
+  stepHasBegun(): void {
+    if (this.#delay === undefined) return;
+    const { armed, forMs } = this.#delay;
+    this.#delay = undefined;
+    void this.#during(this.#endAfter(armed, forMs));
+  }
+  /** A step waits for the program, which cannot see it. */
+  async releaseEarly(): Promise<void> {
+    const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
+    if (release !== undefined) await this.#carryOut(release);
+  }
+  async finish(): Promise<void> {
+    this.#stage.injector.heal();
+    await Promise.allSettled(this.#work);
+  }
+
+  async #carryOut(action: Cue & Action): Promise<void> {
+    switch (action.do) {
+      case "set":
+        if (isOutage(action)) await this.#stage.openPorts();
+        if (this.#delaysStep(action)) return this.#armDelay(action.fault);
+        return this.#arm(action.fault, action.lastsMs);
+      case "hold":
+        this.#held = this.#set({ kind: "watch-silent", side: action.watch.side, target: action.watch.resource });
+        return;
+      case "release":
+        return this.#release(action);
+      case "stop":
+      case "cordon":
+        this.#hasActed = true;
+        this.withheld = action.do === "stop" ? "program" : "nodes";
+        return void (await this.#during(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true)));
+      case "start":
+      case "uncordon":
+        return this.#giveBack(action.do === "uncordon" ? action : { owners: [] });
+      case "restart":
+        this.#hasActed = true;
+        return this.#copy.restart("is killed", { keepsLocks: action.keepsLocks === true });
+      case "pause":
+        return atHit(this.#stage.injector, this.#set(action.fault), () => this.#during(this.#pause()));
+      case "resume":
+        return this.#setPaused(false);
+      case "delete child":
+      case "edit child":
+      case "fail pod":
+      case "evict pod":
+        await this.#during(damageChild(this.#stage, action).then((damage) => (this.damage = damage)));
+        return;
+      case "time travel":
+        return this.#travel(action.resource, action.nth);
+      case "second copy":
+        return this.#startSecond();
+      case "end lease":
+        return this.#endLease(action.nth);
+    }
+  }
+
+  #release({ fault, again }: Extract<Action, { readonly do: "release" }>): void {
+    const held = this.#held;
+    if (held === undefined) return;
+    this.#held = undefined;
+    this.#set(fault);
+    const { nowMs, base, injector } = this.#stage;
+    if (again === undefined) injector.end(held.id);
+    else this.#again = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, isBack: false };
+  }
+  #pollSecondFault(): void {
+    if (this.#again === undefined) return;
+    const { held, fault, atMs, isBack } = this.#again;
+    const { nowMs, watches, injector } = this.#stage;
+    if (!isBack && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
+      this.#again = { held, fault, atMs: nowMs + SECOND_FAULT_MS, isBack: true };
+    else if (nowMs >= atMs) {
+      this.#set(fault);
+      injector.end(held.id);
+      this.#again = undefined;
+    }
+  }
+  async #giveBack(readiness: Parameters<typeof earlyReadiness>[0]): Promise<void> {
+    const { withheld } = this;
+    this.withheld = undefined;
+    if (withheld === "program") await this.#copy.restart("was down");
+    if (withheld !== "nodes") return;
+    this.finding = earlyReadiness(readiness, this.#stage.events, this.#stage.history.present);
+    await this.#during(cordonNodes(this.#stage, false));
+  }
+  /** No process can know that it was paused between a check of its Lease and a write. So only what such a write does to the state counts. */
+  async #pause(): Promise<void> {
+    this.#stage.excusedRule = "wrote without its Lease";
+    this.#setPaused(true);
+    await this.#startSecond();
+  }
+  #setPaused(isPaused: boolean): void {
+    if (this.isPaused === isPaused) return;
+    this.#copy.process?.setPaused(isPaused);
+    this.isPaused = isPaused;
+    this.#stage.disturb(`${PROGRAM} is ${isPaused ? "paused" : "resumed"}`);
+  }
+
+  #set(fault: PlannedFault, revision = this.#stage.history.revision): Armed {
+    const armed = this.#stage.injector.set({ ...fault, user: PROGRAM, ...(rowOf(fault.kind).needs === "revision" && { revision }) });
+    this.#armed.push(armed);
+    if (fault.forMs !== undefined) this.#noteTimed(armed);
+    if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3) this.spoiled = "endpoint-down needs --endpoints 3";
+    return armed;
+  }
+  /** A client's backoff, for which the grace is, counts from the fault's end. */
+  #noteTimed(armed: Armed): void {
+    this.#timed.push(armed);
+    if (this.#plan?.graceMs !== undefined) armed.whenEnded(() => this.#stage.disturb(`${armed.fault.kind} is over`));
+  }
+  async #endAfter(armed: Armed, ms: number): Promise<void> {
+    const timer = setTimeout(() => this.#stage.injector.end(armed.id), ms);
+    await armed.ended();
+    clearTimeout(timer);
+  }
+  #delaysStep(action: Cue & Extract<Action, { readonly do: "set" }>): boolean {
+    const isBeforeStep = "before" in action && this.#stage.base.scenario.steps[action.before - 1] !== undefined;
+    const { kind, forMs } = action.fault;
+    return (
+      isBeforeStep &&
+      (kind === "watch-late" || kind === "server-away") &&
+      forMs !== undefined &&
+      action.lastsMs === undefined &&
+      this.#delay === undefined
+    );
+  }
+  /** If its time ran from now, it could be over before a slow step has changed anything, and the plan would pass untried. */
+  #armDelay({ forMs = 0, ...fault }: PlannedFault): void {
+    this.#delay = { armed: this.#set(fault), forMs };
+    this.#noteTimed(this.#delay.armed);
+  }
+  #arm(fault: PlannedFault, lastsMs: number | undefined): void {
+    const { injector, cluster } = this.#stage;
+    const armed = this.#set(fault);
+    const whenHit = (work: () => Promise<unknown>): void => atHit(injector, armed, () => this.#during(work()));
+    // The answer is released when the program is dead, so that the next copy's writes do not wait behind it.
+    if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
+    if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
+    if (lastsMs === undefined) return;
+    this.#noteTimed(armed);
+    if (armed.hits > 0 && rowOf(fault.kind).at === "connection") void this.#during(this.#endAfter(armed, lastsMs));
+    else whenHit(() => this.#endAfter(armed, lastsMs));
+  }
+  #during(work: Promise<unknown>): Promise<unknown> {
+    const tracked = work
+      .catch((error: Error) => {
+        this.spoiled ??= `the fault could not be carried out: ${error.message}`;
+      })
+      .finally(() => {
+        this.#work.delete(tracked);
+        this.#stage.touch();
+      });
+    this.#work.add(tracked);
+    return tracked;
+  }
+
+  async #travel(resource: string, nth: number): Promise<void> {
+    const deletions = this.#stage.events
+      .filter((event) => event.kind === "write")
+      .filter((write) => write.verb === "delete" && write.resource === resource && write.outcome === "stored");
+    const revision = deletions[nth]?.changed[0]?.revision;
+    if (revision === undefined) return;
+    // A program that lists consistently has met the plan too: it was restarted, and saw the present.
+    this.#hasActed = true;
+    const between = (): void => {
+      const stale = this.#set({ kind: "stale-list", side: "api" }, revision - 1);
+      const late = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
+      // The old master catches up: from the first list on, however long the program takes to start.
+      const caughtUp = (): Promise<unknown> =>
+        new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(late.id));
+      atHit(this.#stage.injector, stale, () => this.#during(caughtUp()));
+    };
+    await this.#copy.restart("is killed", { between });
+  }
+
+  async #startSecond(): Promise<void> {
+    this.#set({ kind: "renewals-withheld", side: "api" });
+    this.excusesExit = true;
+    this.#takeoverMs = performance.now() + TAKEOVER_MS_MAX;
+    this.second = new Copy(this.#stage, SECOND_COPY);
+    await this.second.start();
+  }
+  /** Notices that the second copy has taken over, or never will. */
+  poll(): void {
+    if (this.#armed.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0)) this.rival ??= new RivalWatch(this.#stage);
+    this.finding ??= this.rival?.poll();
+    this.#pollSecondFault();
+    this.second?.poll();
+    if (this.#takeoverMs === undefined) return;
+    const leads = this.#stage.events.some(
+      (event) => event.user === SECOND_COPY && event.kind === "write" && event.resource === LEASES && event.holder,
+    );
+    const ended = this.second?.process?.hasEnded ? this.second.process.endText : undefined;
+    if (!leads && ended === undefined && performance.now() < this.#takeoverMs) return;
+    if (leads) this.#stage.disturb("the second copy leads");
+    else
+      this.spoiled ??=
+        ended === undefined ? "the second copy did not take the Lease" : `the second copy ${ended}: can two run side by side?`;
+    this.#takeoverMs = undefined;
+  }
+
+  async #endLease(nth: number): Promise<void> {
+    const lease = leasesIn(this.#copy.events)[nth];
+    if (lease === undefined || !(await this.#copy.expire(lease))) return;
+    this.#hasActed = true;
+    this.excusesExit = true;
+    this.#stage.disturb(`lease ${nth + 1} is revoked`);
+  }
+}

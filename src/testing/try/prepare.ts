@@ -1,0 +1,232 @@
+import { join } from "node:path";
+import { temporaryPki } from "../../cluster/pki/index.js";
+import {
+  compileInvariants,
+  type Difference,
+  type Finding,
+  InvariantChecker,
+  type Invariants,
+  idOf,
+  learnReference,
+  type Phase,
+  type Reference,
+  type Snapshot,
+} from "../../faults/search/index.js";
+import { present } from "../../lib/base/index.js";
+import type { Ground } from "./ci/carried.js";
+import { isIgnoredBy, namesObject } from "./ci/ignore.js";
+import { filesAt, saveEvidence, saveLog } from "./evidence.js";
+import { DIFFERENCES_MAX, FIRST_REST_FACTOR, PAUSE_FACTOR, REFERENCE_RUNS } from "./limits.js";
+import { missingCertificates, withAccount } from "./project/credentials.js";
+import { findInstalled, type Workload } from "./project/installed.js";
+import { whyNoMounts } from "./project/mounts.js";
+import { Run } from "./run.js";
+import { type Base, Stage } from "./stage.js";
+import { stepLimitOf, titleOf } from "./steps.js";
+import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
+
+/** What the plans are played on, and compared with. */
+export class Prepared {
+  readonly base: Base;
+  readonly ground: Ground;
+  invariants: Invariants | undefined;
+  /** Also those that the steps or the program define. */
+  resources: readonly string[] = [];
+  /** Of each run without faults. */
+  readonly containerEnvs: NodeJS.ProcessEnv[] = [];
+  readonly #runs: (readonly Phase[])[] = [];
+  #reference: Reference | undefined;
+  #restMs: number;
+  #isPeriodic = false;
+  #rechecked: Promise<void> | undefined;
+
+  constructor(base: Base, start: Snapshot) {
+    this.ground = { scenario: base.scenario, start, ca: base.keys.ca };
+    this.base = base;
+    this.#restMs = this.#longestRestMs;
+  }
+  get reference(): Reference {
+    return present(this.#reference, "the runs without faults come first");
+  }
+
+  /** Adds runs without faults to the reference. Throws NoVerdict. `played`: hears of each run that has ended. */
+  async learn(played: (runs: number) => void = () => {}): Promise<void> {
+    const { scenario, isParallel } = this.base;
+    const addRun = (): Promise<void> => this.#addRun().then(() => played(this.#runs.length));
+    await addRun();
+    if (isParallel) await sideBySide(Array.from({ length: REFERENCE_RUNS - 1 }, addRun));
+    else for (let count = 1; count < REFERENCE_RUNS; count++) await addRun();
+    const learned = learnReference([...this.#runs], (difference) => isIgnoredBy(scenario.ignore ?? [], difference));
+    if (learned.kind === "differ") {
+      const what = `the runs without faults differ ${learned.phase === 0 ? "after the program's start" : `after step ${learned.phase}`}`;
+      const fix = "if the program pauses in its work, raise --quiet; otherwise make the steps lead to one result";
+      throw new NoVerdict(
+        "reference",
+        what,
+        isParallel ? `${fix}. ${PARALLEL_FIX}` : fix,
+        learned.differences.slice(0, DIFFERENCES_MAX).map(differenceLine),
+      );
+    }
+    this.#reference = learned.reference;
+  }
+  /** A field with few possible values may have agreed by chance. So the first alarm about fields doubles the runs. */
+  recheck(): Promise<void> {
+    this.#rechecked ??= this.learn();
+    return this.#rechecked;
+  }
+
+  get #longestRestMs(): number {
+    const { quietMs, patienceMs } = this.base.scenario;
+    return Math.min(FIRST_REST_FACTOR * quietMs, patienceMs / 2);
+  }
+  async #addRun(): Promise<void> {
+    const stage = await Stage.open(this.base, this.invariants);
+    try {
+      const { phases, isPeriodic } = await playWithoutFaults(stage, this.#restMs);
+      this.#runs.push(phases);
+      this.containerEnvs.push(stage.containerEnv);
+      this.#isPeriodic ||= isPeriodic;
+      const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
+      this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
+      // Only now are the resources known that the steps or the program define.
+      this.resources = stage.history.resources;
+      checkIgnored(stage);
+      this.invariants ??= await checkedInvariants(stage);
+    } catch (error) {
+      saveLogIfStopped(stage);
+      throw error;
+    } finally {
+      await stage.close();
+    }
+  }
+}
+
+function saveLogIfStopped(stage: Stage): void {
+  const { signal, referenceFiles } = stage.base;
+  if (signal.aborted && referenceFiles !== undefined) saveLog(stage, referenceFiles, "none: the run was stopped");
+}
+
+const PARALLEL_FIX = "--jobs needs copies that share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
+
+/** Copies that disturb each other show here, where no fault can be blamed for it. */
+async function sideBySide(runs: readonly Promise<void>[]): Promise<void> {
+  const failed = (await Promise.allSettled(runs)).find((run) => run.status === "rejected");
+  if (failed?.reason instanceof NoVerdict) throw new NoVerdict("reference", `beside another run, ${failed.reason.message}`, PARALLEL_FIX);
+  if (failed !== undefined) throw failed.reason;
+}
+
+function checkIgnored({ base, history, start }: Stage): void {
+  const objects = [...history.resources, ...start.keys(), ...history.changes.map(({ item }) => idOf(item))];
+  // An object may exist only after a fault, so its resource is enough.
+  const wrong = base.scenario.ignore?.find(
+    (rule) => !objects.some((object) => namesObject(`${rule.split(/[/:]/)[0]}:*`, object) || namesObject(rule, object)),
+  );
+  if (wrong !== undefined)
+    throw new NoVerdict(
+      "input",
+      `--ignore ${wrong} names no resource and no key`,
+      "use the plural, as reports do: deployments:status.replicas",
+    );
+}
+
+/** Runs the setup. Throws NoVerdict. */
+export const prepare = (scenario: Scenario, surroundings: Surroundings): Promise<Prepared> =>
+  setUp({ ...surroundings, scenario, keys: temporaryPki(), image: undefined });
+
+const differenceLine = ({ object, expected, actual }: Difference): string => `${object}: ${expected} in one run, ${actual} in another`;
+
+/** The cluster that every run is a clone of. */
+async function setUp(base: Base): Promise<Prepared> {
+  const { setup, quietMs, patienceMs } = base.scenario;
+  const stage = await Stage.open(base);
+  const waitUntil = async (isDone: () => boolean): Promise<void> => {
+    while (!isDone()) await stage.look();
+  };
+  const rest = (): Promise<void> => {
+    const untilMs = stage.nowMs + patienceMs;
+    return waitUntil(() => stage.isQuietFor(quietMs) || stage.nowMs > untilMs);
+  };
+  try {
+    for (const [i, step] of setup.entries()) {
+      stage.touch();
+      const command = await stage.startStep(step, `setup ${i + 1}`);
+      await waitUntil(() => command.hasEnded || stage.isQuietFor(stepLimitOf(base.scenario)));
+      if (command.hasSucceeded) continue;
+      const what = `step ${i + 1} of the setup ${command.hasEnded ? command.endText : "does not end"}: ${titleOf(step)}`;
+      throw new NoVerdict(
+        "input",
+        what,
+        `try it by hand: trimast run -- sh${command.hasEnded ? "" : ". One that is silent for long needs a higher --step-limit"}`,
+        command.lastLines.map((line) => `| ${line}`),
+      );
+    }
+    await rest();
+    const { present: objects } = stage.history;
+    const { account, workload } = findInstalled(base.scenario, objects);
+    for (const secret of workload === undefined ? [] : missingCertificates(workload, objects, base.keys)) {
+      await stage.cluster.client.apply(JSON.stringify(secret));
+      stage.touch();
+    }
+    await rest();
+    const keys = account === undefined ? base.keys : withAccount(base.keys, account);
+    const hasMounts = workload !== undefined && (await checkWorkload(base, workload));
+    return new Prepared({ ...base, keys, workload, account, hasMounts, image: await stage.image() }, new Map(objects));
+  } catch (error) {
+    saveLogIfStopped(stage);
+    throw error;
+  } finally {
+    await stage.close();
+  }
+}
+
+/** Warns of what the program does not get of its pod. Returns whether its volumes can have their real paths. */
+async function checkWorkload({ scenario, temporary, warn }: Base, { container }: Workload): Promise<boolean> {
+  const [, ...words] = container.command ?? [];
+  if (scenario.asPod && words.length > 0)
+    warn?.(`--as-pod: the words after -- replace the container's command, which also has: ${words.join(" ")}`);
+  if (!scenario.isolates) return false;
+  const why = await whyNoMounts(join(temporary, "mounts"));
+  if (why !== undefined) warn?.(`--isolate cannot mount the pod's volumes and token at their paths: ${why}`);
+  return why === undefined;
+}
+
+const FIXES: Partial<Record<Finding["kind"], string>> = {
+  step: "try the steps by hand: trimast run -- sh. One that is silent for long needs a higher --step-limit. What must be there before the program starts, such as CRDs, belongs in --setup",
+  restless: "rest is --quiet without a change. Lower it below the period of the program's own writes, or raise --patience for long work",
+  check: "correct the check, or the program. State that an earlier run has left is for --before-each to reset",
+  conduct: "fix that first: it needs no fault",
+  invariant: "correct the invariant, or the program: it needs no fault to break it",
+};
+
+async function playWithoutFaults(stage: Stage, restMs: number): Promise<Run> {
+  const run = new Run(stage, { restMs });
+  const outcome = await run.play();
+  if (outcome.kind !== "failed") return run;
+  const { kind, text } = outcome.finding;
+  const fix = "try it by itself: trimast run -- PROGRAM. It must read KUBECONFIG or ETCD_ENDPOINTS; CRDs that it needs belong in --setup";
+  if (kind === "died" && !run.hasStarted) throw new NoVerdict("start", `the program does not start: ${text}`, fix);
+  const webhookFix = "see in its output why it serves no webhook. With --for and --isolate it finds its certificate where its pod does";
+  return failWithoutFaults(stage, text, stage.closedPorts.size > 0 ? webhookFix : (FIXES[kind] ?? fix));
+}
+
+async function failWithoutFaults(stage: Stage, text: string, fix: string): Promise<never> {
+  const stem = stage.base.referenceFiles;
+  if (stem !== undefined) await saveEvidence(stage, stem, text);
+  const details = stem === undefined ? [] : [`look: trimast replay ${filesAt(stem).recording}      output: ${filesAt(stem).log}`];
+  throw new NoVerdict("reference", `without any fault: ${text}`, fix, details);
+}
+
+async function checkedInvariants(stage: Stage): Promise<Invariants | undefined> {
+  const { base, history, start } = stage;
+  if (base.scenario.invariants.length === 0) return undefined;
+  const invariants = compileInvariants(base.scenario.invariants, history.resources);
+  if (typeof invariants === "string")
+    throw new NoVerdict(
+      "input",
+      `an invariant is no valid CEL: ${invariants}`,
+      "each resource is a list under its plural: pods.size() <= 3",
+    );
+  const broken = new InvariantChecker(invariants, start).check(history.changes);
+  if (broken !== undefined) return failWithoutFaults(stage, broken.text, FIXES.invariant ?? "");
+  return invariants;
+}

@@ -1,0 +1,44 @@
+import { join } from "node:path";
+import type { Started } from "../../cluster/inside/index.js";
+import type { History } from "../history.js";
+import { type ContainerOptions, LocalContainer } from "./container.js";
+import { type Account, targetPortOf, type Workload } from "./installed.js";
+import { PodTokens } from "./tokens.js";
+
+/** The program in place of a Deployment's pods, for one run. */
+export class StandIn {
+  readonly tokens: PodTokens;
+  readonly #workload: Workload;
+  readonly #account: Account;
+  readonly #history: History;
+  readonly #containers = new Map<string, LocalContainer>();
+  #revision = 0;
+
+  constructor(workload: Workload, account: Account, history: History, { client }: Started["cluster"]) {
+    this.#workload = workload;
+    this.#account = account;
+    this.#history = history;
+    this.tokens = new PodTokens(client);
+  }
+
+  /** A later copy is a pod of another name, because that is often its identity in an election. Rejects with NoVerdict. */
+  async containerOf(copy: string, directory: string, asInPod: ContainerOptions["pod"]): Promise<LocalContainer> {
+    const existing = this.#containers.get(copy);
+    if (existing !== undefined) return existing;
+    const { pod } = this.#workload;
+    const metadata = { ...pod.metadata, name: this.#containers.size === 0 ? pod.metadata.name : `${pod.metadata.name}-2` };
+    const tokens = await this.tokens.issue(copy, this.#workload, this.#account);
+    const options = { present: this.#history.present, root: join(directory, copy), tokens, pod: asInPod };
+    const local = new LocalContainer({ ...this.#workload, pod: { ...pod, metadata } }, options);
+    this.#containers.set(copy, local);
+    return local;
+  }
+  refreshFiles(): void {
+    if (this.#revision === this.#history.revision) return;
+    this.#revision = this.#history.revision;
+    for (const container of this.#containers.values()) container.refresh();
+  }
+  portBehind(service: Parameters<typeof targetPortOf>[2]): number | undefined {
+    return targetPortOf(this.#workload, this.#history.present, service);
+  }
+}

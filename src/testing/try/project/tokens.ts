@@ -1,0 +1,47 @@
+import { RESOURCES } from "../../../kube/api/index.js";
+import type { Started } from "../../cluster/inside/index.js";
+import type { Account, Workload } from "./installed.js";
+
+/** Longer than any run. */
+const TOKEN_SECONDS = 86_400;
+const CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
+/** The key of the token for the API itself. */
+export const API_AUDIENCE = "";
+
+type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
+
+/** The service account's tokens in one run. Each copy of the program has its own, by which faults tell the copies apart. */
+export class PodTokens {
+  readonly #client: Started["cluster"]["client"];
+  readonly #copyById = new Map<string, string>();
+
+  constructor(client: Started["cluster"]["client"]) {
+    this.#client = client;
+  }
+
+  copyOf({ extra }: User): string | undefined {
+    return this.#copyById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
+  }
+
+  /** By audience. Without controllers no default account exists, and then no token either. */
+  async issue(copy: string, { pod }: Workload, { namespace, name }: Account): Promise<ReadonlyMap<string, string>> {
+    const projections = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
+    const audiences = new Set([
+      API_AUDIENCE,
+      ...projections.map(({ serviceAccountToken }) => serviceAccountToken?.audience ?? API_AUDIENCE),
+    ]);
+    const { items } = await this.#client.resource(RESOURCES.serviceAccounts, namespace).list({ fieldSelector: `metadata.name=${name}` });
+    const tokens = new Map<string, string>();
+    for (const audience of items.length > 0 ? audiences : []) {
+      const { status } = await this.#client.json<{ readonly status: { readonly token: string } }>({
+        method: "POST",
+        path: `/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`,
+        body: { spec: { audiences: audience === API_AUDIENCE ? [] : [audience], expirationSeconds: TOKEN_SECONDS } },
+      });
+      const { jti } = JSON.parse(Buffer.from(status.token.split(".")[1] ?? "", "base64url").toString()) as { readonly jti: string };
+      this.#copyById.set(`JTI=${jti}`, copy);
+      tokens.set(audience, status.token);
+    }
+    return tokens;
+  }
+}

@@ -1,0 +1,373 @@
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ConductJudge, type Misconduct } from "../../faults/conduct/index.js";
+import type { Injector } from "../../faults/injector/index.js";
+import {
+  type Finding,
+  InvariantChecker,
+  type Invariants,
+  isBookkeeping,
+  isSameWatch,
+  OpenFailures,
+  type Snapshot,
+  type WatchTarget,
+} from "../../faults/search/index.js";
+import {
+  type ClientEvent,
+  faultText,
+  isHousekeeping,
+  isOwnComponent,
+  isRequest,
+  type Shown,
+  type Subject,
+} from "../../faults/table/index.js";
+import { filled } from "../../lib/base/index.js";
+import { type Dial, dialTcp } from "../../lib/http/index.js";
+import { followStore, type Image, type Keys, realWorld, type Started, startIn, type World } from "../cluster/inside/index.js";
+import { History } from "./history.js";
+import {
+  BUSY_TIME_FACTOR,
+  DENIALS_MAX,
+  DISTURBING_HITS_MAX,
+  EVENTS_MAX,
+  IDLE_MS_MIN,
+  POLL_ELAPSED_MS_MAX,
+  POLL_MS,
+  POLLS_PER_BUSY_CHECK,
+} from "./limits.js";
+import { Networks, serverOf } from "./networks.js";
+import { type Command, GroupProcess, RunLog } from "./process.js";
+import { clientNameOf } from "./project/credentials.js";
+import type { Account, Workload } from "./project/installed.js";
+import { StandIn } from "./project/stand-in.js";
+import { namesEndpoints, StepShell } from "./shell.js";
+import { SteadyClock } from "./steady-clock.js";
+import { shellFor } from "./steps.js";
+import type { Scenario, Surroundings } from "./types.js";
+
+/** The users of the program's copies. */
+export const PROGRAM = "program";
+export const SECOND_COPY = "program-2";
+const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_COPY;
+export const subjectOf = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
+
+/** How much of a look is the run's time. `busyMs`: the program needed a CPU, or this process did, which may have been serving it. */
+function countedMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
+  return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
+}
+
+/** What all runs have in common. */
+export interface Base extends Surroundings {
+  readonly scenario: Scenario;
+  readonly keys: Keys;
+  /** The store after the setup. Undefined for the run of the setup itself. */
+  readonly image: Image | undefined;
+  readonly workload?: Workload | undefined;
+  readonly account?: Account | undefined;
+  /** The workload's volumes can have their real paths. */
+  readonly hasMounts?: boolean;
+}
+
+/** One cluster for one run, with all that is seen in it. */
+export class Stage {
+  readonly base: Base;
+  readonly cluster: Started["cluster"];
+  readonly injector: Injector;
+  readonly history: History;
+  readonly start: Snapshot;
+  readonly log = new RunLog();
+  /** Of the program's copies. */
+  readonly events: ClientEvent[] = [];
+  /** Their requests that RBAC has denied. */
+  readonly denied = new Set<string>();
+  /** The ports of webhooks that a step has called, and on which the running program has not listened since. */
+  readonly closedPorts = new Set<number>();
+  readonly failures = new OpenFailures();
+  /** What `--for` has added to the program's environment. */
+  containerEnv: NodeJS.ProcessEnv = {};
+  /** When the present step first read, wrote or watched. Until then it is only starting, or busy outside the cluster. */
+  stepAskedMs: number | undefined;
+  /** The run's own time, in which rest and patience are measured. On a busy machine it is slower than the real one. */
+  nowMs = 0;
+  /** When something last happened that is no bookkeeping. */
+  activeMs = 0;
+  /** When a fault last hit, or the program was started again. */
+  disturbedMs: number | undefined;
+  /** The same on the machine's clock. */
+  disturbedRealMs = 0;
+  /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
+  stop: AbortSignal | undefined;
+  isStoppable = true;
+  /** The alarm that has outlasted the long wait, as it was when the wait began. */
+  lastingAlarm: Finding | undefined;
+  /** The program's request that a fault hit first: its verb and resource. */
+  failedCall: string | undefined;
+  longestPauseMs = 0;
+  /** Set before the program starts, if the plan has faults of connections. */
+  hasOutages = false;
+  /** The plan makes it impossible to keep. */
+  excusedRule: Misconduct["rule"] | undefined;
+  /** Of any kind and any user, on the API's socket. */
+  requests = 0;
+  readonly #started: Started & { readonly clock: SteadyClock };
+  readonly #networks = new Networks();
+  readonly #judge = new ConductJudge();
+  /** Watches whose last attempt met a fault that no longer disturbs. */
+  readonly #futileWatches = new Set<string>();
+  readonly #checker: InvariantChecker | undefined;
+  readonly #processes: (GroupProcess | StepShell)[] = [];
+  readonly #envs = new Map<string | undefined, Promise<NodeJS.ProcessEnv>>();
+  readonly #stops: { stop(): void }[];
+  #shell: StepShell | undefined;
+  #directory: string | undefined;
+  readonly #standIn: StandIn | undefined;
+  readonly #copies: GroupProcess[] = [];
+  #checked = 0;
+  #polls = 0;
+  #shortPages = 0;
+  /** Undefined: a check is due. */
+  #isBusy: boolean | undefined;
+  #finding: Finding | undefined;
+
+  private constructor(
+    base: Base,
+    started: Started & { readonly clock: SteadyClock },
+    history: History,
+    invariants: Invariants | undefined,
+  ) {
+    this.base = base;
+    this.#started = started;
+    this.cluster = started.cluster;
+    this.injector = started.injector;
+    this.history = history;
+    this.start = new Map(history.present);
+    this.#standIn = base.workload && base.account && new StandIn(base.workload, base.account, history, started.cluster);
+    this.injector.clientNameOf = (user) => this.#standIn?.tokens.copyOf(user) ?? clientNameOf(user);
+    this.injector.onDenied = (user, request) => isProgram(user) && this.#noteDenial(request);
+    this.#checker = invariants && new InvariantChecker(invariants, this.start);
+    const world = { ...realWorld(base.keys), clock: started.clock };
+    const following = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
+    this.#stops = [following, this.injector.listen((event) => this.#see(event))];
+  }
+  /** Three masters, because a clone has those of its original, and some plans kill the leader. */
+  static async open(base: Base, invariants?: Invariants): Promise<Stage> {
+    const { scenario, keys, image, temporary } = base;
+    const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
+    let stage: Stage | undefined;
+    const heard = (): void => void (stage && stage.requests++);
+    const dial: Dial = (target, signal) => (stage === undefined ? dialTcp : stage.#dialWebhook)(target, signal);
+    const localWebhook: NonNullable<World["localWebhook"]> = (service) => {
+      const port = stage === undefined ? undefined : stage.#standIn?.portBehind(service);
+      return port === undefined ? undefined : { port, caPem: keys.ca };
+    };
+    const real = realWorld(keys);
+    const world = { ...real, clock: new SteadyClock(real.clock), temporary, dial, localWebhook, heard, ownsStore: true };
+    try {
+      const started = await startIn(world, options, image);
+      const history = await History.read(started.cluster.etcd, () => started.masters.serving?.api?.storedResources() ?? new Map());
+      stage = new Stage(base, { ...started, clock: world.clock }, history, invariants);
+      return stage;
+    } catch (error) {
+      world.clock.stop();
+      throw error;
+    }
+  }
+
+  image(): Promise<Image> {
+    return this.#started.image();
+  }
+  /** Waits a moment. Rejects if the command was interrupted. */
+  async look(): Promise<void> {
+    const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
+    await sleep(POLL_MS);
+    this.base.signal.throwIfAborted();
+    if (this.isStoppable) this.stop?.throwIfAborted();
+    this.#standIn?.refreshFiles();
+    const { idle, active } = performance.eventLoopUtilization(before.load);
+    // An answer or an event wakes the program, so an older check no longer holds.
+    const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
+    if (isDue) this.#isBusy = undefined;
+    // The check only decides how idle time counts, and many jobs leave this process none.
+    if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((one) => one.isRunnable);
+    this.nowMs += countedMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
+  }
+  isQuietFor(ms: number): boolean {
+    return this.nowMs - this.activeMs >= ms;
+  }
+  touch(): void {
+    this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.activeMs);
+    this.activeMs = this.nowMs;
+  }
+  /** The time until now was no pause of the program: it was starting, or a step's command was running. */
+  beginPauses(): void {
+    this.activeMs = this.nowMs;
+    this.longestPauseMs = 0;
+  }
+  disturb(what: string): void {
+    this.log.add("fault", what);
+    this.touch();
+    this.disturbedMs = this.activeMs;
+    this.disturbedRealMs = performance.now();
+  }
+
+  /** What is wrong whatever the state is: conduct, and invariants. */
+  get finding(): Finding | undefined {
+    const { changes } = this.history;
+    this.#finding ??= this.#checker?.check(changes.slice(this.#checked));
+    this.#checked = changes.length;
+    if (this.events.length + changes.length > EVENTS_MAX)
+      this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
+    return this.#finding;
+  }
+  /** What the program watches now, each once. */
+  get watches(): readonly WatchTarget[] {
+    const all = this.injector
+      .openWatches()
+      .filter(({ user }) => isProgram(user))
+      .map(({ side, resource }) => ({ side, resource }));
+    return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
+  }
+
+  /** A fault of connections needs them before it is set. */
+  async openPorts(): Promise<void> {
+    await this.#envOf(PROGRAM);
+  }
+  /** A copy of the program, with credentials and a port of the store that are its own. */
+  async startCopy(user: string): Promise<GroupProcess> {
+    const { command, scenario, keys, hasMounts } = this.base;
+    const env = await this.#envOf(user);
+    const container = await this.#standIn?.containerOf(
+      user,
+      this.#ownDirectory(),
+      hasMounts ? { ca: keys.ca, server: serverOf(env) } : undefined,
+    );
+    this.containerEnv = container?.env ?? {};
+    const words = container?.commandOf(command, { takesArgs: scenario.asPod === true }) ?? command;
+    const copy = await this.#spawn(user, words, { ...env, ...this.containerEnv });
+    this.#copies.push(copy);
+    return copy;
+  }
+  /** A step that has failed can be started again: the shell is as it was before it. */
+  async startStep(step: string, name: string): Promise<Command> {
+    const { scenario, image, guard } = this.base;
+    const shell = image === undefined ? scenario.setupShell : scenario.stepsShell;
+    if (shell === undefined) return this.startCommand(step, name);
+    const options = { env: await this.#envOf(undefined), log: this.log, guard };
+    if (this.#shell === undefined) {
+      const enter = await this.#enter(shell, options.env);
+      const file = image === undefined ? scenario.setupFile : scenario.stepsFile;
+      this.#shell = new StepShell(
+        { name: shell, file, directory: this.#ownDirectory() },
+        this.log,
+        (command, onOutput) => new GroupProcess(shell, [...enter, ...command], { ...options, onOutput }),
+      );
+      this.#processes.push(this.#shell);
+    }
+    this.log.add(name, `$ ${step}`);
+    return this.#shell.start(step, name);
+  }
+  /** As the administrator, in a shell of its own. */
+  async startCommand(text: string, name: string): Promise<Command> {
+    const env = await this.#envOf(undefined);
+    const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
+    this.log.add(name, `$ ${text}`);
+    const shell = shellFor(text);
+    const command = shell === undefined ? ["cmd", "/d", "/s", "/c", `"${text}"`] : [shell, "-c", text];
+    return this.#spawn(name, command, { ...env, ...forEtcdctl }, { isVerbatim: shell === undefined });
+  }
+  async stopProcesses(): Promise<void> {
+    await Promise.all(this.#processes.map((one) => one.kill()));
+  }
+  async close(): Promise<void> {
+    await this.stopProcesses();
+    await this.#networks.close();
+    for (const { stop } of this.#stops) stop();
+    await this.cluster.stop().finally(() => this.#started.clock.stop());
+    // What cannot be removed now is left to the cleanup process, which reports it.
+    if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true }).catch(() => {});
+  }
+
+  async #envOf(user: string | undefined): Promise<NodeJS.ProcessEnv> {
+    const credentials = user === undefined ? {} : filled({ user, outages: this.hasOutages, endpoints: this.base.scenario.endpoints });
+    const env = this.#envs.get(user) ?? this.cluster.env(credentials);
+    this.#envs.set(user, env);
+    // The cluster removes its own folder synchronously, which with kubectl's many files would stall the other jobs.
+    const directory = this.#ownDirectory();
+    return { ...(await env), KUBECACHEDIR: join(directory, "kubectl"), TRIMAST_TRY_DIR: join(directory, "files") };
+  }
+  #ownDirectory(): string {
+    this.#directory ??= mkdtempSync(join(this.base.temporary, "run-"));
+    mkdirSync(join(this.#directory, "files"), { recursive: true });
+    return this.#directory;
+  }
+  /** A program may be at rest before its port is open, and a step must not fail by that race. The webhook's timeout ends the wait. */
+  readonly #dialWebhook: Dial = async (target, signal) => {
+    for (; ; await sleep(POLL_MS, undefined, { signal })) {
+      try {
+        const socket = await this.#networks.dial(target, signal);
+        this.closedPorts.delete(target.port);
+        return socket;
+      } catch (error) {
+        const mayOpen = this.#shell?.isInStep && this.#copies.some((copy) => !copy.hasEnded);
+        if (mayOpen) this.closedPorts.add(target.port);
+        if (!mayOpen || (error as NodeJS.ErrnoException).code !== "ECONNREFUSED") throw error;
+      }
+    }
+  };
+  #noteDenial(request: string): void {
+    if (this.denied.has(request) || this.denied.size >= DENIALS_MAX) return;
+    this.denied.add(request);
+    this.log.add("rbac", `denied: ${request}`);
+    this.base.denied?.(request);
+  }
+  /** The setup is never isolated: it may have to download a chart. */
+  async #enter(name: string, env: NodeJS.ProcessEnv): Promise<readonly string[]> {
+    const { scenario, image } = this.base;
+    return scenario.isolates && image !== undefined ? this.#networks.enter(name === SECOND_COPY ? "second" : "first", env) : [];
+  }
+  async #spawn(name: string, command: readonly string[], env: NodeJS.ProcessEnv, { isVerbatim = false } = {}): Promise<GroupProcess> {
+    const options = { env, log: this.log, guard: this.base.guard, isVerbatim };
+    const started = new GroupProcess(name, [...(await this.#enter(name, env)), ...command], options);
+    this.#processes.push(started);
+    return started;
+  }
+
+  #isAboutLocks(event: ClientEvent): boolean {
+    const isLock = ({ name }: Shown): boolean => {
+      const item = this.history.present.get(`${event.resource}/${name}`);
+      return item !== undefined && isBookkeeping(item);
+    };
+    return isHousekeeping(event) || (event.kind === "sent" && event.shown.every(isLock));
+  }
+
+  #seeOther(event: ClientEvent): void {
+    if (!isOwnComponent(event.user) && isRequest(event)) this.stepAskedMs ??= this.nowMs;
+  }
+  #see(event: ClientEvent): void {
+    if (!isProgram(event.user)) return this.#seeOther(event);
+    this.events.push(event);
+    this.failures.add(event, this.nowMs);
+    const misconduct = this.#judge.judge(event);
+    if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
+      this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
+    // Reads and writes that change nothing are no activity: a program may poll. Nor are endless retries of a watch, whose pace would decide the alarm.
+    const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(watchKeyOf(event)));
+    if (isActivity && !this.#isAboutLocks(event)) this.touch();
+    if (event.kind === "fault") this.#seeHit(event);
+    // A program that takes this page for the whole list never meets the fault itself.
+    if (event.kind === "read" && event.isShortened && this.#shortPages++ < DISTURBING_HITS_MAX)
+      this.disturb(`"list ${event.resource}" gets a short page`);
+  }
+  #seeHit(event: Extract<ClientEvent, { readonly kind: "fault" }>): void {
+    const fault = this.injector.faults().find(({ id }) => id === event.fault);
+    const request = [event.verb, event.resource, event.name].filter(Boolean).join(" ");
+    this.failedCall ??= [event.verb, event.resource, event.subresource].filter(Boolean).join(" ");
+    if ((fault?.hits ?? 0) <= DISTURBING_HITS_MAX)
+      this.disturb(`${fault === undefined ? event.fault : faultText(fault)} hits "${request}"`);
+    else if (event.verb === "watch") this.#futileWatches.add(watchKeyOf(event));
+  }
+}
+
+const watchKeyOf = ({ user, side, resource }: Subject): string => [user, side, resource].join(" ");

@@ -1,0 +1,33 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { Out } from "../../src/cli/out.js";
+import { keepSchedulerConfig } from "../../src/cli/scheduler-config.js";
+import { warnOfStored } from "../../src/cli/stored-warnings.js";
+import { PLAIN } from "../../src/cli/style.js";
+import { schedulerCopyPath } from "../../src/cluster/directory/index.js";
+import type { ClusterSpec } from "../../src/cluster/settings/index.js";
+import { folderFor } from "../kit/folder.js";
+
+const GOOD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{ schedulerName: own }]\n";
+const dataDir = folderFor("trimast-scheduler-copy-");
+const copy = schedulerCopyPath(dataDir);
+const specWith = (schedulerConfig: string) => ({ schedulerConfig, store: { requestBytesMax: 1 } }) as ClusterSpec;
+
+test("a file with a mistake does not replace the copy, where it would be read leniently", async () => {
+  const file = join(dataDir, "mine.yaml");
+  for (const text of [GOOD, `${GOOD}profiles: []\n`]) {
+    writeFileSync(file, text);
+    await keepSchedulerConfig(dataDir, specWith(file));
+    expect(readFileSync(copy, "utf8")).toBe(GOOD);
+  }
+});
+
+test("a copy that cannot be read is a warning, and the command goes on", async () => {
+  writeFileSync(join(dataDir, "cluster.json"), "{}");
+  writeFileSync(copy, "profiles: [");
+  const warnings: string[] = [];
+  const out = { complain: (line: string) => warnings.push(line), errorStyle: PLAIN } as unknown as Out;
+  await warnOfStored({ spec: specWith(copy) }, out);
+  expect(warnings).toEqual([expect.stringContaining("scheduler-config.yaml")]);
+});

@@ -1,0 +1,60 @@
+import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { resolve } from "node:path";
+import { afterEach, expect, test } from "vitest";
+import { secretOf, withoutSecrets } from "../../src/cli/secrets.js";
+import { Workshop } from "../kit/command-line.js";
+
+let at: Workshop | undefined;
+afterEach(() => at?.close());
+
+const SHOWN = [
+  ["node --server https://a --token id.secret:pin --name b", "node --server https://a --token ... --name b"],
+  ["node --token=id.secret", "node --token=..."],
+  ["image pull --creds ann:word a/b", "image pull --creds ... a/b"],
+  ["kv get a --user ann:word --prefix", "kv get a --user ann:... --prefix"],
+  ["kv get a --user=ann:word", "kv get a --user=ann:..."],
+  ["kv get a --user ann --password word", "kv get a --user ann --password ..."],
+  ["kv put token a=b", "kv put token a=b"],
+  ["kv get a --password-file f", "kv get a --password-file f"],
+] as const;
+
+test.each(SHOWN)("%s is shown as %s", (typed, shown) => {
+  expect(withoutSecrets(typed.split(" ")).join(" ")).toBe(shown);
+});
+
+test.runIf(process.platform === "linux")("a running command shows other users no password", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await new Promise((listening) => server.once("listening", listening));
+  const asked = new Promise((connected) => server.once("connection", connected));
+  const address = server.address();
+  const port = typeof address === "object" ? address?.port : undefined;
+  const program = resolve(import.meta.dirname, "../../../dist/trimast.js");
+  const args = ["kv", "get", "a", "--endpoints", `http://127.0.0.1:${port}`, "--user", "ann:hunter2", "--timeout", "60s"];
+  const child = spawn(process.execPath, [program, ...args], { stdio: "ignore" });
+  const ended = new Promise((exited) => child.once("exit", exited));
+  try {
+    await Promise.race([asked, ended]);
+    const line = readFileSync(`/proc/${child.pid}/cmdline`, "utf8");
+    expect(line).toContain("--user ann:...");
+    expect(line).not.toContain("hunter2");
+  } finally {
+    child.kill("SIGKILL");
+    await ended;
+    server.close();
+  }
+});
+
+test("a secret comes from a file, once, and is something", () => {
+  at = new Workshop();
+  at.write("word", "hunter2\n");
+  at.write("empty", "\n");
+  expect(secretOf("--password", undefined, at.path("word"))).toBe("hunter2");
+  expect(secretOf("--password", "typed", undefined)).toBe("typed");
+  expect(secretOf("--password", undefined, undefined)).toBeUndefined();
+  const directory = at.directory;
+  expect(() => secretOf("--password", "typed", directory)).toThrow("--password and --password-file are both there");
+  expect(() => secretOf("--password", undefined, `${directory}/empty`)).toThrow("there is nothing in it");
+  expect(() => secretOf("--password", undefined, `${directory}/none`)).toThrow(/--password-file .*ENOENT/);
+});

@@ -1,0 +1,37 @@
+import { resolve } from "node:path";
+import { expect, test } from "vitest";
+import { flagLayer, settingsOfUp } from "../../src/cli/settings.js";
+import { waitingSettings } from "../../src/cli/up/plan.js";
+
+test("a flag overrides its variable, and paths begin in the working directory", () => {
+  const env = { TRIMAST_GRPC_SERVER: "grpc-js", TRIMAST_NODES: "2", TRIMAST_ROLES: "" };
+  expect(flagLayer({}, undefined, env)).toEqual({ grpcServer: "grpc-js", nodes: 2 });
+  expect(flagLayer({ grpcServer: "wire", schedulerConfig: "s.yaml", tlsSan: ["A.example,::2"] }, undefined, env)).toEqual({
+    grpcServer: "wire",
+    nodes: 2,
+    schedulerConfig: resolve("s.yaml"),
+    tlsSan: ["a.example", "::2"],
+  });
+});
+
+test.each([
+  [{ grpcServer: "h3" }, {}, "--grpc-server h3: write wire or grpc-js"],
+  [{}, { TRIMAST_GRPC_SERVER: "x" }, "TRIMAST_GRPC_SERVER x: write wire or grpc-js"],
+  [{ containerNodes: "0" }, {}, "--container-nodes 0: a number of nodes from 1 to"],
+  ...["a:6443", "https://a", "0.0.0.0", "::", "::ffff:0.0.0.0", "fe80::1%eth0", "10.0.0.256", "*.a", ""].map(
+    (name) => [{ tlsSan: [name] }, {}, "write a host name"] as const,
+  ),
+] as const)("%j %j is refused, with its source", (flags, env, text) => expect(() => flagLayer(flags, undefined, env)).toThrow(text));
+
+test.each([
+  [{}, []],
+  [{ masters: "3", nodes: "3" }, []],
+  [{ masters: "5" }, [expect.stringContaining("--masters")]],
+  [
+    { nodes: "0", images: ["package.json"], dualStack: true, grpcServer: "grpc-js" },
+    ["--dual-stack", "--nodes", "--images", "--grpc-server"],
+  ],
+])("settings that a running cluster does not follow: %j", async (flags, waiting) => {
+  const { spec, origin } = await settingsOfUp({}, undefined);
+  expect(await waitingSettings({ formatVersion: 1, spec, origin, masters: [] }, flags)).toEqual(waiting);
+});

@@ -1,0 +1,7 @@
+import { expect, test } from "vitest";
+import { junitOfNoVerdict } from "../../src/cli/try/report.js";
+
+test("a JUnit report has only characters that XML allows", () => {
+  const text = junitOfNoVerdict([], "a\uFFFF\uFFFE\u0001<\u{1F600}");
+  expect(text).toContain("a\uFFFD\uFFFD\uFFFD&#60;\u{1F600}");
+});

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { processPlans } from "../../src/cluster/processes/index.js";
+import { shippedCluster } from "../../src/cluster/settings/index.js";
+
+const spec = { ...shippedCluster(3), nodes: 2 };
+const added = { first: 1, count: 1, stages: [] };
+
+test("hollow nodes have a process a group", () => {
+  const plans = processPlans({ spec, addedNodes: [added] });
+  expect(plans.map(({ name, ready }) => [name, ready])).toEqual([
+    ["nodes-2", "node-2 to node-3 joined"],
+    ["nodes-1", "node-1 joined"],
+  ]);
+});
+
+test("without an API there is nothing beside the masters", () => {
+  const { front: _none, ...alone } = spec;
+  expect(processPlans({ spec: alone })).toEqual([]);
+});

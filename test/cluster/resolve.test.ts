@@ -1,0 +1,142 @@
+import { describe, expect, test } from "vitest";
+import {
+  CLUSTER_WIDE,
+  nameInFile,
+  provenanceOf,
+  resolveSpec,
+  SERVING,
+  type SpecSources,
+  shippedCluster,
+} from "../../src/cluster/settings/index.js";
+import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
+
+const master = (n: number) => ({ name: `m${n}`, client: `127.0.0.1:70${n}1`, peer: `127.0.0.1:70${n}2`, apiserver: `127.0.0.1:70${n}3` });
+const file = (keys: object) =>
+  parseClusterConfig(
+    JSON.stringify({ apiVersion: "trimast.dev/v1alpha1", kind: "Cluster", spec: { masters: [master(1)], ...keys } }),
+    "/c.yaml",
+  );
+/** One start, as the next one finds it in cluster.json. */
+function start(keys: object, more: Partial<SpecSources> = {}) {
+  const resolved = resolveSpec({ way: "up", wanted: file(keys), isFile: true, ...more });
+  const stored = { spec: resolved.spec, provenance: provenanceOf(resolved.spec, resolved) };
+  return { ...(JSON.parse(JSON.stringify(stored)) as typeof stored), warnings: resolved.warnings.join("\n") };
+}
+
+const FILES = "auditPolicy authenticationConfig authorizationConfig admissionConfig tokenWebhook tracingConfig schedulerConfig images";
+const SAMPLES: Record<string, unknown> = {
+  ...Object.fromEntries(
+    `${FILES} podLogsDir containerLogsDir mirrorOf tlsSan allowedHosts allowedOrigins`.split(" ").map((key) => [key, "x"]),
+  ),
+  ...{ front: "10.0.0.9:6443", holdFront: true, dashboard: "off", backups: { interval: "1h" }, history: "1m", eventTtl: "1m" },
+  ...{ roles: ["store", "apiserver"], nodes: 1, runtime: "containers", containerNodes: 2, seccompDefault: false, allowedUsers: "*" },
+  ...{ auditWebhook: { config: "x" }, encryptionReload: true, bootstrapSigner: true, store: { quota: "1Gi" } },
+  ...{ enableAdmissionPlugins: "AlwaysPullImages", disableAdmissionPlugins: "PodSecurity" },
+};
+const BESIDE: Record<string, object> = {
+  holdFront: { front: "10.0.0.9:6443" },
+  auditWebhook: { auditPolicy: "x" },
+  runtime: { nodes: 0 },
+};
+
+test("every key has a sample, or a test of its own", () => {
+  const keys = Object.keys({ ...CLUSTER_WIDE, ...SERVING }).map(nameInFile);
+  expect(keys.filter((key) => !(key in SAMPLES))).toEqual(["dualStack", "encryptionConfig"]);
+});
+
+describe.each(["up", "master"] as const)("%s", (way) => {
+  test.each(Object.entries(SAMPLES))("%s counts while the file has it, and its removal is reported", (key, value) => {
+    const rest = BESIDE[key] ?? {};
+    const plain = start(rest, { way });
+    const set = start({ ...rest, [key]: value }, { way, stored: plain });
+    expect(set.spec).not.toEqual(plain.spec);
+    const gone = start(rest, { way, stored: set });
+    expect(gone.spec).toEqual(plain.spec);
+    expect(gone.warnings).toContain(`no longer has it: ${key}`);
+    expect(start(rest, { way, stored: gone }).warnings).not.toContain("no longer");
+  });
+
+  test.each([
+    ["encryptionConfig", "enc.yaml"],
+    ["tls", { client: { auto: true } }],
+  ])("%s goes only if the file says so", (key, value) => {
+    const stored = start({ [key]: value }, { way });
+    expect(() => start({}, { way, stored })).toThrow(`the cluster has ${key}`);
+    expect(start({ unset: key }, { way, stored }).spec).toEqual(start({}, { way }).spec);
+  });
+
+  test.each([2, 4])("a file may have %i masters", (length) => {
+    const { spec, warnings } = start({ masters: Array.from({ length }, (_, i) => master(i + 1)) }, { way });
+    expect([spec.masters.length, warnings]).toEqual([length, expect.stringContaining("add another one")]);
+  });
+
+  test("settings of a role that is off are named", () =>
+    expect(start({ roles: "store", auditPolicy: "x" }, { way }).warnings).toContain("lack the role apiserver: auditPolicy"));
+});
+
+test("a flag is remembered until a file sets or unsets its key", () => {
+  const stored = start({}, { stored: start({}, { flags: { nodes: 7, grpcServer: "grpc-js" } }) });
+  expect(stored).toMatchObject({ spec: { nodes: 7, masters: [{ serving: { grpcServer: "grpc-js" } }] }, warnings: "" });
+  expect(start({ unset: "nodes" }, { stored }).spec.nodes).toBe(3);
+  expect(start({}, { stored: start({ nodes: 1 }, { stored }) }).spec.nodes).toBe(3);
+});
+
+test("a start without a file changes nothing, also with --masters", () => {
+  const stored = start({ ...SAMPLES, tls: { cluster: true } });
+  expect(start({}, { stored, wanted: shippedCluster(1), isFile: false })).toEqual({ ...stored, warnings: "" });
+});
+
+test("dualStack cannot be undone", () => expect(start({}, { stored: start({ dualStack: true }) }).spec.dualStack).toBe(true));
+
+test("to unset an automatic address gets a warning", () => {
+  const stored = start({}, { wantsAuto: true });
+  expect(start({ unset: "front" }, { stored }).warnings).toContain("spec.unset: front stays");
+});
+
+test("a key cannot be both set and unset, and a misspelt one is refused", () => {
+  expect(() => file({ history: "1m", unset: "history" })).toThrow("`history` is also set");
+  expect(() => file({ unset: "histroy" })).toThrow("write some of");
+});
+
+describe("addresses", () => {
+  const moved = { masters: [{ ...master(2), name: "m1" }] };
+  test("automatic ports stay, while grants and TLS follow the file", () => {
+    const stored = start({ allowedUsers: "*" }, { wantsAuto: true });
+    const [m1] = start({ ...moved, allowedUsers: 997, tls: { client: { auto: true } } }, { stored }).spec.masters;
+    expect(m1).toMatchObject({ clientUrls: ["https://127.0.0.1:7011"], serving: { allowedUsers: [997] } });
+    expect(() => start({ tls: { peer: { auto: true } } }, { stored })).toThrow("was made with");
+  });
+  test("fixed ports follow the file, except those of peers", () => {
+    const stored = start({});
+    expect(start({ masters: [{ ...master(1), client: "127.0.0.1:1" }] }, { stored }).spec.masters[0]?.clientUrls).toEqual([
+      "http://127.0.0.1:1",
+    ]);
+    expect(() => start(moved, { stored })).toThrow("was made with");
+  });
+  test("ports of unknown origin stay, with a warning until --ports auto is given", () => {
+    const { spec } = start({});
+    const stored = start(moved, { stored: { spec } });
+    expect(stored).toMatchObject({ spec, warnings: expect.stringContaining("--ports auto") });
+    expect(start(moved, { stored: start(moved, { stored, wantsAuto: true }) })).toMatchObject({ spec, warnings: "" });
+  });
+});
+
+describe("a directory of an earlier release", () => {
+  const { spec } = start({ tokenWebhook: "x", encryptionConfig: "e" });
+  test("keeps values of unknown origin, and names them at each start with a file", () => {
+    const stored = start({}, { stored: start({}, { stored: { spec } }) });
+    expect(stored.spec).toEqual(spec);
+    expect(stored.warnings.split("\n").map((line) => line.split(" ")[0])).toEqual(["encryptionConfig", "tokenWebhook"]);
+    expect(start({ unset: "tokenWebhook" }, { stored }).spec.tokenWebhook).toBeUndefined();
+  });
+  test("does not get the defaults of a new cluster", () => {
+    const { seccompDefault: _, nodes: __, ...old } = spec;
+    expect(start({}, { stored: { spec: old } }).spec).toEqual(old);
+  });
+  test("keeps a value that was changed after a rollback", () => {
+    const stored = start({ nodes: 1 });
+    expect(start({}, { stored: { ...stored, spec: { ...stored.spec, nodes: 9 } } }).spec.nodes).toBe(9);
+  });
+  test("starts with the file of trimast master, as it did", () =>
+    expect(start({}, { way: "master", stored: { spec } }).spec.encryptionConfig).toBeUndefined());
+});

@@ -1,0 +1,105 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { request } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { planUp } from "../../src/cli/up/plan.js";
+import { isAlive } from "../../src/cluster/directory/index.js";
+import { Supervisor } from "../../src/cluster/processes/index.js";
+import { refOf } from "../../src/lib/host/process/index.js";
+import { IS_WINDOWS } from "../kit/systems.js";
+import { until } from "../kit/until.js";
+
+let dataDir = "";
+beforeEach(() => {
+  dataDir = mkdtempSync(join(tmpdir(), "trimast-supervisor-"));
+});
+afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
+
+const statusOf = (url: string): Promise<number | undefined> =>
+  new Promise((resolve, reject) => {
+    // Probes do not wait for a start, and these checks do not depend on the speed of the store.
+    request(`${url}/readyz?exclude=etcd&exclude=etcd-readiness`, { rejectUnauthorized: false, agent: false }, (response) => {
+      response.resume();
+      resolve(response.statusCode);
+    })
+      .on("error", reject)
+      .end();
+  });
+
+test("a start is over when the APIs of all masters are ready", async () => {
+  const { spec, origin } = await planUp(dataDir, undefined, { masters: "3", nodes: "0", ports: "auto" });
+  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
+  const names = spec.masters.map((m) => m.name);
+  await supervisor.prepareApi();
+  supervisor.start(names);
+  try {
+    await supervisor.ready(60_000);
+    const answers = Promise.all([spec.front, ...spec.masters.map((m) => m.apiUrl)].map((url) => statusOf(url ?? "")));
+    expect(await answers).toEqual([200, 200, 200, 200]);
+  } finally {
+    await supervisor.stop();
+  }
+});
+
+/** Stands in for masters that listen and know a leader. Those named in UNREADY never load their API. */
+const FAKE_MASTER = `
+const { name } = JSON.parse(require("node:fs").readFileSync(process.argv[2], "utf8"));
+process.on("disconnect", () => process.exit());
+process.send({ kind: "listening" });
+if (!process.env.UNREADY.includes(name)) process.send({ kind: "serving" });
+process.send({ kind: "leader", leader: "m1", term: 1 });
+`;
+
+test.each([
+  ["m3", false, "goes on without m3"],
+  // A socket cannot be inherited on Windows.
+  ["m1", true, IS_WINDOWS ? "m1: not ready" : "goes on without m1"],
+  ["m1", false, "m1: not ready"],
+  ["m2 m3", true, "m2, m3: not ready"],
+])("a start in which %s cannot load (shared front: %s): %s", async (unready, sharesFront, outcome) => {
+  const { spec, origin } = await planUp(dataDir, undefined, { masters: "3", nodes: "0", ports: "auto" });
+  const file = join(dataDir, "fake-master.cjs");
+  writeFileSync(file, FAKE_MASTER);
+  const lent = { program: { node: process.execPath, file, environment: { ...process.env, UNREADY: unready } } } as never;
+  let reports = 0;
+  const onEvent = ({ kind }: { readonly kind: string }) => kind === "leader" && reports++;
+  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent, lent });
+  if (sharesFront && !IS_WINDOWS) await supervisor.prepareApi();
+  supervisor.start(["m1", "m2", "m3"]);
+  try {
+    await until("all know a leader", () => reports === 3);
+    // Each of the two limits ends the wait by itself.
+    const limits = outcome.startsWith("goes on")
+      ? [
+          [3_600_000, 1],
+          [1, 3_600_000],
+        ]
+      : [[20, 1]];
+    for (const [timeoutMs = 0, lastApisMs] of limits) {
+      const ended = supervisor.ready(timeoutMs, lastApisMs).then((names) => `goes on without ${names}`, String);
+      expect(await ended).toContain(outcome);
+    }
+  } finally {
+    await supervisor.stop();
+  }
+});
+
+test("a master is started although its supervisor has not yet heard of its end", async () => {
+  const { spec, origin } = await planUp(dataDir, undefined, { masters: "1", roles: "store", ports: "auto" });
+  const supervisor = new Supervisor({ dataDir, cluster: spec, origin, attached: true, restart: false, onEvent: () => {} });
+  supervisor.start(["m1"]);
+  try {
+    await supervisor.ready(60_000);
+    const first = refOf(supervisor.pidOf("m1") ?? 0);
+    supervisor.kill("m1", "SIGKILL");
+    // Without a turn of the event loop, the exit event cannot arrive.
+    for (let polls = 0; isAlive(first) && polls < 6_000; polls++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    supervisor.start(["m1"]);
+    await until("its end is noticed", () => supervisor.pidOf("m1") !== first.pid);
+    expect(supervisor.running).toEqual(["m1"]);
+    await supervisor.ready(60_000);
+  } finally {
+    await supervisor.stop();
+  }
+});

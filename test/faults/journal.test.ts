@@ -1,0 +1,127 @@
+// Needs Unix: it removes files that are open.
+import { spawnSync } from "node:child_process";
+import { appendFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { PLAIN } from "../../src/cli/style.js";
+import { chaosText, hasBrokenRule } from "../../src/cli/try/chaos-report.js";
+import type { FaultRecord } from "../../src/faults/chaos/index.js";
+import { Injector } from "../../src/faults/injector/index.js";
+import { JournalReader, keepJournalFile } from "../../src/faults/journal/index.js";
+import { singleKeyScope } from "../../src/faults/table/index.js";
+import { createNodeClock } from "../../src/lib/host/node/index.js";
+import { ClientTally } from "../../src/testing/chaos/client.js";
+
+const SUBJECT = { side: "store", user: "app", verb: "put", resource: "a", subresource: "", name: "" } as const;
+const READ = { kind: "read", shown: [] } as const;
+const REPORT = { seed: 1, startMs: 0, endMs: 5_000, faults: [], troubles: [], audit: { lost: 0, examples: [], unknown: [] } };
+
+const newTally = (faults: readonly FaultRecord[] = []) => new ClientTally(faults, () => Promise.reject(new Error("no master")));
+const response = (atMs: number, more = {}) => ({ kind: "response", isWrite: false, isError: false, atMs, source: "m1", ...more }) as const;
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "trimast-journals-"));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+test("journals are merged by time, half a line waits, and a dead master's file goes", () => {
+  const [living, dead] = [`${process.pid}-1-api`, `${spawnSync(process.execPath, ["-v"]).pid}-1-api`];
+  appendFileSync(join(folder, living), '{"atMs":2}\n{"at');
+  appendFileSync(join(folder, dead), '{"atMs":1}\n{"atMs":4}\n{"at');
+  const reader = new JournalReader(folder);
+  expect(reader.read(3)).toEqual([
+    { atMs: 1, source: dead },
+    { atMs: 2, source: living },
+  ]);
+  appendFileSync(join(folder, living), 'Ms":3}\n');
+  expect(reader.read(9)).toMatchObject([{ atMs: 3 }, { atMs: 4 }, { kind: "journal ended", source: dead, atMs: 4 }]);
+  expect([reader.problem, readdirSync(folder)]).toEqual([undefined, [living]]);
+});
+
+test.each(["full", "gone"])("a journal that is %s makes the verdicts unknown", (state) => {
+  const [injector, reader] = [new Injector(createNodeClock()), new JournalReader(folder)];
+  keepJournalFile(injector, "store", folder, 200);
+  injector.record(SUBJECT, READ);
+  expect(reader.read(Number.POSITIVE_INFINITY)).toMatchObject([SUBJECT]);
+  if (state === "gone") for (const name of readdirSync(folder)) rmSync(join(folder, name));
+  injector.record(SUBJECT, READ);
+  reader.read(0);
+  const text = chaosText(PLAIN, { ...REPORT, journalProblem: reader.problem, client: newTally().summary });
+  expect(text).toMatch(new RegExp(`conduct are unknown\n.*lost is unknown.*\n.*${state}`));
+});
+
+const CUT = { name: "cut", who: ["m1"], startMs: 1_100, endMs: 3_900, healedMs: 4_100 };
+async function reportOf(tally: ClientTally, faults: readonly FaultRecord[]): Promise<string> {
+  await tally.judgeLastWatches(REPORT.endMs);
+  return chaosText(PLAIN, { ...REPORT, faults, journalProblem: undefined, client: tally.summary });
+}
+
+test("a server error ends no gap, the command's last sleep is none, and misconduct is reported", async () => {
+  const faults = [CUT, { ...CUT, name: "kill", startMs: 4_500, healedMs: 4_900 }];
+  const tally = newTally(faults);
+  tally.add(response(1_000));
+  tally.add(response(2_000, { isError: true }));
+  for (let i = 0; i < 20; i++) {
+    tally.add({ ...SUBJECT, kind: "write", outcome: "failed", changed: [], atMs: 3_000 + i, source: "m1" });
+    tally.add(response(3_000 + i, { isError: true, isWrite: true }));
+  }
+  tally.add(response(4_000));
+  const text = await reportOf(tally, faults);
+  expect(text).toMatch(/cut +m1 +2.8 s +200 ms +3 s +- +-\n.* kill .* - +- +-\n/);
+  expect(text).toContain("no response and no event after +4 s, so 1 fault did not test it");
+  expect(text).toMatch(/23 requests, 21 answered with a server error \(20 writes\)\n.*\n.*conduct: app repeated "put a" 20 times/);
+});
+
+test("a resumption whose history cannot be read is counted, and gets no tick", async () => {
+  const tally = newTally([CUT]);
+  const opened = { ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" } } as const;
+  tally.add(response(900));
+  tally.add({ ...opened, present: 3, atMs: 1_000, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  tally.add({ ...opened, present: 9, atMs: 2_000, source: "m2" });
+  const text = await reportOf(tally, [CUT]);
+  expect(text).toMatch(/1 of 1 after 800 ms.*! watches: faults ended 1; 1 not judged\n.*could not be read: no master/s);
+  expect(text).not.toContain("no broken rule");
+});
+
+test("a watch that never comes back is a broken rule", async () => {
+  const missed = { count: 1, first: { key: "a", revision: 4 } };
+  const tally = new ClientTally([CUT], async (queries) => queries.map(() => ({ all: missed, deletions: { count: 0 } })));
+  tally.add({ ...SUBJECT, kind: "watch opened", watch: 1, selection: "", scope: { start: "a" }, present: 3, atMs: 1_000, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  tally.add({ ...SUBJECT, kind: "write", outcome: "stored", changed: [{ name: "a", revision: 4 }], atMs: 2_000, source: "m2" });
+  await tally.judgeLastWatches(60_000);
+  expect(hasBrokenRule({ ...REPORT, journalProblem: undefined, client: tally.summary })).toBe(true);
+});
+
+test("the cluster's own writes reach the audit but are not the command's, and an account in kube-system is", async () => {
+  const [injector, tally] = [new Injector(createNodeClock()), newTally()];
+  const write = { kind: "write", outcome: "stored", changed: [{ name: "a", revision: 2 }] } as const;
+  keepJournalFile(injector, "store", folder);
+  injector.record({ ...SUBJECT, isOwn: true }, READ);
+  injector.record({ ...SUBJECT, isOwn: true }, write);
+  injector.record({ ...SUBJECT, user: "system:serviceaccount:kube-system:app" }, write);
+  const entries = new JournalReader(folder).read(Number.POSITIVE_INFINITY);
+  expect(entries).toMatchObject([{ kind: "write" }, { kind: "write" }]);
+  for (const entry of entries) tally.add(entry);
+  expect(await reportOf(tally, [])).toContain("0 of 1 acknowledged write lost");
+});
+
+test("many harmless repetitions do not hide a watch that was not judged", async () => {
+  const tally = new ClientTally([CUT], async (queries) => queries.map(() => ({ all: { count: 1 }, deletions: { count: 0 } })));
+  const watches = Array.from({ length: 40 }, (_, watch) => ({
+    ...SUBJECT,
+    watch,
+    resource: `k${watch}`,
+    selection: "",
+    scope: singleKeyScope(`k${watch}`),
+  }));
+  tally.add(response(900));
+  for (const watch of watches) tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 1_000, source: "m1" });
+  for (const watch of watches) tally.add({ ...watch, kind: "sent", shown: [{ name: "k", revision: 4 }], atMs: 1_050, source: "m1" });
+  tally.add({ kind: "journal ended", atMs: 1_200, noticedMs: 1_300, source: "m1" });
+  for (const watch of watches.slice(1)) tally.add({ ...watch, kind: "watch opened", after: 3, atMs: 2_000, source: "m2" });
+  expect(await reportOf(tally, [CUT])).toMatch(/k0: 1 not judged.*was sent 1 event again.*and 10 more/s);
+});

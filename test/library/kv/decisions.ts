@@ -1,0 +1,178 @@
+import { once } from "node:events";
+import { expect } from "vitest";
+import { type Change, type Kv, type KvApi, LeaseLost, LockLost, RevisionConflict, type Watch } from "../../../src/library/entries/kv.js";
+import { until } from "../../kit/until.js";
+
+export const aborted = async (signal: AbortSignal): Promise<unknown> => (signal.aborted || (await once(signal, "abort"))) && signal.reason;
+export const queued = (kv: Kv, name: string, count: number) =>
+  until(`${count} keys of ${name}`, async () => (await kv.list(`${name}/`)).length === count);
+function describeChange(change: Change): string {
+  if (change.type === "reset") return `reset ${change.entries.map((entry) => entry.text).join()}`;
+  return change.type === "put" ? `put ${change.text}` : "delete";
+}
+export async function take(watch: Watch<Change>, count: number): Promise<string[]> {
+  const seen: string[] = [];
+  while (seen.length < count) seen.push(describeChange((await watch.next()).value as Change));
+  return seen;
+}
+
+/** `n` is a key or name of this row's own. */
+type Row = (kv: Kv, n: string, api: KvApi) => Promise<void>;
+
+/** What etcd's client decides (by its file), and what this handle adds. Played in memory, on disk, over gRPC and against etcd. */
+export const DECISIONS: Readonly<Record<string, Row>> = {
+  "keys: text, bytes and JSON return as they were put": async (kv, n) => {
+    const revision = await kv.put(n, '{"é":1}');
+    expect(await kv.get(n)).toMatchObject({ key: n, text: '{"é":1}', revision, createRevision: revision, lease: undefined });
+    expect((await kv.get(n))?.json()).toEqual({ é: 1 });
+    await kv.put(n, Uint8Array.of(255, 0));
+    (await kv.get(n))?.bytes.fill(7);
+    expect([...((await kv.get(n))?.bytes ?? [])]).toEqual([255, 0]);
+    expect([await kv.delete(n), await kv.delete(n), await kv.get(n)]).toEqual([1, 0, undefined]);
+  },
+  "keys: a prefix selects its keys in order": async (kv, n) => {
+    for (const key of ["/b", "/a", "0"]) await kv.put(n + key, key);
+    expect((await kv.list(`${n}/`)).map((entry) => entry.text)).toEqual(["/a", "/b"]);
+    expect(await kv.list("", { limit: 1 })).toHaveLength(1);
+    expect(await kv.delete(`${n}/`, { prefix: true })).toBe(2);
+  },
+  "keys: a stale revision writes nothing, and 0 means absent": async (kv, n) => {
+    const revision = await kv.put(n, "1", { ifRevision: 0 });
+    await expect(kv.put(n, "2", { ifRevision: 0 })).rejects.toMatchObject({ name: "RevisionConflict", current: { text: "1" } });
+    await kv.put(n, "3", { ifRevision: revision });
+    await expect(kv.delete(n, { ifRevision: revision })).rejects.toThrow(RevisionConflict);
+    expect((await kv.get(n))?.text).toBe("3");
+  },
+  "keys: concurrent updates all count": async (kv, n) => {
+    const counts = await Promise.all(Array.from({ length: 8 }, () => kv.update(n, (entry) => String(Number(entry?.text ?? 0) + 1))));
+    expect(counts.map((entry) => entry.text).sort()).toEqual([..."12345678"]);
+  },
+  "watch.go: a watch begins when it is made, not when it is read": async (kv, n) => {
+    await kv.put(n, "before");
+    await using watch = kv.watch(n);
+    await kv.put(n, "1");
+    await kv.delete(n);
+    expect(await take(watch, 2)).toEqual(["put 1", "delete"]);
+  },
+  "watch: initial is a reset, followed by what comes after it": async (kv, n) => {
+    await kv.put(`${n}/a`, "a");
+    await using watch = kv.watch(`${n}/`, { prefix: true, initial: true });
+    await kv.put(`${n}/b`, "b");
+    expect(await take(watch, 2)).toEqual(["reset a", "put b"]);
+  },
+  "watch: a compacted revision becomes a reset": async (kv, n, api) => {
+    const after = await kv.put(n, "1");
+    await kv.put(n, "2");
+    await api.compact({}, { revision: await kv.put(n, "3") });
+    await using watch = kv.watch(n, { after });
+    expect(await take(watch, 1)).toEqual(["reset 3"]);
+    await kv.put(n, "4");
+    expect(await take(watch, 1)).toEqual(["put 4"]);
+  },
+  "watch.go: cancelling ends a waiting reader without an error": async (kv, n) => {
+    const controller = new AbortController();
+    const [first, second] = [kv.watch(n, { signal: controller.signal }), kv.watch(n)];
+    const waiting = [first.next(), second.next()];
+    await second.ready;
+    controller.abort();
+    await second.return?.();
+    expect((await Promise.all(waiting)).map((result) => result.done)).toEqual([true, true]);
+  },
+  "session.go: closing revokes the lease with its keys": async (kv, n) => {
+    const lease = await kv.lease("1m");
+    await kv.put(n, "1", { lease });
+    expect((await kv.update(n, () => "2")).lease).toBe(lease.id);
+    await Promise.all([lease.release(), lease.release()]);
+    expect([lease.ttlSeconds, lease.signal.aborted, await kv.get(n)]).toEqual([60, true, undefined]);
+    await expect(kv.put(n, "3", { lease })).rejects.toThrow(LeaseLost);
+  },
+  "mutex.go: the key is NAME/LEASE in hexadecimal, empty, and on that lease": async (kv, n) => {
+    await using lock = await kv.lock(n);
+    const [entry] = await kv.list(`${n}/`);
+    expect(entry).toMatchObject({ key: `${n}/${entry?.lease?.toString(16)}`, text: "", createRevision: lock.fence });
+  },
+  "mutex.go: waiters get the lock in order, one at a time, with rising fences": async (kv, n) => {
+    const first = await kv.lock(n);
+    const steps: string[] = [];
+    const waiters: Promise<number>[] = [];
+    for (const who of "abc") {
+      const work = async ({ fence }: { fence: number }) => {
+        steps.push(who);
+        await kv.get(n);
+        steps.push(who);
+        return fence;
+      };
+      waiters.push(kv.lock(n, work));
+      await queued(kv, n, waiters.length + 1);
+    }
+    expect(steps).toEqual([]);
+    await first.release();
+    const fences = [first.fence, ...(await Promise.all(waiters))];
+    expect([steps.join(""), [...new Set(fences)].sort((a, b) => a - b)]).toEqual(["aabbcc", fences]);
+  },
+  "mutex.go: TryLock leaves no key behind": async (kv, n) => {
+    await using lock = await kv.tryLock(n);
+    expect(await kv.tryLock(n)).toBeUndefined();
+    expect((await kv.list(`${n}/`)).map((entry) => entry.key)).toEqual([lock?.key]);
+  },
+  "key.go: a cancelled waiter leaves the queue, and the next one still waits for the holder": async (kv, n) => {
+    const holder = await kv.lock(n);
+    const controller = new AbortController();
+    const cancelled = kv.lock(n, { signal: controller.signal });
+    await queued(kv, n, 2);
+    const last = kv.lock(n, () => holder.signal.aborted);
+    await queued(kv, n, 3);
+    controller.abort(new Error("enough"));
+    await expect(cancelled).rejects.toThrow("enough");
+    await queued(kv, n, 2);
+    await holder.release();
+    expect(await last).toBe(true);
+  },
+  "mutex.go: a waiter whose lease is gone does not get the lock with its old key": async (kv, n, api) => {
+    const holder = await kv.lock(n);
+    const waiter = kv.lock(n, ({ key }) => key);
+    await queued(kv, n, 2);
+    const old = (await kv.list(`${n}/`)).find((entry) => entry.key !== holder.key);
+    await api.leaseRevoke({}, old?.lease ?? 0n);
+    await holder.release();
+    expect(await waiter).not.toBe(old?.key);
+  },
+  "mutex.go: IsOwner guards a write, and a holder learns that its key is gone": async (kv, n) => {
+    const running = kv.lock(n, async (hold) => {
+      await kv.put(`${n}-data`, "mine", { ifHeld: hold });
+      await kv.delete(hold.key);
+      await kv.put(`${n}-data`, "late", { ifHeld: hold }).catch(() => aborted(hold.signal));
+    });
+    await expect(running).rejects.toThrow(LockLost);
+    expect((await kv.get(`${n}-data`))?.text).toBe("mine");
+  },
+  "lock: an exception releases it": async (kv, n) => {
+    await expect(kv.lock(n, () => Promise.reject(new Error("mine")))).rejects.toThrow("mine");
+    expect(await kv.list(`${n}/`)).toEqual([]);
+  },
+  "election.go: the oldest candidate leads; Proclaim, Resign and Observe follow it": async (kv, n) => {
+    const election = kv.election(n);
+    expect(await election.leader()).toBeUndefined();
+    await using leaders = election.observe();
+    const a = await election.campaign("a");
+    const campaigning = election.campaign("b");
+    await queued(kv, n, 2);
+    await a.proclaim("a2");
+    expect(await election.leader()).toMatchObject({ text: "a2", createRevision: a.fence });
+    await a.release();
+    await expect(a.proclaim("a3")).rejects.toThrow(LockLost);
+    await (await campaigning).release();
+    const seen = [];
+    for (let i = 0; i < 5; i++) seen.push((await leaders.next()).value?.text);
+    expect(seen).toEqual([undefined, "a", "a2", "b", undefined]);
+  },
+  "election: a leader that is deposed runs again": async (kv, n) => {
+    let terms = 0;
+    const result = await kv.election(n).lead("a", async (_signal, leadership) => {
+      if (++terms === 1) await kv.delete(leadership.key);
+      await kv.put(`${n}-term`, String(terms), { ifHeld: leadership });
+      return terms;
+    });
+    expect([result, await kv.list(`${n}/`)]).toEqual([2, []]);
+  },
+};

@@ -1,0 +1,110 @@
+import { expect, test } from "vitest";
+import { shippedCluster } from "../../../src/cluster/settings/index.js";
+import { present } from "../../../src/lib/base/index.js";
+import { parseCidr } from "../../../src/lib/base/ip/index.js";
+import { checkFrontOn, type Link, type Machine } from "../../../src/master/held-front/check.js";
+import { lifetimeOf, NO_MEMORY, observe, planStep, type Step, timesOf, type View } from "../../../src/master/held-front/plan.js";
+
+const TIMES = timesOf(1_000);
+const of = (holder: string, modRevision = 1, leaseMs = TIMES.leaseMs) => ({ lease: { holder, modRevision, leaseMs } });
+const FULL = { fullInTerm: 3, isLeader: true };
+
+const stories: Readonly<Record<string, readonly (readonly [nowMs: number, view: Partial<View>, step: Step])[]>> = {
+  "a free lease is claimed, and renewed twice a second": [
+    [0, {}, "claim"],
+    [100, of("me"), "wait"],
+    [500, of("me"), "claim"],
+  ],
+  "another's is claimed when it has not changed for its time": [
+    [0, of("b"), "drop"],
+    [2_000, of("b", 2), "drop"],
+    [4_499, of("b", 2), "drop"],
+    [4_500, of("b", 2), "claim"],
+  ],
+  "the holder's time counts, not ours": [
+    [0, of("b", 1, 9_000), "drop"],
+    [8_000, of("b", 1, 9_000), "drop"],
+  ],
+  "a holder that finds another's lease drops the address": [
+    [0, of("me"), "claim"],
+    [100, of("b", 2), "drop"],
+  ],
+  "a learner or a sick master claims nothing": [[0, { isFit: false }, "drop"]],
+  "a sick holder drops at once, and releases": [
+    [0, of("me"), "claim"],
+    [50, { ...of("me"), isFit: false }, "drop"],
+    [500, { ...of("me"), isFit: false }, "release"],
+  ],
+  "in a full store the leader takes over when the holder must have dropped it": [
+    [0, FULL, "drop"],
+    [2_500, FULL, "confirm"],
+    [2_600, FULL, "wait"],
+  ],
+  "but no follower": [
+    [0, { fullInTerm: 3 }, "drop"],
+    [9_000, { fullInTerm: 3 }, "drop"],
+  ],
+  "the next leader waits too": [
+    [0, { fullInTerm: 2 }, "drop"],
+    [9_000, FULL, "drop"],
+    [11_500, FULL, "confirm"],
+  ],
+  "and so do all when the alarm ends": [
+    [0, { fullInTerm: 3 }, "drop"],
+    [9_000, {}, "drop"],
+    [11_500, {}, "claim"],
+  ],
+};
+
+test.each(Object.entries(stories))("%s", (_, story) => {
+  let memory = NO_MEMORY;
+  const steps = story.map(([nowMs, more]) => {
+    const view = { id: "me", isFit: true, isLeader: false, lease: undefined, fullInTerm: undefined, ...more };
+    memory = observe(memory, view, { ...TIMES, nowMs });
+    const step = planStep(memory, view, { ...TIMES, nowMs });
+    if (step !== "wait" && step !== "drop") memory = { ...memory, askedMs: nowMs };
+    return step;
+  });
+  expect(steps).toEqual(story.map(([, , step]) => step));
+});
+
+test.each([100, 1_000, 1_700, 5_000])(
+  "the address ends before the lease, however late the answer (election timeout %i ms)",
+  (electionMs) => {
+    const times = timesOf(electionMs);
+    expect(1_000 * lifetimeOf(times, 10)).toBeGreaterThan(2 * times.renewMs);
+    for (let tookMs = 0; tookMs < 2 * times.leaseMs; tookMs += 37)
+      if (lifetimeOf(times, tookMs) > 0) expect(tookMs + 1_000 * lifetimeOf(times, tookMs)).toBeLessThan(times.leaseMs - 250);
+  },
+);
+
+const link = (name: string, cidr: string): Link => ({ name, mac: "02:00:00:00:00:01", cidr: present(parseCidr(cidr), "a subnet") });
+const LINKS = [link("wide", "10.0.9.9/8"), link("eth0", "10.0.0.1/24"), link("eth0", "10.0.0.100/32"), link("eth1", "fd00::1/64")];
+const MACHINE: Machine = { platform: "linux", links: LINKS, capabilities: 3n << 12n, hasPerl: true };
+const urls = ["https://10.0.0.2:2380"];
+const masters = [{ name: "m2", clientUrls: urls, advertiseClientUrls: urls, peerUrls: urls, advertisePeerUrls: urls }];
+const check = (host: string, machine: Partial<Machine> = {}) =>
+  checkFrontOn({ ...MACHINE, ...machine }, { front: `https://${host}:6443`, masters });
+
+test("the front goes to the narrowest subnet, also if an earlier process left it there", () => {
+  expect(["10.0.0.100", "10.1.0.0", "[fd00::100]"].map((host) => check(host).link.name)).toEqual(["eth0", "wide", "eth1"]);
+});
+
+test.each([
+  ["api.example.com", {}, "is not an IP address"],
+  ["10.0.0.2", {}, "is the address of m2"],
+  ["10.0.0.1", {}, "is an address of this machine, on eth0"],
+  ["192.168.1.5", {}, "is in no subnet of this machine (10.0.0.0/8 on wide, 10.0.0.0/24 on eth0)"],
+  ["10.0.0.255", {}, "is reserved in 10.0.0.0/24"],
+  ["10.0.0.0", {}, "is reserved"],
+  ["10.0.0.100", { capabilities: 1n << 13n }, "needs CAP_NET_ADMIN"],
+  ["10.0.0.100", { hasPerl: false }, "needs perl"],
+  ["10.0.0.100", { platform: "darwin" }, "only on Linux"],
+] as const)("refused: %s %o", (host, machine, why) => {
+  expect(() => check(host, machine)).toThrow(why);
+});
+
+test("masters of one machine, and a cluster without a front, are refused", () => {
+  expect(() => checkFrontOn(MACHINE, { ...shippedCluster(3), front: "https://10.0.0.100:6443" })).toThrow("share one");
+  expect(() => checkFrontOn(MACHINE, { masters })).toThrow("needs spec.front");
+});

@@ -1,0 +1,51 @@
+import { spawnSync } from "node:child_process";
+import { fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { planUp } from "../../../src/cli/up/plan.js";
+import { prepareCertificates } from "../../../src/cluster/pki/machine-pki.js";
+import { SILENT } from "../../../src/lib/host/index.js";
+import { MasterFaults } from "../../../src/master/faults/index.js";
+import { startMaster } from "../../../src/master/process/index.js";
+
+/** Long after the master has stopped: what hangs would do so for an hour. */
+const END_MS_MAX = 60_000;
+
+test("a program that runs a master ends by itself once it has stopped it", () => {
+  const clusterDir = mkdtempSync(join(tmpdir(), "trimast-embedded-"));
+  try {
+    const args = ["scripts/run-ts.mjs", "test/master/process/embedded-process.ts", clusterDir];
+    const { stdout, status, signal } = spawnSync(process.execPath, args, { encoding: "utf8", timeout: END_MS_MAX });
+    expect({ stdout, status, signal }).toEqual({ stdout: "stopped\n", status: 0, signal: null });
+  } finally {
+    rmSync(clusterDir, { recursive: true, force: true });
+  }
+});
+
+test("a master closes spareFd, and resolves the target of a fault that is set before mayServe", async () => {
+  const clusterDir = mkdtempSync(join(tmpdir(), "trimast-embedded-"));
+  onTestFinished(() => rmSync(clusterDir, { recursive: true, force: true }));
+  const { spec: cluster } = await planUp(clusterDir, undefined, { masters: "1", nodes: "0", ports: "auto" });
+  prepareCertificates(clusterDir, cluster, cluster.masters);
+  const spareFd = openSync(join(clusterDir, "spare"), "w");
+  const { ino } = fstatSync(spareFd);
+  let serve = (): void => {};
+  const mayServe = new Promise<void>((resolve) => (serve = resolve));
+  const faults = new MasterFaults();
+  const place = { cluster, clusterDir, name: "m1", dataDir: join(clusterDir, "m1"), initialState: "new" as const };
+  const master = await startMaster({
+    ...place,
+    log: SILENT,
+    fatal: (error) => expect.unreachable(String(error)),
+    faults,
+    mayServe,
+    spareFd,
+  });
+  onTestFinished(() => master.stop());
+  // Another file may have got the number since.
+  expect(await (async () => fstatSync(spareFd).ino)().catch(() => "closed")).not.toBe(ino);
+  const answer = faults.clients.answer({ kind: "set", id: "f", fault: { side: "api", kind: "watch-end", user: "app", target: "cm" } });
+  serve();
+  expect(JSON.stringify((await answer).set)).toContain('"target":"configmaps"');
+});

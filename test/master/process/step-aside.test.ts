@@ -1,0 +1,91 @@
+import { expect, test } from "vitest";
+import { ownEndpoint } from "../../../src/master/process/api/api.js";
+import {
+  ASK_AGAIN_MS,
+  DISK_GRACE_MS,
+  NO_QUORUM_WATCH_MS,
+  type Others,
+  StepAside,
+  UNKNOWN_WATCH_MS,
+} from "../../../src/master/process/api/step-aside.js";
+import type { Sickness } from "../../../src/store/etcd/member/index.js";
+import { ManualClock } from "../../kube/client/manual-clock.js";
+import { silent } from "../../kube/client/scripted.js";
+
+function master(others: Others) {
+  const clock = new ManualClock();
+  const acts: string[] = [];
+  let changed = (): void => {};
+  const health = {
+    sickness: undefined as Sickness | undefined,
+    onChange: (run: () => void) => {
+      changed = run;
+      return { stop: () => {} };
+    },
+  };
+  const world = { others, asked: 0 };
+  new StepAside({
+    health,
+    host: { clock, log: silent },
+    askOthers: async () => {
+      world.asked++;
+      return world.others;
+    },
+    stepAside: (why) => acts.push(`aside ${why}`),
+    comeBack: () => acts.push("back"),
+    sendAway: ({ endsWatches }) => acts.push(endsWatches ? "end watches" : "goaway"),
+  });
+  const become = async (sickness: Sickness | undefined, forMs: number): Promise<void> => {
+    health.sickness = sickness;
+    changed();
+    await clock.advance(forMs);
+  };
+  return { acts, world, become, clock };
+}
+
+test("a sick master steps aside once while another is ready, and asks no more when it is healthy", async () => {
+  const { acts, world, become, clock } = master("ready");
+  await become("noLeader", 60_000);
+  await become(undefined, 1);
+  const { asked } = world;
+  await clock.advance(60_000);
+  expect([acts, world.asked]).toEqual([["aside noLeader", "back"], asked]);
+});
+
+test("it serves again when the last ready master fails", async () => {
+  const { acts, world, become, clock } = master("ready");
+  await become("behind", 1);
+  world.others = "none";
+  await clock.advance(2 * ASK_AGAIN_MS);
+  expect(acts).toEqual(["aside behind", "back"]);
+});
+
+test("without any quorum it goes on, and ends watches as late as kube-apiserver", async () => {
+  const { acts, become, clock } = master("none");
+  await become("noLeader", NO_QUORUM_WATCH_MS - 1_000);
+  expect(acts).toEqual([]);
+  await clock.advance(2_000);
+  expect(acts).toEqual(["end watches"]);
+});
+
+test("if it reaches no other master, it sends clients away but refuses none", async () => {
+  const { acts, become } = master("unknown");
+  await become("noLeader", UNKNOWN_WATCH_MS + 1_000);
+  expect(acts).toEqual(["goaway", "end watches"]);
+});
+
+test("one slow write, and any sickness of the only master, cost clients nothing", async () => {
+  const [brief, alone] = [master("ready"), master("alone")];
+  await brief.become("diskStalled", DISK_GRACE_MS - 1);
+  await brief.become(undefined, 60_000);
+  await alone.become("diskStalled", 60_000);
+  expect([brief.acts, alone.acts]).toEqual([[], []]);
+});
+
+test.each([
+  { name: "beside a virtual address", url: "https://192.0.2.1:6443", other: "https://192.0.2.2:6443", ip: "192.0.2.1" },
+  { name: "not if ports differ", url: "https://192.0.2.1:6443", other: "https://192.0.2.2:6444", ip: undefined },
+  { name: "not on loopback", url: "https://127.0.0.1:6443", other: "https://127.0.0.2:6443", ip: undefined },
+])("the endpoints have a master's own address: $name", ({ url, other, ip }) => {
+  expect(ownEndpoint({ url, front: "https://192.0.2.100:6443", others: [other] })?.ip).toBe(ip);
+});

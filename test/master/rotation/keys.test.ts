@@ -1,0 +1,87 @@
+import { X509Certificate } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { ensurePki, KeyRing, placeSharedKeys, sharedKeys } from "../../../src/cluster/pki/index.js";
+import { findIssuer, publicKeyHash, readBundle } from "../../../src/lib/pki/index.js";
+import { KeyRecord } from "../../../src/master/rotation/record.js";
+import { exchangeRenewed } from "../../../src/master/rotation/renewed.js";
+import { Recipient, seal } from "../../../src/master/rotation/sealed.js";
+import { startCluster } from "../../../src/testing/cluster/index.js";
+
+const WANTS = { server: "https://127.0.0.1:6443", ips: [] };
+const DAY_MS = 86_400_000;
+let [a, b] = ["", ""];
+beforeEach(() => {
+  [a, b] = [mkdtempSync(join(tmpdir(), "trimast-keys-")), mkdtempSync(join(tmpdir(), "trimast-keys-"))];
+});
+afterEach(() => {
+  vi.useRealTimers();
+  for (const directory of [a, b]) rmSync(directory, { recursive: true });
+});
+
+/** What a master that starts in this directory trusts, and which CA has signed its certificate. */
+function started(directory: string) {
+  const { ca, serverCert } = ensurePki(directory, WANTS);
+  const issuer = findIssuer(new X509Certificate(serverCert), readBundle(ca));
+  return { trusted: readBundle(ca).map(publicKeyHash), signer: issuer && publicKeyHash(issuer) };
+}
+
+test("a master starts in each phase, after a crash between a phase's two files, and with the keys of another one", () => {
+  const old = started(a).signer;
+  const ring = new KeyRing(a, "ca");
+  const key = ring.generate();
+  const id = publicKeyHash(key.keyPem);
+  const phases = [
+    { apply: () => ring.trust(key), last: "ca.crt", crashed: [old], after: { trusted: [old, id], signer: old } },
+    { apply: () => ring.signWith(id), last: "ca.crt", crashed: [id, old], after: { trusted: [id, old], signer: id } },
+    { apply: () => ring.dropOthers(id), last: "ca.key", crashed: [id], after: { trusted: [id], signer: id } },
+  ];
+  for (const { apply, last, crashed, after } of phases) {
+    const before = readFileSync(join(a, "pki", last));
+    apply();
+    writeFileSync(join(a, "pki", last), before);
+    expect(started(a)).toEqual({ trusted: crashed, signer: after.signer });
+    apply();
+    expect(started(a)).toEqual(after);
+    placeSharedKeys(b, sharedKeys(a));
+    expect(started(b)).toEqual(after);
+    expect(new KeyRing(b, "ca").find(id)).toEqual(key);
+    // An earlier phase undoes nothing.
+    ring.trust(key);
+    expect(started(a)).toEqual(after);
+  }
+  expect(() => ring.dropOthers("unknown")).toThrow("would be empty");
+});
+
+test("masters that renew their CAs at the same time keep the keys, and end with the same certificates", async () => {
+  vi.useFakeTimers({ toFake: ["Date"], now: Date.now() - 3_640 * DAY_MS });
+  const old = ensurePki(a, WANTS);
+  vi.useRealTimers();
+  placeSharedKeys(b, sharedKeys(a));
+  const renewed = [a, b].map((directory) => ensurePki(directory, WANTS));
+  expect(renewed[0]?.ca).not.toBe(renewed[1]?.ca);
+  const cluster = await startCluster({ loops: [] });
+  const record = new KeyRecord(cluster.etcd, () => ({}));
+  for (const directory of [a, b, a]) await exchangeRenewed(directory, record, await record.read());
+  await cluster.stop();
+  const [first, second] = [a, b].map((directory) => ensurePki(directory, WANTS));
+  expect([first?.ca, first?.frontProxy?.ca]).toEqual([second?.ca, second?.frontProxy?.ca]);
+  for (const [before, after] of [
+    [old.ca, first?.ca],
+    [old.frontProxy?.ca, first?.frontProxy?.ca],
+  ]) {
+    const certificate = new X509Certificate(after ?? "");
+    expect(publicKeyHash(certificate)).toBe(publicKeyHash(new X509Certificate(before ?? "")));
+    expect(Date.parse(certificate.validTo) - Date.now()).toBeGreaterThan(3_600 * DAY_MS);
+  }
+});
+
+test("only its recipient opens what was sealed, and only unaltered", () => {
+  const [recipient, other] = [new Recipient(), new Recipient()];
+  const sealed = seal("a key", recipient.publicKey);
+  expect([recipient.open(sealed), other.open(sealed)]).toEqual(["a key", undefined]);
+  expect(() => other.open({ ...sealed, to: other.publicKey })).toThrow("authenticate");
+  expect(() => recipient.open({ ...sealed, text: Buffer.from("b key").toString("base64") })).toThrow("authenticate");
+});

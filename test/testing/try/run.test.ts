@@ -1,0 +1,416 @@
+// Verdicts that the order of events could decide. Scripts stand in for the processes, and the run's time passes only when it looks.
+import { setImmediate as turn } from "node:timers/promises";
+import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { temporaryPki } from "../../../src/cluster/pki/index.js";
+import { learnReference, type Plan, plansFor, type Reference } from "../../../src/faults/search/index.js";
+import { type Happening, LEASES, type Outcome, type Subject } from "../../../src/faults/table/index.js";
+import { RESOURCES } from "../../../src/kube/api/index.js";
+import { LONG_WAIT_MS, POLL_MS, STEP_LIMIT_MS } from "../../../src/testing/try/limits.js";
+import { prepare } from "../../../src/testing/try/prepare.js";
+import type { GroupProcess } from "../../../src/testing/try/process.js";
+import { Run } from "../../../src/testing/try/run.js";
+import { type Base, PROGRAM, SECOND_COPY, Stage, subjectOf } from "../../../src/testing/try/stage.js";
+import type { Scenario } from "../../../src/testing/try/types.js";
+
+const QUIET_MS = 1_000;
+const PATIENCE_MS = 4_000;
+const SCENARIO: Scenario = {
+  setup: [],
+  steps: ["step"],
+  invariants: [],
+  nodes: 0,
+  controllers: false,
+  restarts: false,
+  quietMs: QUIET_MS,
+  patienceMs: PATIENCE_MS,
+};
+const surroundings = { command: [], temporary: "", guard: () => {}, signal: new AbortController().signal };
+const keys = temporaryPki();
+let image: Base["image"];
+
+/** What a script can do. Times count from the start of the step. */
+interface Scene {
+  readonly stage: Stage;
+  at(ms: number, act: () => void): void;
+  every(ms: number, act: () => void): void;
+  /** With an error it fails. */
+  endStep(error?: string): void;
+}
+interface Script {
+  readonly scenario?: Partial<Scenario>;
+  /** Default: the program reads once. */
+  readonly start?: (stage: Stage, user: string) => void;
+  /** Default: it ends at once. */
+  readonly step?: (scene: Scene) => void;
+}
+
+const record = (stage: Stage, subject: Partial<Subject>, happening: Happening): void =>
+  stage.injector.record({ ...subjectOf(PROGRAM), resource: "secrets", ...subject }, happening);
+const read = (stage: Stage, user: string): void => record(stage, { user, verb: "list" }, { kind: "read", shown: [] });
+const write = (stage: Stage, outcome: Outcome, subject: Partial<Subject> = {}): void =>
+  record(stage, { verb: "create", ...subject }, { kind: "write", outcome, changed: [] });
+const lead = (stage: Stage, user: string): void =>
+  record(stage, { user, verb: "update", resource: LEASES, name: "lock" }, { kind: "write", outcome: "stored", changed: [], holder: user });
+
+const scriptedProcess = () => ({ hasEnded: false, hasSucceeded: false, lastLines: [], endText: "", kill: async () => {} });
+
+/** For all stages that open from now on. */
+function follow({ start = read, step = ({ endStep }) => endStep() }: Script): void {
+  const due = new Set<{ readonly stage: Stage; readonly atMs: number; readonly act: () => void }>();
+  vi.spyOn(Stage.prototype, "look").mockImplementation(async function (this: Stage) {
+    await turn();
+    this.nowMs += POLL_MS;
+    for (const one of due) if (one.stage === this && one.atMs <= this.nowMs && due.delete(one)) one.act();
+  });
+  vi.spyOn(Stage.prototype, "startCopy").mockImplementation(async function (this: Stage, user) {
+    start(this, user);
+    return scriptedProcess() as unknown as GroupProcess;
+  });
+  vi.spyOn(Stage.prototype, "startStep").mockImplementation(async function (this: Stage) {
+    const process = scriptedProcess();
+    const at: Scene["at"] = (ms, act) => due.add({ stage: this, atMs: this.nowMs + ms, act });
+    const every: Scene["every"] = (ms, act) =>
+      at(ms, () => {
+        act();
+        every(ms, act);
+      });
+    step({
+      stage: this,
+      at,
+      every,
+      endStep: (error) => Object.assign(process, { hasEnded: true, hasSucceeded: error === undefined, lastLines: error ? [error] : [] }),
+    });
+    return process as unknown as GroupProcess;
+  });
+}
+afterEach(() => void vi.restoreAllMocks());
+
+async function onStage<T>(script: Script, use: (stage: Stage) => Promise<T>): Promise<T> {
+  follow(script);
+  const stage = await Stage.open({ ...surroundings, scenario: { ...SCENARIO, ...script.scenario }, keys, image });
+  try {
+    return await use(stage);
+  } finally {
+    await stage.close();
+  }
+}
+const playAlone = (script: Script) => onStage(script, (stage) => new Run(stage, { restMs: QUIET_MS }).play());
+
+/** Of one run without faults. The scripts store nothing, so states are not compared. */
+const referenceOf = (script: Script): Promise<Reference> =>
+  onStage(script, async (stage) => {
+    const run = new Run(stage, { restMs: QUIET_MS });
+    expect(await run.play()).toEqual({ kind: "passed" });
+    const learned = learnReference([run.phases]);
+    if (learned.kind !== "agreed") throw new Error("one run differs from itself");
+    return { ...learned.reference, lens: { isFixed: () => true, isMasked: () => true } };
+  });
+
+/** Of a program that does nothing. */
+let idle: Reference;
+beforeAll(async () => {
+  image = await onStage({}, (stage) => stage.image());
+  idle = await referenceOf({});
+});
+
+async function play(actions: Plan["actions"], script: Script, withoutFaults: Script | Reference = idle) {
+  const reference = "runs" in withoutFaults ? withoutFaults : await referenceOf(withoutFaults);
+  return onStage(script, async (stage) => {
+    const outcome = await new Run(stage, { plan: { kind: "kill", text: "", actions }, reference }).play();
+    return { outcome, endMs: stage.nowMs };
+  });
+}
+
+describe("a former leader", () => {
+  const misconduct = { kind: "failed", finding: { kind: "conduct", text: expect.stringContaining("held its Lease") } };
+  test.each([
+    ["loses the race for its write", 20, "refused"],
+    ["acts well after its successor", QUIET_MS / 2, "stored"],
+  ] as const)("is found if it %s", async (_, ms, outcome) => {
+    const step = ({ stage, at, endStep }: Scene): void => {
+      write(stage, "stored", { user: SECOND_COPY });
+      at(ms, () => write(stage, outcome));
+      endStep();
+    };
+    expect((await play([{ before: 1, do: "second copy" }], { start: lead, step })).outcome).toMatchObject(misconduct);
+  });
+});
+
+describe("after a failed write", () => {
+  const failing = (then: (scene: Scene) => void = () => {}): Script => ({
+    step: (scene) => {
+      write(scene.stage, "refused");
+      then(scene);
+      scene.endStep();
+    },
+  });
+
+  test("the run waits for a retry, although the state is right", async () => {
+    const retry = vi.fn();
+    await play(
+      [],
+      failing(({ at }) => at(QUIET_MS, retry)),
+    );
+    expect(retry).toHaveBeenCalledOnce();
+  });
+
+  test("so does a run without faults", async () => {
+    const retry = vi.fn();
+    await playAlone(failing(({ at }) => at(1.2 * QUIET_MS, retry)));
+    expect(retry).toHaveBeenCalledOnce();
+  });
+
+  test.each([
+    ["a later write has replaced it", failing(({ stage }) => write(stage, "stored", { verb: "patch", name: "a" })), undefined],
+    ["it also ends the step without faults", failing(), failing()],
+  ])("it does not wait if %s", async (_, script, withoutFaults) => {
+    expect((await play([], script, withoutFaults)).endMs).toBeLessThan(QUIET_MS);
+  });
+
+  test("a program that repeats it for ever comes to rest long before the patience is over", async () => {
+    const script = { ...failing(({ stage, every }) => every(200, () => write(stage, "refused"))), scenario: { patienceMs: 60_000 } };
+    const { outcome, endMs } = await play([], script);
+    expect([outcome.kind, endMs < 4 * QUIET_MS]).toEqual(["not reached", true]);
+  });
+});
+
+test("a heartbeat at the end of the patience is no alarm while the state is right", async () => {
+  // A watch that does not come back keeps the run waiting until then.
+  const checkpoints = idle.checkpoints.map((one, step) =>
+    step === 0 ? one : { ...one, watches: [{ side: "api", resource: "pods" } as const] },
+  );
+  const step = ({ stage, every, endStep }: Scene): void => {
+    every(PATIENCE_MS / 4, () => stage.touch());
+    endStep();
+  };
+  expect((await play([], { step }, { ...idle, checkpoints })).outcome).toEqual({ kind: "not reached" });
+});
+
+describe("a step", () => {
+  const taking = (ms: number, scenario: Partial<Scenario> = {}): Script => ({ scenario, step: ({ at, endStep }) => at(ms, endStep) });
+  const endless = { kind: "failed", finding: { kind: "step", text: "step 1 does not end: step" } };
+
+  test.each([
+    ["may take longer than the program's patience", taking(2 * PATIENCE_MS), { kind: "passed" }],
+    ["fails after its own limit", taking(STEP_LIMIT_MS + QUIET_MS), endless],
+    ["fails after a limit that is given", taking(3_000, { stepLimitMs: 2_000 }), endless],
+    [
+      "has a patience that is longer than the default",
+      taking(STEP_LIMIT_MS + QUIET_MS, { patienceMs: 2 * STEP_LIMIT_MS }),
+      { kind: "passed" },
+    ],
+  ])("%s", async (_, script, outcome) => expect(await playAlone(script)).toMatchObject(outcome));
+
+  test("of the setup has the same limit", async () => {
+    follow(taking(2 * PATIENCE_MS));
+    const scenario = { ...SCENARIO, setup: ["slow"], steps: [] };
+    const prepared = await prepare(scenario, surroundings);
+    await prepared.learn();
+    expect(prepared.reference.runs).toHaveLength(3);
+    await expect(prepare({ ...scenario, stepLimitMs: PATIENCE_MS }, surroundings)).rejects.toThrow("does not end");
+  });
+});
+
+describe("a fault that is meant for a step", () => {
+  const watch = { side: "api", resource: "pods" } as const;
+  const HOLD: Plan["actions"] = [
+    { before: 1, do: "hold", watch },
+    { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
+  ];
+  const LATE: Plan["actions"] = [{ before: 1, do: "set", fault: { kind: "watch-late", side: "api", delayMs: 1, forMs: 1 } }];
+  const kindsSet = (stage: Stage) => stage.injector.faults().map(({ kind }) => kind);
+
+  test.each([
+    ["watch-silent", HOLD],
+    ["watch-late", LATE],
+  ])("is still set when a slow step makes its first request: %s", async (kind, actions) => {
+    const met: string[] = [];
+    const step = ({ stage, at, endStep }: Scene): void =>
+      at(20 * QUIET_MS, () => {
+        met.push(...kindsSet(stage));
+        endStep();
+      });
+    await play(actions, { step });
+    expect(met).toEqual([kind]);
+  });
+
+  test.each([
+    ["through the cluster", (stage: Stage) => read(stage, "admin"), 5 * QUIET_MS],
+    ["without any request", () => {}, STEP_LIMIT_MS],
+  ])("ends if the step waits for the program %s", async (_, begin, withinMs) => {
+    const step = ({ stage, every, endStep }: Scene): void => {
+      begin(stage);
+      every(100, () => kindsSet(stage).includes("watch-silent") || endStep());
+    };
+    const { outcome, endMs } = await play(HOLD, { step });
+    expect([outcome.kind, endMs < withinMs]).toEqual(["not reached", true]);
+  });
+});
+
+test.each([
+  ["has ended", false],
+  ["waits for it", true],
+])("held events are released although the program keeps changing things without them, and the step %s", async (_, waits) => {
+  const actions: Plan["actions"] = [
+    { before: 1, do: "hold", watch: { side: "api", resource: "pods" } },
+    { after: 1, do: "release", fault: { kind: "watch-end", side: "api" } },
+  ];
+  const step = ({ stage, every, endStep }: Scene): void => {
+    every(POLL_MS, () => (stage.injector.faults().some(({ kind }) => kind === "watch-silent") ? stage.touch() : endStep()));
+    if (!waits) endStep();
+  };
+  expect((await play(actions, { step })).outcome).toEqual({ kind: "not reached" });
+});
+
+describe("every plan ends", () => {
+  test("although the program retries against a fault that lasts", async () => {
+    const step = ({ stage, every, endStep }: Scene): void => {
+      every(500, () => stage.injector.take("write", subjectOf(PROGRAM)));
+      endStep();
+    };
+    const { endMs } = await play([{ before: 0, do: "set", fault: { kind: "write-error", side: "api" } }], { step });
+    expect(endMs).toBeLessThan(2 * PATIENCE_MS);
+  });
+  test("although a step waits while the program keeps changing things", async () => {
+    const { outcome } = await play([], { step: ({ stage, every }) => every(500, () => stage.touch()) });
+    expect(outcome).toMatchObject({ kind: "failed", finding: { text: expect.stringContaining("deadline") } });
+  });
+});
+
+test.each([
+  ["succeeds then", undefined, "passed"],
+  ["fails in another way", "already exists", "inconclusive"],
+  ["fails in the same way", "refused", "failed"],
+])("a step that fails while the program is killed is repeated, and %s", async (_, second, kind) => {
+  const errors = ["refused", second];
+  const step = ({ stage, at, endStep }: Scene): void => {
+    stage.injector.takeStored(subjectOf(PROGRAM));
+    at(100, () => endStep(errors.shift()));
+  };
+  const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
+  expect([outcome.kind, errors]).toEqual([kind, []]);
+});
+
+test("a failure before the plan's fault has hit is not blamed on the plan", async () => {
+  const step = ({ endStep }: Scene): void => endStep("no such file");
+  const { outcome } = await play([{ before: 0, do: "set", fault: { kind: "kill", side: "api" } }], { step });
+  expect(outcome).toEqual({ kind: "inconclusive", why: expect.stringMatching(/^before the fault hit, step 1/) });
+});
+
+describe("an alarm that could heal", () => {
+  const SECRET = { metadata: { name: "a" } };
+  const secrets = (stage: Stage) => stage.cluster.client.resource(RESOURCES.secrets, "default");
+  const actions: Plan["actions"] = [{ before: 1, do: "restart" }];
+  const creating = (ms: number | undefined): Script => ({
+    step: ({ stage, at, endStep }) => {
+      if (ms === 0)
+        void secrets(stage)
+          .create(SECRET)
+          .then(() => endStep());
+      else endStep();
+      if (ms) at(ms, () => void secrets(stage).create(SECRET));
+    },
+  });
+  async function playWaiting(script: Script, reference: Reference, isWorthWaiting = true) {
+    return onStage(script, (stage) =>
+      new Run(stage, { plan: { kind: "restart", text: "", actions }, reference, isWorthWaiting: () => isWorthWaiting }).play(),
+    );
+  }
+
+  test.each([
+    ["is late if it heals in the long wait", LONG_WAIT_MS - 10_000, true, "late", "4 s later"],
+    ["is wrong if it does not", undefined, true, "failed", "74 s later"],
+    ["fails at the patience if that is a deadline", 2 * PATIENCE_MS, false, "failed", "4 s later"],
+  ])("%s", async (_, ms, waits, kind, words) => {
+    const outcome = await playWaiting(creating(ms), await referenceOf(creating(0)), waits);
+    expect(outcome).toMatchObject({ kind, step: 1, finding: { text: expect.stringContaining(` ${words}`) } });
+  });
+  test("is no longer stopped by the time limit, and is noted if it lasts", async () => {
+    const reference = await referenceOf(creating(0));
+    const healingAfter = (ms: number | undefined) =>
+      onStage(creating(ms), async (opened) => {
+        await new Run(opened, { plan: { kind: "restart", text: "", actions }, reference, isWorthWaiting: () => true }).play();
+        return [opened.isStoppable, opened.lastingAlarm !== undefined];
+      });
+    expect([await healingAfter(2 * PATIENCE_MS), await healingAfter(undefined)]).toEqual([
+      [false, false],
+      [false, true],
+    ]);
+  });
+  test("is also a step that waits for the program beyond its default limit", async () => {
+    const script = (scenario = {}): Script => ({ scenario, step: ({ at, endStep }) => at(STEP_LIMIT_MS + 5_000, endStep) });
+    expect((await playWaiting(script(), idle)).kind).toBe("late");
+    expect((await playWaiting(script({ stepLimitMs: STEP_LIMIT_MS }), idle)).kind).toBe("failed");
+  });
+});
+
+test("a watch that stays away after the last step is an alarm", async () => {
+  const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
+  expect((await play([], {}, { ...idle, checkpoints })).outcome).toMatchObject({
+    finding: { text: expect.stringContaining("pods stays away") },
+  });
+});
+
+test.each([POLL_MS, 200, 2 * QUIET_MS])("a watch that is tried every %i ms against its expiry gets the same alarm", async (ms) => {
+  const checkpoints = idle.checkpoints.map((one) => ({ ...one, watches: [{ side: "api", resource: "pods" } as const] }));
+  const step = ({ stage: { injector }, every, endStep }: Scene): void => {
+    const subject = { ...subjectOf(PROGRAM), verb: "watch", resource: "pods", selection: "", after: 1 };
+    const controls = { end: () => {}, reset: () => {}, expire: () => {}, unreadBytes: () => 0 };
+    const watch = (): void => injector.begin(injector.openWatch(subject, controls), {});
+    watch();
+    every(ms, watch);
+    endStep();
+  };
+  const actions: Plan["actions"] = [{ before: 0, do: "set", fault: { kind: "watch-expire", side: "api" } }];
+  expect((await play(actions, { step }, { ...idle, checkpoints })).outcome).toMatchObject({
+    finding: { kind: "deaf", text: expect.stringContaining("pods stays away") },
+  });
+});
+
+test.each([
+  [2, 500, true],
+  [2, 1, false],
+  [1, 500, false],
+])("of %i objects and with the limit %i, a page fault's short page disturbs: %s", async (count, limit, disturbs) => {
+  const disturbedMs = await onStage({}, async (stage) => {
+    const maps = stage.cluster.as(PROGRAM, ["system:masters"]).resource(RESOURCES.configMaps, "default");
+    for (let i = 0; i < count; i++) await maps.create({ metadata: { name: `map-${i}` } });
+    stage.injector.set({ kind: "page-error", side: "api", user: PROGRAM });
+    await maps.list({ limit });
+    return stage.disturbedMs;
+  });
+  expect(disturbedMs !== undefined).toBe(disturbs);
+});
+
+const stall = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+test("time in which the cluster is too busy to serve the program hardly counts", async () => {
+  const LOOKS = 10;
+  const countedMs = await onStage({}, async (stage) => {
+    vi.restoreAllMocks();
+    for (let looks = 0; looks < LOOKS; looks++) {
+      const look = stage.look();
+      stall(2 * POLL_MS);
+      await look;
+    }
+    return stage.nowMs;
+  });
+  expect(countedMs).toBeLessThan(LOOKS * POLL_MS);
+});
+
+test("a stall of this process is no time for the cluster, whose masters would elect another leader", async () => {
+  const faults = await onStage({}, async (stage) => {
+    vi.restoreAllMocks();
+    stage.injector.set({ kind: "write-error", side: "api", user: PROGRAM, forMs: 1_000 });
+    stall(1_200);
+    await stage.look();
+    return stage.injector.faults();
+  });
+  expect(faults).toHaveLength(1);
+});
+
+test("a member has no leader from the program's first call on, however late that is", async () => {
+  const start = (stage: Stage): void => record(stage, { side: "store", verb: "range" }, { kind: "read", shown: [] });
+  const [plan] = plansFor(await referenceOf({ start })).filter(({ kind }) => kind === "no-leader");
+  expect(plan?.actions).toEqual([{ before: 0, do: "set", fault: { kind: "no-leader", side: "store" }, lastsMs: 1_500 }]);
+});

@@ -1,0 +1,99 @@
+// The decisions of a search across its plans. The runs are scripted: each raises alarms, and may wait them out.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import type { Finding } from "../../../src/faults/search/index.js";
+import { AcceptedAlarms, type Prepared, playPlans, prepare } from "../../../src/testing/try/index.js";
+import { playOnce } from "../../../src/testing/try/play.js";
+import { Run } from "../../../src/testing/try/run.js";
+import type { Stage } from "../../../src/testing/try/stage.js";
+import type { Outcome } from "../../../src/testing/try/types.js";
+
+vi.mock("../../../src/testing/try/play.js");
+
+const temporary = mkdtempSync(join(tmpdir(), "trimast-search-"));
+let prepared: Prepared;
+beforeAll(async () => {
+  const scenario = { setup: [], steps: [], invariants: [], nodes: 0, controllers: false, restarts: false, quietMs: 1, patienceMs: 2 };
+  prepared = await prepare(scenario, { command: [], temporary, guard: () => {}, signal: new AbortController().signal });
+  vi.spyOn(Run.prototype, "play").mockResolvedValue({ kind: "passed" });
+  await prepared.learn();
+  await prepared.recheck();
+});
+afterAll(() => rmSync(temporary, { recursive: true, force: true }));
+
+const phase = (actual: string): Finding => ({
+  kind: "state",
+  text: "",
+  differences: [{ object: "sites/a", path: "status.phase", expected: "Running", actual }],
+});
+const DIED: Finding = { kind: "died", text: "it exited with 1", differences: [] };
+
+/** The first alarm ends the run, unless it heals and is waited for. */
+interface Script {
+  readonly call?: string;
+  readonly heals?: Finding;
+  readonly lasts?: Finding;
+  readonly beforeFault?: Finding;
+  readonly during?: () => void;
+}
+
+async function search(scripts: readonly Script[], stop = new AbortController().signal) {
+  const waits: number[] = [];
+  vi.mocked(playOnce).mockImplementation(async (_, plan, options = {}) => {
+    const { call = "create pods", heals, lasts, beforeFault, during } = scripts[Number(plan.text)] ?? {};
+    const stage = { failedCall: call, log: { text: "", add: () => {} }, cluster: { record: async () => {} } } as unknown as Stage;
+    const waitsFor = (finding: Finding): boolean => options.isWorthWaiting?.(stage, finding) === true && waits.push(Number(plan.text)) > 0;
+    options.stop?.throwIfAborted();
+    during?.();
+    let outcome: Outcome = beforeFault ? { kind: "race", finding: beforeFault, step: 1 } : { kind: "passed" };
+    if (heals)
+      outcome = waitsFor(heals) ? { kind: "late", finding: heals, step: 1, healedMs: 60_000 } : { kind: "failed", finding: heals, step: 1 };
+    if (lasts && outcome.kind !== "failed") {
+      if (lasts.kind === "state" && waitsFor(lasts)) stage.lastingAlarm = lasts;
+      outcome = { kind: "failed", finding: lasts, step: 2 };
+    }
+    await options.ended?.(stage, outcome);
+    return outcome;
+  });
+  const plans = scripts.map((_, i) => ({ kind: "write-error", text: `${i}`, actions: [] }) as const);
+  const quiet = { stopped: () => {}, finished: () => {}, stemOf: (number: number) => join(temporary, `${number}`) };
+  const results = await playPlans(prepared, plans, {
+    ...quiet,
+    jobs: 1,
+    failuresMax: 9,
+    hasDeadline: false,
+    stop,
+    accepted: new AcceptedAlarms(),
+  });
+  return { verdicts: results.map(({ verdict, sameAs }) => (sameAs ? `${verdict} as ${sameAs}` : verdict)), waits };
+}
+
+test("an alarm is confirmed although the time limit has come, and no new plan begins", async () => {
+  const limit = new AbortController();
+  expect((await search([{ lasts: DIED, during: () => limit.abort() }, {}], limit.signal)).verdicts).toEqual(["failed"]);
+});
+
+test("the long wait is spent once for a cause that is wrong, and again after another failed call", async () => {
+  const lasts = phase("Failed");
+  expect(await search([{ lasts }, { lasts }, { call: "update sites", heals: lasts }])).toEqual({
+    verdicts: ["failed", "failed as 1", "late"],
+    waits: [0, 2],
+  });
+});
+
+test("each late plan waits for itself, because the same symptom may last in the next", async () => {
+  const alarm = phase("Pending");
+  expect((await search([{ heals: alarm }, { heals: alarm }, { lasts: alarm }])).verdicts).toEqual(["late", "late as 1", "failed"]);
+});
+
+test("a bug that follows a slow retry is confirmed, and does not make that retry wrong", async () => {
+  const heals = phase("Pending");
+  expect((await search([{ heals, lasts: DIED }, { heals }])).verdicts).toEqual(["failed", "late"]);
+});
+
+test("a race excuses only the value that was seen without a fault", async () => {
+  const scripts = [{ beforeFault: phase("Pending") }, { lasts: phase("Pending") }, { lasts: phase("Failed") }];
+  expect((await search(scripts)).verdicts).toEqual(["race", "race as 1", "failed"]);
+});
