@@ -30,7 +30,7 @@ test.runIf(process.platform === "linux")("a running command shows other users no
   const asked = new Promise((connected) => server.once("connection", connected));
   const address = server.address();
   const port = typeof address === "object" ? address?.port : undefined;
-  const program = resolve(import.meta.dirname, "../../../dist/trimast.js");
+  const program = resolve(import.meta.dirname, "../../dist/trimast.js");
   const args = ["kv", "get", "a", "--endpoints", `http://127.0.0.1:${port}`, "--user", "ann:hunter2", "--timeout", "60s"];
   const child = spawn(process.execPath, [program, ...args], { stdio: "ignore" });
   const ended = new Promise((exited) => child.once("exit", exited));

@@ -5,7 +5,7 @@ import { PORT_BLOCK_SIZE, PORT_BLOCKS_HELD_MAX } from "../../src/cluster/limits/
 let copies = 0;
 /** Each copy of the module behaves as another process with the same pid, as in two containers on the host's network. */
 async function newChooser(): Promise<typeof import("../../src/cluster/processes/port-blocks.js").reservePortBlock> {
-  const path = `../../../src/cluster/processes/port-blocks.js?copy=${++copies}`;
+  const path = `../../src/cluster/processes/port-blocks.js?copy=${++copies}`;
   return (await import(path)).reservePortBlock;
 }
 const anyPort = async () => true;
