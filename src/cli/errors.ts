@@ -11,21 +11,16 @@ import {
   StartRefused,
 } from "../cluster/directory/index.js";
 import { KeyDamaged } from "../cluster/pki/index.js";
-import { advise, type ClusterKind, ConfigError, type Problem, SettingsRefused } from "../cluster/settings/index.js";
+import type { Fix } from "../cluster/settings/index.js";
+import { advise, ConfigError, fixFor, fixText, SettingsRefused } from "../cluster/settings/index.js";
 import { errnoName, writeFailureOf } from "../lib/host/folders/index.js";
 import { BackupUnreadable } from "../master/backups/index.js";
+import { OperationError, type Reason } from "../operations/base/index.js";
 import { EtcdError } from "../store/etcd/api/index.js";
 
 export const EXIT = { done: 0, failed: 1, usage: 2, notReady: 3, quorumLost: 4, locked: 5, stayDown: 78, interrupted: 130 } as const;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** A function if the advice depends on the kind of cluster, which is looked up when the error is printed. */
-export type Fix = string | ((kind: ClusterKind, name?: string) => string);
-export const fixFor =
-  (problem: Problem, subject?: string): Fix =>
-  (kind, name = subject) =>
-    advise(problem, kind, { name });
-export const fixText = (fix: Fix, kind: ClusterKind, name?: string): string => (typeof fix === "string" ? fix : fix(kind, name));
 const replaceOrRestore: Fix = (kind, name) =>
   `with other masters: ${advise("memberLost", kind, { name })}; without: ${advise("allDataLost", kind)}`;
 
@@ -375,6 +370,66 @@ export class CliError extends Error {
   }
 }
 
+const OF_REASON = {
+  usage: "TE0001",
+  wrongValue: "TE0002",
+  wrongSettings: "TE0101",
+  notLoopback: "TE0102",
+  otherMasters: "TE0103",
+  startFailed: "TE0104",
+  wrongDirectory: "TE0105",
+  tooNew: "TE0106",
+  portInUse: "TE0107",
+  cannotRepair: "TE0108",
+  cannotListen: "TE0109",
+  foreignFiles: "TE0110",
+  etcdData: "TE0111",
+  apiUnreachable: "TE0113",
+  certificatesMissing: "TE0114",
+  diskFull: "TE0115",
+  notWritable: "TE0116",
+  unfitDisk: "TE0117",
+  unfinishedRestore: "TE0118",
+  lostData: "TE0119",
+  otherCluster: "TE0120",
+  cannotHoldFront: "TE0130",
+  notRunning: "TE0201",
+  noSuchMaster: "TE0202",
+  wrongMasterState: "TE0203",
+  noResponse: "TE0204",
+  clusterRunning: "TE0206",
+  otherRelease: "TE0207",
+  upgradeBlocked: "TE0208",
+  rotationRefused: "TE0251",
+  rotationUnfinished: "TE0252",
+  locked: "TE0301",
+  clusterFileBroken: "TE0302",
+  noQuorum: "TE0401",
+  notReady: "TE0402",
+  notServed: "TE0403",
+  processEnded: "TE0404",
+  noEndpoint: "TE0501",
+  storeRefused: "TE0502",
+  apiRefused: "TE0503",
+  snapshotUnreadable: "TE0601",
+  directoryNotEmpty: "TE0602",
+  clusterBackupUnreadable: "TE0603",
+  recordingUnreadable: "TE0604",
+  volumesFailed: "TE0605",
+  etcdFlagUnsupported: "TE0701",
+  etcdFlagUnknown: "TE0702",
+  etcdFlagConflict: "TE0703",
+  noNode: "TE0801",
+  imageFailed: "TE0802",
+  buildFailed: "TE0803",
+  programFailed: "TE0901",
+  wrongMachineState: "TE1001",
+  cannotJoin: "TE1002",
+  machineNeeded: "TE1003",
+  recoveryNotNeeded: "TE1004",
+  machineUnfit: "TE1005",
+} as const satisfies Record<Reason, ErrorCode>;
+
 /** Why a master did not start. */
 export const OF_FAILURE = {
   locked: "TE0301",
@@ -402,6 +457,8 @@ export function refusalOf(error: unknown): StartRefusal | undefined {
 /** Anything that was thrown, as one row of the table. `placeOf` finds out what the system did not say. */
 export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof CliError) return error;
+  if (error instanceof OperationError)
+    return new CliError(OF_REASON[error.reason], error.message, { ...(error.fix && { fix: error.fix }), cause: error.cause });
   const refusal = refusalOf(error);
   if (refusal !== undefined) return new CliError(OF_REFUSAL[refusal.reason], refusal.what, { fix: refusal.fix, cause: error });
   if (error instanceof SettingsRefused)

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { clusterKindOf, clustersFolder, givenName } from "../cluster/directory/index.js";
-import { type ClusterKind, quoted } from "../cluster/settings/index.js";
-import { dataDirOf, pick } from "./resolve.js";
+import { type ClusterKind, pick, quoted } from "../cluster/settings/index.js";
+import { dataDirOf } from "./resolve.js";
 import { hasOtherName } from "./which-cluster.js";
 
 export { quoted };

@@ -1,5 +1,5 @@
 import { withSourcePlaces } from "../lib/host/start/index.js";
-import { fullPlace } from "./data-directory.js";
+import { fullPlace } from "../operations/start/index.js";
 import { toCliError } from "./errors.js";
 import { typedDataDir } from "./hints.js";
 import { errorText, processOut } from "./out.js";

@@ -1,4 +1,5 @@
-import { type CliError, ERRORS, EXIT, type ExitCode, fixText } from "./errors.js";
+import { fixText } from "../cluster/settings/index.js";
+import { type CliError, ERRORS, EXIT, type ExitCode } from "./errors.js";
 import { asTyped, inDirectory, typedDataDir, typedKind } from "./hints.js";
 import { bad, PLAIN, paint, printable, type Style, styleFor } from "./style.js";
 

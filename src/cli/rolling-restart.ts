@@ -1,9 +1,9 @@
 import { judgeStop, pollUntil } from "../cluster/members/index.js";
+import type { Started } from "../operations/observe/index.js";
+import { observeEverywhere } from "../operations/observe/index.js";
 import { CliError } from "./errors.js";
 import type { Out } from "./out.js";
-import type { Started } from "./started.js";
 import { ok, warn } from "./style.js";
-import { observeEverywhere } from "./view.js";
 
 /** A large store takes long to load. */
 const SILENT_MS_MAX = 120_000;

@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ClusterFile } from "../cluster/directory/index.js";
+import type { Resolved } from "../cluster/settings/index.js";
 import {
   CLUSTER_WIDE,
-  type ClusterSpec,
   GRPC_ADAPTERS,
   isMastersCount,
   type Layer,
   oneOf,
   peersOf,
+  pick,
   Refusal,
   type Resolution,
   readClusterConfig,
@@ -19,7 +20,6 @@ import {
 } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
 import { refuseContainers } from "./platform.js";
-import { pick, type Resolved } from "./resolve.js";
 
 /** Flags that are settings, with an example of each. Their values are read as those of a cluster file. */
 const EXAMPLES = {
@@ -108,18 +108,12 @@ export async function settingsOfUp(flags: SettingFlags & { readonly ports?: stri
   return { origin, ...resolveSpec({ way: "up", ...cluster, flags: flagLayer(flags), wantsAuto, stored }) };
 }
 
-/** Without a file: the shipped one, unless the directory has a cluster of `up`, or other masters. */
-export async function settingsOfMaster(flags: SettingFlags, stored?: Omit<ClusterFile, "formatVersion" | "masters">): Promise<Settled> {
-  const isOther = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
-  const { origin, wanted } = await wantedCluster(flags, isOther ? stored : undefined);
-  return { origin, ...resolveSpec({ way: "master", wanted, isFile: wanted !== stored?.spec, flags: flagLayer(flags, OF_MASTER), stored }) };
-}
+type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 
-/** Once it is on record, encryption cannot simply be taken out again. So a file with a mistake must fail before that. */
-export async function checkNewEncryption({ encryptionConfig, loops }: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
-  if (encryptionConfig === undefined || loops === undefined || last?.encryptionConfig !== undefined) return;
-  const { checkEncryptionFile } = await import("../master/process/index.js");
-  await checkEncryptionFile(encryptionConfig).catch(({ message }: Error) => {
-    throw new CliError("TE0104", message, { fix: `correct ${encryptionConfig}` });
-  });
+/** Without a file: the shipped one, unless the directory has a cluster of `up`, or other masters. */
+export async function settingsOfMaster(flags: SettingFlags, stored?: Stored): Promise<Settled> {
+  const isOther = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
+  const { origin, wanted, isFile } = await wantedCluster(flags, isOther ? stored : undefined);
+  const sources = { wanted, isFile: wanted !== stored?.spec, isShipped: !isFile, flags: flagLayer(flags, OF_MASTER), stored };
+  return { origin, ...resolveSpec({ way: "master", ...sources }) };
 }

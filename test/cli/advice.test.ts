@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
-import { ERRORS, fixText } from "../../src/cli/errors.js";
+import { ERRORS } from "../../src/cli/errors.js";
 import { typedKind } from "../../src/cli/hints.js";
-import { advise, CLUSTER_KINDS, type ClusterKind, PROBLEMS } from "../../src/cluster/settings/advice.js";
+import { advise, CLUSTER_KINDS, type ClusterKind, fixText, PROBLEMS } from "../../src/cluster/settings/advice.js";
 import { shippedCluster } from "../../src/cluster/settings/index.js";
 import { Workshop } from "../kit/command-line.js";
 

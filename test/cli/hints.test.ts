@@ -1,9 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ERRORS, fixText } from "../../src/cli/errors.js";
+import { ERRORS } from "../../src/cli/errors.js";
 import { asTyped, inDirectory, quoted, typedDataDir } from "../../src/cli/hints.js";
 import { clustersFolder } from "../../src/cluster/directory/index.js";
+import { fixText } from "../../src/cluster/settings/advice.js";
 import { IS_WINDOWS } from "../kit/systems.js";
 
 /** Where `--name blue` leads. */

@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { askMemberOf } from "../../src/cli/ask-member.js";
 import { planUp } from "../../src/cli/up/plan.js";
 import { updateClusterFile } from "../../src/cluster/directory/index.js";
 import { STORE_MEMBER } from "../../src/cluster/directory/paths.js";
 import * as CLUSTER_LIMITS from "../../src/cluster/limits/index.js";
 import { futureBeginning, keepCertificates, prepareCertificates, renewIfDue, waitForClock } from "../../src/cluster/pki/index.js";
 import { createNodeLog } from "../../src/lib/host/node/index.js";
+import { askMemberOf } from "../../src/operations/observe/remote/ask-member.js";
 import { MovableClock } from "../kit/movable-clock.js";
 import { until } from "../kit/until.js";
 

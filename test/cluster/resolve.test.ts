@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import {
   CLUSTER_WIDE,
+  guardProtections,
   nameInFile,
+  PROTECTIONS,
   provenanceOf,
   resolveSpec,
   SERVING,
@@ -67,7 +69,10 @@ describe.each(["up", "master"] as const)("%s", (way) => {
 
   test.each([2, 4])("a file may have %i masters", (length) => {
     const { spec, warnings } = start({ masters: Array.from({ length }, (_, i) => master(i + 1)) }, { way });
-    expect([spec.masters.length, warnings]).toEqual([length, expect.stringContaining("add another one")]);
+    expect([spec.masters.length, warnings]).toEqual([
+      length,
+      expect.stringContaining(way === "up" ? "begin with 1, 3 or 5" : "add another one"),
+    ]);
   });
 
   test("settings of a role that is off are named", () =>
@@ -86,7 +91,14 @@ test("a start without a file changes nothing, also with --masters", () => {
   expect(start({}, { stored, wanted: shippedCluster(1), isFile: false })).toEqual({ ...stored, warnings: "" });
 });
 
-test("dualStack cannot be undone", () => expect(start({}, { stored: start({ dualStack: true }) }).spec.dualStack).toBe(true));
+test("dualStack cannot be undone, and a file that tries gets a warning", () => {
+  const stored = start({ dualStack: true });
+  expect(start({}, { stored }).spec.dualStack).toBe(true);
+  expect(start({ dualStack: false }, { stored })).toMatchObject({
+    spec: { dualStack: true },
+    warnings: expect.stringContaining("stays true"),
+  });
+});
 
 test("to unset an automatic address gets a warning", () => {
   const stored = start({}, { wantsAuto: true });
@@ -104,7 +116,7 @@ describe("addresses", () => {
     const stored = start({ allowedUsers: "*" }, { wantsAuto: true });
     const [m1] = start({ ...moved, allowedUsers: 997, tls: { client: { auto: true } } }, { stored }).spec.masters;
     expect(m1).toMatchObject({ clientUrls: ["https://127.0.0.1:7011"], serving: { allowedUsers: [997] } });
-    expect(() => start({ tls: { peer: { auto: true } } }, { stored })).toThrow("was made with");
+    expect(() => start({ tls: { peer: { auto: true } } }, { stored })).toThrow("was made without TLS between its masters");
   });
   test("fixed ports follow the file, except those of peers", () => {
     const stored = start({});
@@ -137,6 +149,47 @@ describe("a directory of an earlier release", () => {
     const stored = start({ nodes: 1 });
     expect(start({}, { stored: { ...stored, spec: { ...stored.spec, nodes: 9 } } }).spec.nodes).toBe(9);
   });
-  test("starts with the file of trimast master, as it did", () =>
-    expect(start({}, { way: "master", stored: { spec } }).spec.encryptionConfig).toBeUndefined());
+  test("is guarded against a file of trimast master that lacks its encryption", () => {
+    expect(() => start({}, { way: "master", stored: { spec } })).toThrow("the cluster has encryptionConfig");
+    expect(start({ unset: "encryptionConfig" }, { way: "master", stored: { spec } }).spec.encryptionConfig).toBeUndefined();
+  });
+});
+
+describe("the guard of protections", () => {
+  /** For each protection, the keys of a file that has it, and of one that weakens it. */
+  const CASES: Record<string, readonly [object, object]> = {
+    encryptionConfig: [{ encryptionConfig: "x" }, {}],
+    tls: [{ tls: { client: { auto: true } } }, {}],
+    admissionConfig: [{ admissionConfig: "x" }, {}],
+    enableAdmissionPlugins: [{ enableAdmissionPlugins: "AlwaysPullImages" }, { enableAdmissionPlugins: "DenyServiceExternalIPs" }],
+    disableAdmissionPlugins: [{}, { disableAdmissionPlugins: "PodSecurity" }],
+    auditPolicy: [{ auditPolicy: "x" }, {}],
+    auditWebhook: [{ auditPolicy: "x", auditWebhook: { config: "x" } }, { auditPolicy: "x" }],
+    authenticationConfig: [{ authenticationConfig: "x" }, {}],
+    authorizationConfig: [{ authorizationConfig: "x" }, {}],
+    seccompDefault: [{ runtime: "containers" }, { runtime: "containers", seccompDefault: false }],
+    allowedUsers: [{ allowedUsers: 997 }, { allowedUsers: "*" }],
+    allowedHosts: [{ allowedHosts: "a.test" }, { allowedHosts: "b.test" }],
+    allowedOrigins: [{}, { allowedOrigins: "https://a.test" }],
+  };
+  test("has a case for each row", () => expect(Object.keys(CASES)).toEqual(Object.keys(PROTECTIONS)));
+
+  describe.each(Object.entries(CASES))("%s", (key, [strong, weak]) => {
+    const [last, next] = [start(strong), start(weak)];
+    test("is not weakened by settings that the user did not name", () => {
+      expect(() => guardProtections({ last: last.spec, next: next.spec })).toThrow(`weaken the cluster's ${key}`);
+      expect(() => start(weak, { way: "master", stored: last, isShipped: true })).toThrow(`weaken the cluster's ${key}`);
+    });
+    test("is weakened by the user's file only with a warning, or with unset", () => {
+      const change = () => start(weak, { stored: last }).warnings;
+      if (PROTECTIONS[key]?.needsUnset) expect(change).toThrow(`the cluster has ${key}`);
+      else expect(change()).toContain(key);
+    });
+    test("may stay as it is", () => expect(guardProtections({ last: last.spec, next: last.spec })).toEqual([]));
+  });
+
+  test("a grant may shrink, and a protection may be added", () =>
+    expect(
+      guardProtections({ last: start({ allowedUsers: "*" }).spec, next: start({ allowedUsers: 997, auditPolicy: "x" }).spec }),
+    ).toEqual([]));
 });

@@ -95,7 +95,7 @@ describe("the packed package", () => {
   test("a stack trace names the source", async ({ skip }) => {
     if (!isThere) skip("no registry can be reached");
     const { stderr } = await exec(process.execPath, ["node_modules/trimast/dist/component-process.js"], { cwd: app }).catch((e) => e);
-    const [, line] = /src\/app\/node-process\/component-process\.ts:(\d+):/.exec(stderr) ?? [];
+    const [, line] = /src\/node\/process\/component-process\.ts:(\d+):/.exec(stderr) ?? [];
     const source = readFileSync(join(ROOT, "src/node/process/component-process.ts"), "utf8").split("\n");
     expect(source[Number(line) - 1], stderr).toContain("needs the file of its arguments");
   });

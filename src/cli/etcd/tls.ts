@@ -1,6 +1,6 @@
 import { type Keys, type MasterSpec, type Settings, TLS, TLS_CLIENT, TLS_PEER, tlsFiles } from "../../cluster/settings/index.js";
 import { isSecure, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
-import { readTls } from "../client-tls.js";
+import { readTls } from "../../operations/store-tls/index.js";
 import { CliError } from "../errors.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
 

@@ -1,7 +1,9 @@
 // The cleanup process owns a temporary directory, perhaps with a cluster in it, and removes both when its parent ends in any way.
+
 import { join, sep } from "node:path";
+import { fixText } from "../../cluster/settings/index.js";
 import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
-import { fixText, toCliError } from "../errors.js";
+import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
 import type { UpFlags } from "../up/plan.js";

@@ -1,8 +1,11 @@
 import { isStopped, readClusterFile } from "../../cluster/directory/index.js";
 import { pause } from "../../cluster/members/index.js";
+import { fixFor, pick } from "../../cluster/settings/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
+import { isQuorumLost } from "../../operations/observe/remote/index.js";
+import { type TlsFlags, tlsFor } from "../../operations/store-tls/index.js";
 import {
   type Credentials,
   EtcdError,
@@ -13,12 +16,10 @@ import {
   type WatchResponse,
 } from "../../store/etcd/api/index.js";
 import { RemoteError, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
-import { type TlsFlags, tlsFor } from "../client-tls.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { isQuorumLost } from "../quorum-lost.js";
-import { dataDirOf, pick } from "../resolve.js";
+import { dataDirOf } from "../resolve.js";
 import { secretOf } from "../secrets.js";
 import { durationOf } from "../verbs/faults.js";
 import {

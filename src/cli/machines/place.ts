@@ -12,7 +12,7 @@ import {
   updateClusterFile,
 } from "../../cluster/directory/index.js";
 import { describePortOwner, portsTaken } from "../../cluster/processes/index.js";
-import { type ClusterSpec, type MasterSpec, namedSettingFiles } from "../../cluster/settings/index.js";
+import { type ClusterSpec, type MasterSpec, namedSettingFiles, pick } from "../../cluster/settings/index.js";
 import { present } from "../../lib/base/index.js";
 import { checkFront } from "../../master/held-front/index.js";
 import {
@@ -31,10 +31,9 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { hasSystemd, UNIT_PATH, unitOf } from "../../operations/service/index.js";
-import { refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../data-directory.js";
+import { checkNewSettings, refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../../operations/start/index.js";
 import { CliError } from "../errors.js";
-import { pick } from "../resolve.js";
-import { checkNewEncryption, flagLayer } from "../settings.js";
+import { flagLayer } from "../settings.js";
 
 export interface PlaceFlags {
   readonly dataDir?: string;
@@ -165,7 +164,7 @@ export async function checkSettings(dataDir: string, { settings, name, address }
   if (settings === undefined) return [];
   const sources = { masters: [masterAt(settings, name, address)], last: rememberedCluster(dataDir, true)?.spec };
   const { spec, warnings } = await resolveMachine(settings, settingsPath(dataDir), sources);
-  await checkNewEncryption(spec, sources.last);
+  await checkNewSettings(spec, sources.last);
   return warnings;
 }
 

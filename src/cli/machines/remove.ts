@@ -10,15 +10,15 @@ import { releaseLeases } from "../../master/loops/index.js";
 import { forgetOldMaster, freeName, hostOf, isNameBound, untilAccepted } from "../../master/machine/index.js";
 import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
+import { adminOf } from "../../operations/observe/api/index.js";
+import { observeEverywhere } from "../../operations/observe/index.js";
+import { tlsFor } from "../../operations/store-tls/index.js";
 import type { CallContext, Member } from "../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { observeEverywhere } from "../view.js";
-import { adminOf } from "./admin.js";
 import { isNodeReady } from "./launch.js";
 import { printSettled } from "./settled.js";
 

@@ -17,10 +17,10 @@ import type { Log } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { refOf } from "../../lib/host/process/index.js";
 import { MACHINE_LIMITS, MembershipKeeper, specOf } from "../../master/machine/index.js";
+import { clusterIn } from "../../operations/observe/index.js";
 import { isDiskFull, keepNode, nodeArguments, recordProcess, serviceProcesses, waitForRoom } from "../../operations/service/index.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import { startError } from "../verbs/master.js";
-import { clusterIn } from "../view.js";
 import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "./place.js";
 
 /** Another start would end the same way, so systemd does not try it. */
@@ -57,7 +57,7 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
 async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
   const { spec } = await ownMaster(dataDir, machine);
-  const { askMemberOf } = await import("../ask-member.js");
+  const { askMemberOf } = await import("../../operations/observe/remote/index.js");
   const ask = askMemberOf(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
   const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
   const answers = await Promise.all(urls.map((url) => ask(url)));
@@ -135,7 +135,7 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
     controlled,
   );
   // Loaded now: after an upgrade of the package, the files of this release are gone.
-  const { askMemberOf } = await import("../ask-member.js");
+  const { askMemberOf } = await import("../../operations/observe/remote/index.js");
   new MembershipKeeper({
     member,
     ask: (url) => askMemberOf(dataDir, clusterIn(dataDir))(url),

@@ -12,6 +12,7 @@ import {
   writeMachineFile,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
+import { observeEverywhere } from "../../operations/observe/index.js";
 import { nodeRoot, removeUnit, stopService, UNIT } from "../../operations/service/index.js";
 import { confirmOrRefuse } from "../confirm.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -19,7 +20,6 @@ import type { Out } from "../out.js";
 import { megabytes } from "../printers.js";
 import { ok, warn } from "../style.js";
 import { deleteCluster } from "../verbs/lifecycle.js";
-import { observeEverywhere } from "../view.js";
 import { machineDirOf } from "./place.js";
 
 export interface UninstallFlags {

@@ -3,12 +3,13 @@ import { type ClusterFile, livingMasters, livingSupervisor, updateClusterFile } 
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import type { ContainerNode } from "../../cluster/processes/index.js";
 import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
+import { fixFor } from "../../cluster/settings/index.js";
 import { killNode, restartNode, startNode, stopNode } from "../../node/lifecycle/index.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { clusterIn } from "../../operations/observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
-import { clusterIn } from "../view.js";
 import { refuseContainerNodes } from "./count.js";
 
 /** Names of people's commands, with those of nodes that run containers apart. What is no node's name is taken for a master's. */

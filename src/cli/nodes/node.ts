@@ -2,12 +2,13 @@ import { join } from "node:path";
 import { livingMasters, type NodeGroup, rangeText, readStages, type StagesFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { addNodeGroup, forgetNodeGroups, nodesPlan, startProcess } from "../../cluster/processes/index.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { fixFor } from "../../cluster/settings/index.js";
+import { clusterIn } from "../../operations/observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory, quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
-import { clusterIn } from "../view.js";
 
 export interface NodeFlags {
   readonly hollow: string;

@@ -8,6 +8,7 @@ import {
   componentSettings,
   type Layer,
   type Provenance,
+  pick,
   provenanceOf,
   resolveSpec,
   rolesIn,
@@ -20,10 +21,9 @@ import {
   clusterBackupPath,
   readClusterBackup,
 } from "../../master/backups/index.js";
+import { placeSchedulerConfig } from "../../operations/start/index.js";
 import { CliError } from "../errors.js";
 import { quoted } from "../hints.js";
-import { pick } from "../resolve.js";
-import { placeSchedulerConfig } from "../scheduler-config.js";
 import { type ClusterFlags, isAutoPorts, namesCluster, type Settled, settingsOfMaster, wantedCluster } from "../settings.js";
 import { ok, type Style, warn } from "../style.js";
 

@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
 import { hasQuorum } from "../../cluster/members/index.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { fixFor } from "../../cluster/settings/index.js";
+import { observe } from "../../operations/observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import { withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
 import { durationOf } from "../verbs/faults.js";
-import { observe } from "../view.js";
 
 export interface RecordFlags {
   readonly dataDir?: string;

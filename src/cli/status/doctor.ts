@@ -9,13 +9,13 @@ import { describePortOwner, ownerOfPort, portsTaken } from "../../cluster/proces
 import { advise, type ClusterSpec, shippedCluster, VERSION } from "../../cluster/settings/index.js";
 import { existingFolder, writeFailureOf } from "../../lib/host/folders/index.js";
 import { configuredProxy, type Protocol } from "../../lib/host/proxy/index.js";
+import { observeEverywhere } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { SLOW_SYNC_MS, SYNC_PROBES } from "../limits.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, warn } from "../style.js";
-import { observeEverywhere } from "../view.js";
 
 type Finding = { readonly level: "ok" | "warn" | "bad"; readonly text: string };
 const good = (text: string): Finding => ({ level: "ok", text });

@@ -1,10 +1,10 @@
 import { type ClusterFile, ClusterFileBroken, namedDirectories, readClusterFile } from "../../cluster/directory/index.js";
 import { type ClusterView, observeMembers, verdictOf } from "../../cluster/members/index.js";
 import { contextName } from "../../cluster/pki/index.js";
+import { withRemoteMembers } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { fromHome, ok, paint, table } from "../style.js";
-import { withRemoteMembers } from "../view.js";
 
 export interface ListFlags {
   readonly output?: "text" | "json" | "yaml" | "name";

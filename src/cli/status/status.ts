@@ -1,11 +1,11 @@
 import { type ClusterView, hasQuorum, verdictOf } from "../../cluster/members/index.js";
 import { firstExpiry, futureBeginning } from "../../cluster/pki/index.js";
 import { filled } from "../../lib/base/index.js";
+import { observeEverywhere } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { type StatusView, statusJson, statusText, statusWide } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
-import { observeEverywhere } from "../view.js";
 
 export interface StatusFlags {
   readonly output?: "json" | "yaml" | "wide" | "name" | "text";

@@ -1,11 +1,11 @@
 import { type ClusterView, pause } from "../../cluster/members/index.js";
+import { observe } from "../../operations/observe/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import { TOP_PERIOD_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { age, megabytes, quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { type Style, table } from "../style.js";
-import { observe } from "../view.js";
 
 export interface TopFlags {
   readonly dataDir?: string;

@@ -1,3 +1,4 @@
+import { pick } from "../../cluster/settings/index.js";
 import { type Check, type VerifyReport, verifyStore } from "../../operations/verify/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -5,7 +6,7 @@ import { inDirectory } from "../hints.js";
 import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { dataDirOf, pick } from "../resolve.js";
+import { dataDirOf } from "../resolve.js";
 import { bad, ok, type Style, warn } from "../style.js";
 import { durationOf } from "../verbs/faults.js";
 

@@ -1,11 +1,12 @@
 import { type ClusterView, hasQuorum, isUnknown, pollUntil } from "../../cluster/members/index.js";
+import { OperationError } from "../../operations/base/index.js";
+import { observeEverywhere } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { WAIT_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
 import { durationOf } from "../verbs/faults.js";
-import { observeEverywhere } from "../view.js";
 
 export const CONDITIONS = ["quorum", "leader", "ready"] as const;
 export type Condition = (typeof CONDITIONS)[number];
@@ -49,7 +50,7 @@ export async function wait(flags: WaitFlags, out: Out): Promise<ExitCode> {
   const view = await pollUntil(timeoutMs, async () => {
     latest = await observeEverywhere(dataDir).catch((error: unknown) => {
       // Not started yet is what one waits for.
-      if (error instanceof CliError && error.code === "TE0201") return undefined;
+      if (error instanceof OperationError && error.reason === "notRunning") return undefined;
       throw error;
     });
     return latest && holds(flags.for, latest) ? latest : undefined;

@@ -1,11 +1,11 @@
 import type { PodExplanation } from "../../control-plane/scheduler/index.js";
 import { whyPod } from "../../master/loops/index.js";
+import { clusterIn, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { bad, ok, paint, type Style, textWidth } from "../style.js";
-import { clusterIn, runningKubeconfig } from "../view.js";
 
 export interface WhyFlags {
   readonly namespace?: string;

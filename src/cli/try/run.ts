@@ -3,6 +3,7 @@ import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { clusterIn } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import { CleanupProcess } from "../keeper/keeper.js";
@@ -10,7 +11,6 @@ import type { Out } from "../out.js";
 import { recordingName, recordPast, refuseExisting } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
-import { clusterIn } from "../view.js";
 
 export interface RunFlags extends UpFlags {
   /** False: none is made. */

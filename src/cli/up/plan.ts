@@ -12,14 +12,13 @@ import {
   withFreePorts,
   withoutTakenPorts,
 } from "../../cluster/processes/index.js";
-import { type ClusterSpec, changedKeys } from "../../cluster/settings/index.js";
-import { CliError } from "../errors.js";
+import { type ClusterSpec, changedKeys, pick } from "../../cluster/settings/index.js";
+import { OperationError } from "../../operations/base/index.js";
+import { copyError } from "../../operations/observe/index.js";
+import { checkNewSettings, schedulerNotes } from "../../operations/start/index.js";
 import { refuseContainerNodes } from "../nodes/count.js";
 import { bare } from "../printers.js";
-import { pick } from "../resolve.js";
-import { schedulerNotes } from "../scheduler-config.js";
-import { checkNewEncryption, flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
-import { copyError } from "../view.js";
+import { flagLayer, flagName, isAutoPorts, type SettingFlags, type Settled, settingsOfUp } from "../settings.js";
 
 export interface UpFlags extends SettingFlags {
   readonly dataDir?: string;
@@ -45,13 +44,13 @@ export async function planUp(dataDir: string, before: ClusterFile | undefined, f
   const listening = withListen(placed, flags);
   const spec = before !== undefined && wantsAuto ? await withoutTakenPorts(listening) : listening;
   const outside = offLoopback(spec.masters).find((url) => !offLoopback(before?.spec.masters ?? []).includes(url));
-  if (outside !== undefined) throw new CliError("TE0102", `${bare(outside)} in ${settled.origin} is not a loopback address`);
+  if (outside !== undefined) throw new OperationError("notLoopback", `${bare(outside)} in ${settled.origin} is not a loopback address`);
   if (spec.front !== undefined) refuseContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
-    throw new CliError("TE0002", "--images is for nodes that run containers", { fix: "add --runtime containers" });
+    throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
   // A file that the directory has known may be gone: its copy stands in.
   if (spec.schedulerConfig !== before?.spec.schedulerConfig) await schedulerNotes(spec.schedulerConfig);
-  await checkNewEncryption(spec, before?.spec);
+  await checkNewSettings(spec, before?.spec);
   const keepsPorts = wantsAuto && settled.ports === "fixed" && !needsFreePorts && spec === listening;
   const warnings = [
     ...settled.warnings,
@@ -78,14 +77,14 @@ export async function refuseTakenPorts({ spec }: Plan, before: ClusterFile | und
   const taken = (await portsTaken(spec.masters))[0] ?? (await frontTaken(spec));
   if (taken === undefined) return;
   const error = portError(taken, before !== undefined);
-  throw before?.copiedFrom === undefined ? error : copyError(error.code, error.message, before.copiedFrom);
+  throw before?.copiedFrom === undefined ? error : copyError(error.reason, error.message, before.copiedFrom);
 }
 
 export function checkFlags(flags: UpFlags): void {
   flagLayer(flags);
   isAutoPorts(pick(flags.ports, "ports", process.env));
   if (flags.detach && flags.restart)
-    throw new CliError("TE0002", "--restart needs `up` to stay: nobody is there to restart a daemon", {
+    throw new OperationError("wrongValue", "--restart needs `up` to stay: nobody is there to restart a daemon", {
       fix: "leave --detach or --restart out",
     });
 }
@@ -97,17 +96,21 @@ function withListen(spec: ClusterSpec, flags: UpFlags): ClusterSpec {
   const addresses = Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address));
   const { value, from } = requested;
   if (!addresses.includes(value))
-    throw new CliError("TE0002", `${from} ${value}: it is an address of this machine: ${addresses.filter(isForOthers).join(", ")}`, {
-      fix: `trimast up --listen ${addresses.find(isForOthers) ?? "127.0.0.1"}`,
-    });
+    throw new OperationError(
+      "wrongValue",
+      `${from} ${value}: it is an address of this machine: ${addresses.filter(isForOthers).join(", ")}`,
+      {
+        fix: `trimast up --listen ${addresses.find(isForOthers) ?? "127.0.0.1"}`,
+      },
+    );
   const url = new URL(spec.front);
   return { ...spec, front: `https://${isIP(value) === 6 ? `[${value}]` : value}:${url.port || "443"}` };
 }
 const isForOthers = (address: string): boolean => !/^(127\.|::1$|fe80:)/.test(address);
 
-function portError(taken: PortTaken, remembers: boolean): CliError {
+function portError(taken: PortTaken, remembers: boolean): OperationError {
   if (taken.code !== "EADDRINUSE")
-    return new CliError("TE0109", `${bare(taken.url)} (${taken.use} address of ${taken.member}): ${taken.code}`);
+    return new OperationError("cannotListen", `${bare(taken.url)} (${taken.use} address of ${taken.member}): ${taken.code}`);
   const owner = ownerOfPort(taken.port);
   const end = owner ? `end it (kill ${owner.pid})` : "end it";
   const fix = !remembers
@@ -115,8 +118,8 @@ function portError(taken: PortTaken, remembers: boolean): CliError {
     : taken.use === "peer"
       ? `${end}: a member is known to the others by this address; or trimast up --data-dir OTHER --ports auto`
       : `trimast up --ports auto     or ${end}`;
-  return new CliError(
-    "TE0107",
+  return new OperationError(
+    "portInUse",
     `port ${taken.port} (${taken.use} address of ${taken.member}) is used by ${describePortOwner(taken.port)}`,
     { fix },
   );

@@ -20,20 +20,25 @@ import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { dashboardLink, forgetNodeGroups, Supervisor } from "../../cluster/processes/index.js";
 import { advise, isOpenToAll, provenanceOf, VERSION } from "../../cluster/settings/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
+import { observe, Started } from "../../operations/observe/index.js";
+import {
+  keepSchedulerConfig,
+  prepareUndo,
+  refuseForeignFiles,
+  refuseFullDisk,
+  rememberedCluster,
+  schedulerNotes,
+} from "../../operations/start/index.js";
 import { addContext, type Context } from "../context/context.js";
-import { prepareUndo, refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../data-directory.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { inDirectory, quoted } from "../hints.js";
 import { changeNumber, startMissing } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { readyBlock } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { keepSchedulerConfig, schedulerNotes } from "../scheduler-config.js";
 import { flagLayer, namesCluster } from "../settings.js";
-import { Started } from "../started.js";
-import { warnAll, warnOfStored } from "../stored-warnings.js";
 import { bad, ok, warn } from "../style.js";
-import { observe } from "../view.js";
+import { warnAll, warnOfStored } from "../warnings.js";
 import { Beside } from "./beside.js";
 import { bindKeys } from "./hot-keys.js";
 import { checkFlags, type Plan, planUp, refuseTakenPorts, type UpFlags, waitingSettings } from "./plan.js";

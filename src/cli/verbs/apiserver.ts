@@ -4,14 +4,14 @@ import { clusterKindOf, masterDirectory, readClusterFile } from "../../cluster/d
 import { apiNames, ensurePki, kubeconfigPath, type Pki } from "../../cluster/pki/index.js";
 import { type ClusterSpec, peersOf, readClusterConfig } from "../../cluster/settings/index.js";
 import { filled } from "../../lib/base/index.js";
-import { readTls } from "../client-tls.js";
-import { refuseForeignFiles } from "../data-directory.js";
+import { refuseForeignFiles } from "../../operations/start/index.js";
+import { readTls } from "../../operations/store-tls/index.js";
 import { CliError, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ownDataDirOf } from "../resolve.js";
-import { warnAll } from "../stored-warnings.js";
 import { ok } from "../style.js";
+import { warnAll } from "../warnings.js";
 
 export interface ApiserverFlags {
   readonly etcdEndpoints: string;

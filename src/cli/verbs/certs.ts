@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFile } from "../../cluster/directory/index.js";
+import { DEFAULT_DATA_DIR, replaceFile } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { kubeconfigPath, makeMachineFolders, storeClient } from "../../cluster/pki/index.js";
 import { offLoopback } from "../../cluster/processes/index.js";
@@ -8,7 +8,7 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
-import { chosenDataDir, DEFAULT_DATA_DIR } from "../resolve.js";
+import { chosenDataDir } from "../resolve.js";
 import { settingsOfMaster } from "../settings.js";
 import { ok, warn } from "../style.js";
 

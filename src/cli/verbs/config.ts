@@ -1,12 +1,12 @@
 import { givenName, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
-import { effectiveKeys, effectiveText, nameInFile, SettingsRefused } from "../../cluster/settings/index.js";
+import { effectiveKeys, effectiveText, nameInFile, pick, SettingsRefused } from "../../cluster/settings/index.js";
 import { resolveMachine, settingsPath } from "../../master/machine/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-import { dataDirOf, pick } from "../resolve.js";
+import { dataDirOf } from "../resolve.js";
 import { type ClusterFlags, flagName, namesCluster, type Settled, settingsOfMaster, settingsOfUp, wantedCluster } from "../settings.js";
-import { warnAll } from "../stored-warnings.js";
 import { paint, table } from "../style.js";
+import { warnAll } from "../warnings.js";
 
 export interface ConfigFlags extends ClusterFlags {
   readonly dataDir?: string;
@@ -28,7 +28,7 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
     return EXIT.done;
   }
   const named = pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env);
-  const file = `${named?.origin ?? (readClusterFile(dataDir) ? "data directory" : "default")} (${origin})`;
+  const file = `${named !== undefined ? "file" : readClusterFile(dataDir) ? "data directory" : "default"} (${origin})`;
   const sourceOf = (key: string): string => {
     const [, from = "file"] = Object.entries(origins).find(([setting]) => nameInFile(setting) === key.split(".")[0]) ?? [];
     const flag = `environment (${pick(undefined, flagName(key), process.env)?.from})`;
@@ -49,7 +49,10 @@ async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> 
   const stored = readClusterFile(dataDir);
   const founded = readMachineFile(dataDir)?.settings;
   if (stored && founded && !namesCluster(flags))
-    return { ...(await resolveMachine(founded, settingsPath(dataDir), { masters: stored.spec.masters })), origin: settingsPath(dataDir) };
+    return {
+      ...(await resolveMachine(founded, settingsPath(dataDir), { masters: stored.spec.masters, last: stored.spec })),
+      origin: settingsPath(dataDir),
+    };
   const typed = givenName(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
   try {
     return await (stored?.startedBy === "master" && namesCluster(flags) ? settingsOfMaster : settingsOfUp)(

@@ -4,7 +4,7 @@ import type { MasterFailure } from "../../cluster/control/index.js";
 import { refuseUnfinishedRestore } from "../../cluster/directory/index.js";
 import { isLoopback, VERSION } from "../../cluster/settings/index.js";
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
-import { refuseForeignMember } from "../data-directory.js";
+import { refuseForeignMember } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
 import { ACCEPTED, REFUSED } from "../etcd/accepted.js";
 import { readConfigFile } from "../etcd/config-file.js";

@@ -1,5 +1,6 @@
+import type { Fix } from "../../cluster/settings/index.js";
 import { nearest } from "../../lib/base/index.js";
-import { CliError, ERRORS, type ErrorCode, EXIT, type ExitCode, type Fix } from "../errors.js";
+import { CliError, ERRORS, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { paint, table } from "../style.js";
 

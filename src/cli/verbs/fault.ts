@@ -19,12 +19,12 @@ import {
 } from "../../faults/table/index.js";
 import { filled, nearest } from "../../lib/base/index.js";
 import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
+import { observe } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { HIT_POLL_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { bad, ok, table, warn } from "../style.js";
-import { observe } from "../view.js";
 import { durationOf, type FaultFlags, running } from "./faults.js";
 import { kill } from "./kill.js";
 

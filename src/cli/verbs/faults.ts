@@ -1,13 +1,13 @@
 import { ControlRefused, controlPost, type DiskFault, type FaultRequest, type FaultRequests } from "../../cluster/control/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pollUntil } from "../../cluster/members/index.js";
-import { parseDuration } from "../../cluster/settings/index.js";
+import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { FAULT_MS_MAX } from "../../faults/table/index.js";
 import { filled } from "../../lib/base/index.js";
-import { CliError, type ExitCode, fixFor } from "../errors.js";
+import { masterNames, observe, refOfMember } from "../../operations/observe/index.js";
+import { CliError, type ExitCode } from "../errors.js";
 import { RECOVERY_MS_MAX } from "../limits.js";
 import type { Out } from "../out.js";
-import { dataDirOf, masterNames } from "../resolve.js";
-import { observe, refOfMember } from "../view.js";
+import { dataDirOf } from "../resolve.js";
 import { chosen, reportFault, resolveName } from "./kill.js";
 
 export interface FaultFlags {

@@ -1,3 +1,5 @@
+import { pick } from "../../cluster/settings/index.js";
+import { clusterIn } from "../../operations/observe/index.js";
 import { EtcdError, GRPC, isUnavailable } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteError, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { isConfirmed } from "../confirm.js";
@@ -5,9 +7,8 @@ import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { endpointsOf, explained, type KvFlags, remotesFor } from "../kv/kv.js";
 import { FINISH_UPGRADE_TIMEOUT_MS, KV_TIMEOUT_MS, UPGRADE_BACKUP_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
-import { dataDirOf, pick } from "../resolve.js";
+import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { clusterIn } from "../view.js";
 import { durationOf } from "./faults.js";
 
 export interface FinishUpgradeFlags extends KvFlags {

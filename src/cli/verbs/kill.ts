@@ -1,15 +1,16 @@
 import { controlPost, type MasterStatus, type ProbeAnswer } from "../../cluster/control/index.js";
 import { livingSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumOf, statusOf } from "../../cluster/members/index.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { fixFor } from "../../cluster/settings/index.js";
+import { clusterIn, masterName, observe, refOfMember } from "../../operations/observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
 import { apart, killOne } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { type KillFacts, killText, quorumLines } from "../printers.js";
-import { dataDirOf, masterName } from "../resolve.js";
+import { dataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
-import { clusterIn, observe, refOfMember } from "../view.js";
 
 export interface KillFlags {
   readonly dataDir?: string;

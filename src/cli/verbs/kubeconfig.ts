@@ -1,17 +1,18 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { pkiDirectory } from "../../cluster/directory/index.js";
 import { adminAccess, apiNames, kubeconfigPath, kubeconfigText, namesHost, readPki } from "../../cluster/pki/index.js";
-import { parseDuration } from "../../cluster/settings/index.js";
+import { fixFor, parseDuration } from "../../cluster/settings/index.js";
 import { createOnce, httpsTransport, isNotFound, RestClient, readKubeconfig } from "../../kube/client/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { issue, privateKeyPems } from "../../lib/pki/index.js";
-import { CliError, EXIT, type ExitCode, fixFor } from "../errors.js";
+import { OperationError } from "../../operations/base/index.js";
+import { clusterIn, runningKubeconfig } from "../../operations/observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { clusterIn, runningKubeconfig } from "../view.js";
 
 export interface KubeconfigFlags {
   readonly for?: string;
@@ -131,7 +132,7 @@ async function bind({ dataDir, role, namespace, group, binding, until }: Binding
       });
     await createOnce(create, () => undefined);
   } catch (error) {
-    if (error instanceof CliError) throw error;
+    if (error instanceof CliError || error instanceof OperationError) throw error;
     throw new CliError("TE0113", `cannot create the binding at ${access.server}: ${(error as Error).message}`, {
       fix: inDirectory("trimast status", dataDir),
     });

@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.js";
+import { fixFor } from "../../cluster/settings/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
 import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 import { proxyExceptions } from "../../lib/host/proxy/index.js";
-import { CliError, type ExitCode, fixFor } from "../errors.js";
+import { runningKubeconfig } from "../../operations/observe/index.js";
+import { CliError, type ExitCode } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
-import { runningKubeconfig } from "../view.js";
 
 /** These commands of kubectl change nothing at a server, and work while the cluster is stopped. */
 const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);

@@ -46,6 +46,8 @@ import { ProcessLate, processPlans, startProcess } from "../../cluster/processes
 import { advise } from "../../cluster/settings/index.js";
 import { escapeControls } from "../../lib/base/index.js";
 import { stopProcesses } from "../../node/lifecycle/index.js";
+import { clusterIn, endedAfterStart, masterNames, observe, refuseBesideOriginal, Started } from "../../operations/observe/index.js";
+import { keepSchedulerConfig } from "../../operations/start/index.js";
 import { isConfirmed } from "../confirm.js";
 import { removeContext } from "../context/context.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
@@ -53,13 +55,10 @@ import { inDirectory } from "../hints.js";
 import { apart, startThese } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
-import { masterNames, ownDataDirOf } from "../resolve.js";
+import { ownDataDirOf } from "../resolve.js";
 import { discardVolumes } from "../restore/staged-volumes.js";
-import { keepSchedulerConfig } from "../scheduler-config.js";
-import { endedAfterStart, Started } from "../started.js";
-import { warnOfStored } from "../stored-warnings.js";
 import { ok, warn } from "../style.js";
-import { clusterIn, observe, refuseBesideOriginal } from "../view.js";
+import { warnOfStored } from "../warnings.js";
 
 export interface LifeFlags {
   readonly dataDir?: string;

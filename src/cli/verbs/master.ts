@@ -11,19 +11,26 @@ import {
 } from "../../cluster/directory/index.js";
 import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { offLoopback } from "../../cluster/processes/index.js";
-import { type MasterSpec, provenanceOf } from "../../cluster/settings/index.js";
-import { filled, present } from "../../lib/base/index.js";
+import { type MasterSpec, protectingSettings, provenanceOf } from "../../cluster/settings/index.js";
+import { present } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { refOf } from "../../lib/host/process/index.js";
-import { refuseForeignFiles, refuseForeignMember, rememberedCluster } from "../data-directory.js";
+import { masterName } from "../../operations/observe/index.js";
+import {
+  checkNewSettings,
+  keepSchedulerConfig,
+  refuseForeignFiles,
+  refuseForeignMember,
+  rememberedCluster,
+  schedulerNotes,
+} from "../../operations/start/index.js";
 import { CliError, type ExitCode, OF_FAILURE, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
-import { masterName, ownDataDirOf } from "../resolve.js";
-import { keepSchedulerConfig, schedulerNotes } from "../scheduler-config.js";
-import { checkNewEncryption, type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
-import { warnAll } from "../stored-warnings.js";
+import { ownDataDirOf } from "../resolve.js";
+import { type SettingFlags, type Settled, settingsOfMaster } from "../settings.js";
+import { warnAll } from "../warnings.js";
 import { CLUSTER_TLS_FIX } from "./certs.js";
 
 export interface MasterFlags extends SettingFlags {
@@ -90,8 +97,9 @@ export async function startError(name: string, error: unknown): Promise<CliError
 async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   // The configuration is at hand: it stands in for a cluster.json that is lost.
   const stored = rememberedCluster(dataDir, true);
-  const settled = await settingsOfMaster(flags, stored);
-  await checkNewEncryption(settled.spec, stored?.spec);
+  // Files of releases before 0.5.0 do not say which command started the cluster.
+  const startedBy = clusterKindOf(dataDir) === "up" ? "up" : "master";
+  const settled = await settingsOfMaster(flags, stored && { ...stored, startedBy });
   const { spec, origin: from } = settled;
   if (spec.loops !== undefined) await schedulerNotes(spec.schedulerConfig);
   const name = masterName(spec, flags.name);
@@ -102,16 +110,17 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
   const outside = offLoopback([mine])[0];
   if (outside !== undefined)
     throw new CliError("TE0102", `${bare(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
+  await checkNewSettings({ ...spec, masters: [mine] }, stored?.spec);
   return { ...settled, mine, spread: isSpread(spec, mine) };
 }
 
-/** A shared directory goes on remembering what `up` made, and is not changed by one master's flags. Its encryption is always recorded, for the next start to guard. */
+/** A shared directory goes on remembering what `up` made, and is not changed by one master's flags. Its protections are always recorded, for the next start to guard. */
 function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
   const { spec, origin, spread, origins } = planned;
   const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
   if (file === undefined || spread || !(changesRoles || clusterKindOf(dataDir) === "up"))
     return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
-  return { ...file, spec: { ...file.spec, ...filled({ encryptionConfig: spec.encryptionConfig }) } };
+  return { ...file, spec: { ...file.spec, ...protectingSettings(spec) } };
 }
 
 function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Planned): void {

@@ -1,11 +1,11 @@
 import { livingProcesses } from "../../cluster/directory/index.js";
 import { containerNodes, isPortOfOthers } from "../../cluster/processes/index.js";
 import { answeringAddresses } from "../../node/process/index.js";
+import { clusterIn, runningKubeconfig } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
-import { clusterIn, runningKubeconfig } from "../view.js";
 
 export interface OpenFlags {
   readonly namespace?: string;

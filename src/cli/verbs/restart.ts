@@ -13,19 +13,26 @@ import { endForSuccessors } from "../../cluster/processes/index.js";
 import { advise, VERSION } from "../../cluster/settings/index.js";
 import { findReady } from "../../kube/client/index.js";
 import { filled, present } from "../../lib/base/index.js";
+import { apiUrlOf, readAdmin } from "../../operations/observe/api/index.js";
+import {
+  clusterIn,
+  masterName,
+  masterNames,
+  observe,
+  observeEverywhere,
+  refuseBesideOriginal,
+  Started,
+} from "../../operations/observe/index.js";
+import { tlsFor } from "../../operations/store-tls/index.js";
 import { RemoteAdmin } from "../../store/etcd/rpc/client/index.js";
-import { tlsFor } from "../client-tls.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { apiUrlOf, readAdmin } from "../machines/admin.js";
 import { findWorkers } from "../machines/workers.js";
 import { apart, restartThese } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
-import { dataDirOf, masterName, masterNames } from "../resolve.js";
+import { dataDirOf } from "../resolve.js";
 import { type Restartable, restartInTurn } from "../rolling-restart.js";
-import { Started } from "../started.js";
-import { warnOfStored } from "../stored-warnings.js";
-import { clusterIn, observe, observeEverywhere, refuseBesideOriginal } from "../view.js";
+import { warnOfStored } from "../warnings.js";
 import { explaining, type LifeFlags, membersAmong, startWhatIsDown, withConfig } from "./lifecycle.js";
 
 /** Restarts masters and nodes. With --rolling and no names, all run what is installed afterwards: that is how a cluster is upgraded. */

@@ -1,6 +1,7 @@
 import { kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { type Kind, type Phase, ROTATION_LIMITS } from "../../master/rotation/index.js";
+import { clusterIn } from "../../operations/observe/index.js";
 import { type News, RotationRefused, rotateKeys, type Wait } from "../../operations/rotate/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
@@ -8,7 +9,6 @@ import { endpointsOf, explained, type KvFlags, remotesFor } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
-import { clusterIn } from "../view.js";
 import { durationOf } from "./faults.js";
 
 export interface RotateFlags extends Pick<KvFlags, "dataDir" | "user" | "passwordFile"> {

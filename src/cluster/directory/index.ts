@@ -53,6 +53,7 @@ export {
   clusterCertificate,
   clusterFilePath,
   controlSocketPath,
+  DEFAULT_DATA_DIR,
   IDENTITY_FILE,
   isSchedulerCopy,
   logDirectory,

@@ -48,3 +48,5 @@ export function controlSocketPath(dataDir: string, name: string, platform: strin
 }
 /** The supervisor's own channel. */
 export const supervisorSocketPath = (dataDir: string): string => controlSocketPath(dataDir, "run");
+
+export const DEFAULT_DATA_DIR = ".trimast";

@@ -18,6 +18,15 @@ interface Restart extends Pick<Provenance, "ports"> {
   readonly wantsAuto: boolean;
 }
 
+const hasSecurePeers = ({ masters }: ClusterSpec): boolean => masters.some((m) => m.peerUrls.some(isSecure));
+
+const peerTlsRefusal = (hadTls: boolean): SettingsRefused =>
+  new SettingsRefused(
+    "identity",
+    `the cluster was made ${hadTls ? "with" : "without"} TLS between its masters, which know each other by their ${hadTls ? "https" : "http"} addresses`,
+    "start it with the earlier file, then trimast snapshot save FILE, and trimast snapshot restore FILE --config THIS-FILE --data-dir NEW; tls.client alone can change at any start",
+  );
+
 /** The masters of another start of `up`. Their names and peer addresses are the cluster's identity, and automatic ports replace a file's. */
 export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: recorded }: Restart): Addresses {
   const isAsInFile = isFile && peersOf(stored) === peersOf(wanted);
@@ -27,15 +36,14 @@ export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: rec
   if (stored.masters.length !== wanted.masters.length) throw refusal;
   if (!isFile) return { masters: stored.masters, ports };
   if (stored.store.token !== wanted.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
+  if (hasSecurePeers(stored) !== hasSecurePeers(wanted)) throw peerTlsRefusal(hasSecurePeers(stored));
   if (ports === "fixed" && !wantsAuto) {
     if (!isAsInFile) throw refusal;
     return { masters: wanted.masters, ports };
   }
-  const masters = stored.masters.map(({ tls: storedTls, ...master }, i) => {
+  const masters = stored.masters.map(({ tls: _tls, ...master }, i) => {
     const now = wanted.masters[i];
     if (now?.name !== master.name) throw refusal;
-    if (Boolean(now.tls?.peer) !== Boolean(storedTls?.peer) && now.peerUrls.some(isSecure) !== master.peerUrls.some(isSecure))
-      throw refusal;
     // A port that was given TLS must not go on in plain text.
     const clientUrls = master.clientUrls.map((url) => url.replace(/^https?:/, now.clientUrls.some(isSecure) ? "https:" : "http:"));
     return { ...master, clientUrls, advertiseClientUrls: clientUrls, ...filled({ tls: now.tls }) };

@@ -123,3 +123,11 @@ export function advise(problem: Problem, kind: ClusterKind, facts: AdviceFacts =
   const byKind: ByKind = ADVICE[problem](facts);
   return byKind[kind] ?? byKind.other;
 }
+
+/** A function if the advice depends on the kind of cluster, which is looked up when the error is printed. */
+export type Fix = string | ((kind: ClusterKind, name?: string) => string);
+export const fixFor =
+  (problem: Problem, subject?: string): Fix =>
+  (kind, name = subject) =>
+    advise(problem, kind, { name });
+export const fixText = (fix: Fix, kind: ClusterKind, name?: string): string => (typeof fix === "string" ? fix : fix(kind, name));

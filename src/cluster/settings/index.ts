@@ -1,5 +1,6 @@
 export { peersOf } from "./addresses.js";
-export { advise, type ClusterKind, type Problem } from "./advice.js";
+export type { Fix } from "./advice.js";
+export { advise, type ClusterKind, fixFor, fixText, type Problem } from "./advice.js";
 export type { AuditWebhookSettings } from "./audit-webhook.js";
 export { type BackupSettings, DEFAULT_BACKUPS } from "./backups.js";
 export { AUTO_COMPACTION } from "./compaction.js";
@@ -22,6 +23,7 @@ export {
 } from "./keys.js";
 export { type Layer, type Provenance, provenanceOf, storedLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
+export { guardProtections, PROTECTIONS, protectingSettings, type SettingsChange } from "./protections.js";
 export { quoted } from "./quoted.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
 export {
@@ -47,4 +49,6 @@ export {
 } from "./spec.js";
 export { tlsFiles } from "./tls-files.js";
 export { oneOf } from "./values.js";
+export type { Resolved } from "./variables.js";
+export { pick } from "./variables.js";
 export { VERSION } from "./version.js";

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import { placeOfUrl } from "../../lib/base/index.js";
-import { isSecure } from "../../lib/host/index.js";
 import { type Addresses, restartAddresses } from "./addresses.js";
 import { COMPONENTS, ROLES } from "./components.js";
 import { changedKeys } from "./effective.js";
@@ -20,6 +19,7 @@ import {
   storedOrigin,
 } from "./layers.js";
 import { isLoopback } from "./loopback.js";
+import { guardProtections } from "./protections.js";
 import type { ClusterSpec } from "./spec.js";
 
 export interface SpecSources {
@@ -28,6 +28,8 @@ export interface SpecSources {
   /** The cluster file. Without `isFile`, only its masters count. */
   readonly wanted: ClusterSpec;
   readonly isFile: boolean;
+  /** The file is the shipped one, because the user named none. It cannot take away a protection. */
+  readonly isShipped?: boolean;
   /** Flags and variables. */
   readonly flags?: Layer;
   readonly wantsAuto?: boolean;
@@ -60,6 +62,8 @@ export function resolveSpec(input: SpecSources): Resolution {
   const isLasting = (key: LayerKey): boolean => key === "dualStack" || (ignoresAddresses && isAddress(key));
   const kept = only(before, (key) => !isFile || (way === "up" && (isLasting(key) || (!isUnset(key) && originBefore(key) !== "file"))));
   const stated = { ...only(inherited, (key) => !isUnset(key)), ...kept, ...file, ...flags };
+  const undoesDualStack = before.dualStack === true && stated.dualStack === false;
+  if (undoesDualStack) stated.dualStack = true;
   const defaults = defaultsFor(sources, stated, before);
   const apiUrls = masters.map((_, i) => stated.apiUrls?.[i] ?? defaults.apiUrls?.[i] ?? null);
   const layer = { ...defaults, ...stated, apiUrls };
@@ -77,15 +81,14 @@ export function resolveSpec(input: SpecSources): Resolution {
   const warnings = [
     ...keysOf(kept).filter(isLeftOver).map(nameInFile).map(leftOverWarning),
     ...(isFile ? keysOf(kept).filter(isUnset).map(nameInFile).map(lastingWarning) : []),
-    ...(isFile
-      ? removalWarnings(
-          sources,
-          spec,
-          keysOf(before).filter((key) => !(key in stated)),
-        )
-      : []),
+    ...changeWarnings(
+      sources,
+      spec,
+      keysOf(before).filter((key) => !(key in stated)),
+    ),
+    ...(undoesDualStack ? [DUAL_STACK_STAYS] : []),
     ...unusedWarnings(way, { ...(isFile && layerOf(wanted)), ...flags }, layer),
-    ...(isFile ? addressWarnings(wanted, spec, ports) : []),
+    ...(isFile ? addressWarnings(sources, spec, ports) : []),
   ];
   return { spec, ports, warnings, origins: Object.fromEntries(keysOf(layer).map((key) => [key, originOf(key)])) };
 }
@@ -127,28 +130,27 @@ function defaultsFor(sources: SpecSources, stated: Layer, before: Layer): Layer 
 const leftOverWarning = (name: string): string =>
   `${name} stays as in the data directory, which has no record of what set it   fix: set it in the file, or list it in spec.unset`;
 
+const DUAL_STACK_STAYS = "dualStack stays true, as Services may have IPv6 addresses   fix: set it to true in the file";
+
 const lastingWarning = (name: string): string =>
   `spec.unset: ${name} stays, as the cluster's addresses depend on it   fix: take it out of spec.unset`;
 
-/** What must not be lost by deleting a line, or by naming the wrong file. */
-const PROTECTIONS: Readonly<Record<string, (spec: ClusterSpec) => readonly boolean[]>> = {
-  encryptionConfig: (spec) => [spec.encryptionConfig !== undefined],
-  tls: ({ masters }) => [masters.some((m) => m.clientUrls.some(isSecure)), masters.some((m) => m.peerUrls.some(isSecure))],
-};
-
-function removalWarnings({ way, wanted, stored }: SpecSources, spec: ClusterSpec, removed: readonly LayerKey[]): readonly string[] {
+/** Throws if a protection would be lost. Otherwise it names each key that a file weakens or returns to its default. */
+function changeWarnings(
+  { wanted, isFile, isShipped = false, stored }: SpecSources,
+  spec: ClusterSpec,
+  removed: readonly LayerKey[],
+): readonly string[] {
   if (stored === undefined) return [];
-  // Earlier releases stored only the first start of `master`, so the protection may have ended long ago.
-  const isCurrent = way === "up" || stored.provenance !== undefined;
-  for (const [name, read] of Object.entries(PROTECTIONS))
-    if (isCurrent && !wanted.unset?.includes(name) && read(stored.spec).some((had, i) => had && !read(spec)[i]))
-      throw new SettingsRefused(
-        "file",
-        `the cluster has ${name}, and would go on in plain text without it`,
-        `put spec.${name} back; if that is meant, add \`unset: [${name}]\` to spec`,
-      );
-  const reset = changedKeys(stored.spec, spec).filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key));
-  return reset.length === 0 ? [] : [`back to the default, as the file no longer has it: ${reset.map(({ key }) => key).join(", ")}`];
+  const weakened = guardProtections({ last: stored.spec, next: spec, file: isFile && !isShipped ? wanted : undefined });
+  if (!isFile) return [];
+  const reset = changedKeys(stored.spec, spec)
+    .filter(({ key, isDefault }) => isDefault || removed.map(nameInFile).includes(key))
+    .map(({ key }) => key);
+  return [
+    ...(reset.length === 0 ? [] : [`back to the default, as the file no longer has it: ${reset.join(", ")}`]),
+    ...weakened.filter((key) => !reset.includes(key)).map((key) => `the file changes ${key}: the cluster is less restricted than before`),
+  ];
 }
 
 /** Earlier releases accepted these, so they are not refused. */
@@ -164,7 +166,11 @@ function unusedWarnings(way: SpecSources["way"], stated: Layer, { roles = [] }: 
 }
 const ONLY_UP: readonly LayerKey[] = ["nodes", "runtime", "containerNodes"];
 
-function addressWarnings({ front, masters: { length } }: ClusterSpec, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
+function addressWarnings({ way, wanted }: SpecSources, spec: ClusterSpec, ports: Provenance["ports"]): readonly string[] {
+  const {
+    front,
+    masters: { length },
+  } = wanted;
   const hostOf = (url: string | undefined): string => (url === undefined ? "localhost" : placeOfUrl(url).host);
   return [
     ports === undefined &&
@@ -173,6 +179,7 @@ function addressWarnings({ front, masters: { length } }: ClusterSpec, spec: Clus
       !isLoopback(hostOf(front)) &&
       hostOf(front) !== hostOf(spec.front) &&
       "automatic ports replace front   fix: --listen ADDRESS",
-    length % 2 === 0 && `${length} masters survive no more failures than ${length - 1}: add another one`,
+    length % 2 === 0 &&
+      `${length} masters survive no more failures than ${length - 1}: ${way === "up" ? "a cluster of up keeps its number of masters, so begin with 1, 3 or 5" : "add another one"}`,
   ].filter((warning) => warning !== false);
 }

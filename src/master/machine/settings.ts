@@ -19,7 +19,7 @@ export const settingsText = (dataDir: string): string | undefined =>
 
 interface MachineSources {
   readonly masters?: readonly MasterSpec[];
-  /** The settings of the last start. With them, a file that takes away encryption is refused. */
+  /** The settings of the last start. With them, the result passes the guard of protections. */
   readonly last?: ClusterSpec | undefined;
 }
 
@@ -32,7 +32,7 @@ export async function resolveMachine(founded: MasterSettings, file: string, sour
     isFile: true,
     wanted: { name, store, ...cluster, masters: masters.map((master) => ({ ...master, serving })) },
     inherited: storedLayer({ ...founded.cluster, masters: [masterAt(founded, "", "127.0.0.1")] }),
-    stored: last && { spec: last, provenance: { file: {}, chosen: {} } },
+    stored: last && { spec: last },
   });
 }
 

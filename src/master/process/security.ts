@@ -71,7 +71,7 @@ function warnOfUnused(spec: MasterSpec, log: Log): void {
   if (peerUrl !== undefined) log.warn(said, { "peer-url": peerUrl });
 }
 
-async function credentialsOf(files: TlsFiles, versions: TlsSettings | undefined, log: Log) {
+export async function credentialsOf(files: TlsFiles, versions: TlsSettings | undefined, log: Log) {
   const [tls, { revokedSerials }] = await Promise.all([import("../../lib/host/node/tls/index.js"), import("../../lib/pki/codec/index.js")]);
   const credentials = new tls.Credentials({ files, versions: versions ?? {}, log, readRevoked: revokedSerials });
   return { tls, credentials };

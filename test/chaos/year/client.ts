@@ -2,12 +2,12 @@
 // as an administrator hands out new ones. Prints `TIME NUMBER REVISION` for each request that was served.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { tlsFor } from "../../../src/cli/client-tls.js";
 import { readClusterFile } from "../../../src/cluster/directory/index.js";
 import { kubeconfigPath } from "../../../src/cluster/pki/index.js";
 import { ApiServers, httpsTransport, isAlreadyExists, RestClient, readKubeconfig } from "../../../src/kube/client/index.js";
 import { present, utf8 } from "../../../src/lib/base/index.js";
 import { createNodeClock } from "../../../src/lib/host/node/index.js";
+import { tlsFor } from "../../../src/operations/store-tls/client-tls.js";
 import { putRequest } from "../../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../../src/store/etcd/rpc/client/index.js";
 import { type ClientKind, CONFIG_MAPS, STORE_PREFIX } from "./clients.js";

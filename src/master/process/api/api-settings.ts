@@ -7,12 +7,12 @@ import type { ApiConfig } from "../api-assembly/index.js";
 import { admissionOf } from "./admission.js";
 import { readFiles } from "./api-files.js";
 
-/** A cluster's settings, passed whole: a new key of `cluster/config/keys.ts` needs no code but that which uses it. */
+/** A cluster's settings, passed whole: a new key of `cluster/settings/keys.ts` needs no code but that which uses it. */
 export type ApiSettings = Partial<ClusterSpec> & Pick<MasterSpec, "serving">;
 export type ApiHost = Pick<Host, "clock" | "log" | "random">;
 
 /** Reads the files that the settings name, and throws if one is wrong. */
-export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: string | undefined) {
+export function readSettingFiles(settings: ApiSettings) {
   const { auditPolicy, auditWebhook, tracingConfig, tokenWebhook } = settings;
   const files = readFiles({
     authentication: settings.authenticationConfig,
@@ -22,14 +22,22 @@ export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: 
   const policy = auditPolicy === undefined ? undefined : parsePolicy(readText(auditPolicy), auditPolicy);
   return {
     files,
-    followsEncryption: settings.encryptionReload ?? false,
     tracing: tracingConfig === undefined ? undefined : parseTracing(readText(tracingConfig), tracingConfig),
     tokenReviewer: tokenWebhook === undefined ? undefined : readKubeconfig(tokenWebhook),
     admission: admissionOf(settings),
+    audit: policy && { policy, webhook: auditWebhook && auditWebhookOf(auditWebhook) },
+  };
+}
+
+export function readApiSettings(settings: ApiSettings, host: ApiHost, auditLog: string | undefined) {
+  const { audit, ...fromFiles } = readSettingFiles(settings);
+  return {
+    ...fromFiles,
+    followsEncryption: settings.encryptionReload ?? false,
     historyMs: settings.historyMs,
     eventTtlMs: settings.eventTtlMs,
     dualStack: settings.dualStack ?? false,
-    audit: policy && new Auditor({ ...host, policy, file: auditLog, webhook: auditWebhook && auditWebhookOf(auditWebhook) }),
+    audit: audit && new Auditor({ ...host, ...audit, file: auditLog }),
   } satisfies Partial<ApiConfig>;
 }
 

@@ -1,10 +1,11 @@
-import type { MemberView } from "../../cluster/members/index.js";
-import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { findReady, type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
-import { placeOfUrl } from "../../lib/base/index.js";
-import { CliError, fixFor } from "../errors.js";
-import { clusterIn, observeEverywhere, refuseBesideOriginal } from "../view.js";
+import type { MemberView } from "../../../cluster/members/index.js";
+import { apiAddress, kubeconfigPath } from "../../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../../cluster/settings/index.js";
+import { fixFor } from "../../../cluster/settings/index.js";
+import { findReady, type HttpsOptions, readKubeconfig } from "../../../kube/client/index.js";
+import { placeOfUrl } from "../../../lib/base/index.js";
+import { OperationError } from "../../base/index.js";
+import { clusterIn, observeEverywhere, refuseBesideOriginal } from "../index.js";
 
 /** A master that has joined is in no configuration, and has the port of the others. Undefined if the cluster serves no API. */
 export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
@@ -16,7 +17,7 @@ export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberVi
 
 export function readAdmin(dataDir: string): HttpsOptions {
   if (clusterIn(dataDir).spec.masters.every((m) => m.apiUrl === undefined))
-    throw new CliError("TE0001", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
+    throw new OperationError("usage", `no API is served in ${dataDir}`, { fix: fixFor("noApi") });
   refuseBesideOriginal(dataDir);
   return readKubeconfig(kubeconfigPath(dataDir));
 }
@@ -30,5 +31,5 @@ export async function adminOf(dataDir: string, among?: readonly MemberView[]): P
     members.flatMap((m) => ((m.state === "running") === isHere ? (apiUrlOf(spec, m) ?? []) : []));
   const server = (await findReady(urlsOf(true), access)).ready ?? (await findReady(urlsOf(false), access)).ready;
   if (server !== undefined) return { ...access, server };
-  throw new CliError("TE0403", `no master's API is ready (asked: ${members.map((m) => m.name).join(", ")})`);
+  throw new OperationError("notServed", `no master's API is ready (asked: ${members.map((m) => m.name).join(", ")})`);
 }

@@ -7,6 +7,7 @@ import {
   ClusterFileTooNew,
   clusterFilePath,
   clusterFolder,
+  DEFAULT_DATA_DIR,
   findMasters,
   foreignFiles,
   holdsEtcdData,
@@ -18,14 +19,15 @@ import {
   readClusterFile,
   removeOwned,
   startRecordPath,
-} from "../cluster/directory/index.js";
-import { kubeconfigPath } from "../cluster/pki/index.js";
-import type { ClusterSpec } from "../cluster/settings/index.js";
-import { existingFolder, freeBytesAt } from "../lib/host/folders/index.js";
-import { CliError } from "./errors.js";
-import { quoted } from "./hints.js";
-import { START_BYTES_MIN } from "./limits.js";
-import { DEFAULT_DATA_DIR } from "./resolve.js";
+} from "../../cluster/directory/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { quoted } from "../../cluster/settings/index.js";
+import { existingFolder, freeBytesAt } from "../../lib/host/folders/index.js";
+import { OperationError } from "../base/index.js";
+
+/** Free disk that a start needs: the first files of three new masters. */
+const START_BYTES_MIN = 16 * 1024 * 1024;
 
 /** Files in the way that an error names. */
 const NAMED_MAX = 5;
@@ -68,7 +70,8 @@ const MEGABYTE = 1024 * 1024;
 /** A start on a full disk would fail half way. */
 export function refuseFullDisk(dataDir: string): void {
   const free = freeBytesAt(dataDir) ?? Number.POSITIVE_INFINITY;
-  if (free < START_BYTES_MIN) throw new CliError("TE0115", `the disk of ${dataDir} is full: ${Math.floor(free / MEGABYTE)} MB free`);
+  if (free < START_BYTES_MIN)
+    throw new OperationError("diskFull", `the disk of ${dataDir} is full: ${Math.floor(free / MEGABYTE)} MB free`);
 }
 
 /** The words of a command line name folders and files, where one disk may be full. The first one, if the system does not tell. */
@@ -117,16 +120,20 @@ interface KnownFiles {
 function refuse(directory: string, folder: OwnedFolder, known: KnownFiles): void {
   if (holdsEtcdData(directory)) {
     const fix = `trimast import ${quoted(directory)} brings the data over; or name another --data-dir`;
-    throw new CliError("TE0111", `${directory} holds the data of a real etcd (${join(directory, "member")})`, { fix });
+    throw new OperationError("etcdData", `${directory} holds the data of a real etcd (${join(directory, "member")})`, { fix });
   }
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === false)
-    throw new CliError("TE0110", `${directory} is a file, not a directory`, { fix: "name a directory: --data-dir DIR" });
+    throw new OperationError("foreignFiles", `${directory} is a file, not a directory`, { fix: "name a directory: --data-dir DIR" });
   const foreign = [...known.foreign, ...foreignFiles(directory, folder, known.named)];
   if (foreign.length === 0) return;
   const more = foreign.length > NAMED_MAX ? ` and ${foreign.length - NAMED_MAX} more` : "";
-  throw new CliError("TE0110", `${directory} holds files that are not Trimast's: ${foreign.slice(0, NAMED_MAX).join(", ")}${more}`, {
-    fix: `name a directory of its own: --data-dir ${quoted(freshName(directory))}`,
-  });
+  throw new OperationError(
+    "foreignFiles",
+    `${directory} holds files that are not Trimast's: ${foreign.slice(0, NAMED_MAX).join(", ")}${more}`,
+    {
+      fix: `name a directory of its own: --data-dir ${quoted(freshName(directory))}`,
+    },
+  );
 }
 
 /** In the working directory that is the usual name. */

@@ -8,13 +8,14 @@ import {
   namedDirectories,
   readClusterFile,
   readMachineFile,
-} from "../cluster/directory/index.js";
-import { askEverywhere, type ClusterView, type MemberView, observeMembers } from "../cluster/members/index.js";
-import { kubeconfigPath } from "../cluster/pki/index.js";
-import { nearest } from "../lib/base/index.js";
-import type { ProcessRef } from "../lib/host/process/index.js";
-import { CliError, fixFor } from "./errors.js";
-import { inDirectory, quoted } from "./hints.js";
+} from "../../cluster/directory/index.js";
+import { askEverywhere, type ClusterView, type MemberView, observeMembers } from "../../cluster/members/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import { fixFor, quoted } from "../../cluster/settings/index.js";
+import { nearest } from "../../lib/base/index.js";
+import type { ProcessRef } from "../../lib/host/process/index.js";
+import type { Reason } from "../base/index.js";
+import { OperationError } from "../base/index.js";
 
 /** The cluster that the data directory names, or the error that nothing was started there. */
 export function clusterIn(dataDir: string): ClusterFile {
@@ -22,12 +23,12 @@ export function clusterIn(dataDir: string): ClusterFile {
   if (file !== undefined) return file;
   if (isMachineDirectory(dataDir)) throw withoutMaster(dataDir);
   const name = givenName(dataDir);
-  if (name === undefined) throw new CliError("TE0201", `no cluster in ${dataDir}`);
+  if (name === undefined) throw new OperationError("notRunning", `no cluster in ${dataDir}`);
   const known = namedDirectories().flatMap((one) => (one.name === name ? [] : [one.name]));
   // Every short name is near to every other.
   const near = name.length < NAME_LETTERS_MIN ? undefined : nearest(name, known);
-  throw new CliError("TE0201", `no cluster is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`, {
-    fix: near === undefined ? inDirectory("trimast up", dataDir) : "trimast ls",
+  throw new OperationError("notRunning", `no cluster is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`, {
+    fix: near === undefined ? `trimast up --name ${name}` : "trimast ls",
   });
 }
 const NAME_LETTERS_MIN = 4;
@@ -36,13 +37,13 @@ const NAME_LETTERS_MIN = 4;
 export function runningKubeconfig(dataDir: string): string {
   const file = readClusterFile(dataDir);
   // `trimast apiserver` may serve this directory's API from a store elsewhere, so the cluster's own masters count only if they have one.
-  if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new CliError("TE0201", `no master runs in ${dataDir}`);
+  if (file?.spec.front !== undefined && isStopped(dataDir, file)) throw new OperationError("notRunning", `no master runs in ${dataDir}`);
   return kubeconfigPath(dataDir);
 }
 
 /** Says that a directory is a copy, and how to go on. `what` is the obstacle that was found. */
-export const copyError = (code: CliError["code"], what: string, original: string): CliError =>
-  new CliError(code, `${what}. This directory is a copy of ${original}, with the same ports`, {
+export const copyError = (reason: Reason, what: string, original: string): OperationError =>
+  new OperationError(reason, `${what}. This directory is a copy of ${original}, with the same ports`, {
     fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
   });
 
@@ -54,13 +55,13 @@ export function refuseBesideOriginal(dataDir: string): void {
   if (original === undefined || livingMasters(original).length === 0) return;
   const ours = file.spec.masters.flatMap(({ peerUrls }) => peerUrls);
   if (original.spec.masters.some(({ peerUrls }) => peerUrls.some((url) => ours.includes(url))))
-    throw copyError("TE0203", "the original's masters are running", file.copiedFrom);
+    throw copyError("wrongMasterState", "the original's masters are running", file.copiedFrom);
 }
 
-const withoutMaster = (dataDir: string): CliError =>
+const withoutMaster = (dataDir: string): OperationError =>
   readMachineFile(dataDir)?.role === "worker"
-    ? new CliError("TE1001", "this machine is a worker", { fix: fixFor("noApi") })
-    : new CliError("TE1001", `the master of ${dataDir} has not started yet`, {
+    ? new OperationError("wrongMachineState", "this machine is a worker", { fix: fixFor("noApi") })
+    : new OperationError("wrongMachineState", `the master of ${dataDir} has not started yet`, {
         fix: findUnfinishedSetup(dataDir)?.fix ?? fixFor("stopped"),
       });
 
@@ -70,16 +71,16 @@ export const observe = async (dataDir: string): Promise<ClusterView> => observeM
 export async function withRemoteMembers(dataDir: string, here: ClusterView): Promise<ClusterView> {
   const untimelyUrls: string[] = [];
   const untimely = (url: string): void => void untimelyUrls.push(url);
-  const view = await askEverywhere(here, async (url) => (await import("./ask-member.js")).askMemberOf(dataDir, here.file, untimely)(url));
+  const view = await askEverywhere(here, async (url) => (await import("./remote/index.js")).askMemberOf(dataDir, here.file, untimely)(url));
   return { ...view, untimelyUrls };
 }
 
 export const observeEverywhere = async (dataDir: string): Promise<ClusterView> => withRemoteMembers(dataDir, await observe(dataDir));
 
 export const refOfMember = (m: MemberView): ProcessRef & { readonly socket: string } => {
-  if (m.state === "removed") throw new CliError("TE0203", `${m.name} was removed from the cluster`);
+  if (m.state === "removed") throw new OperationError("wrongMasterState", `${m.name} was removed from the cluster`);
   if (m.state === "connected" || (m.state === "unreachable" && m.process === undefined))
-    throw new CliError("TE0203", `${m.name} runs on another machine`, { fix: "repeat the command there" });
-  if (!m.process) throw new CliError("TE0203", `${m.name} is down`, { fix: fixFor("down", m.name) });
+    throw new OperationError("wrongMasterState", `${m.name} runs on another machine`, { fix: "repeat the command there" });
+  if (!m.process) throw new OperationError("wrongMasterState", `${m.name} is down`, { fix: fixFor("down", m.name) });
   return m.process;
 };

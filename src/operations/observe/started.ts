@@ -1,6 +1,6 @@
-import { isRemovedMaster, livingMasters, livingProcesses, logPath } from "../cluster/directory/index.js";
-import { CliError } from "./errors.js";
-import { quoted } from "./hints.js";
+import { isRemovedMaster, livingMasters, livingProcesses, logPath } from "../../cluster/directory/index.js";
+import { quoted } from "../../cluster/settings/index.js";
+import { OperationError } from "../base/index.js";
 import { clusterIn } from "./view.js";
 
 /** The processes that one command has started, by their names in cluster.json. Success means that each still runs, ready or not. */
@@ -21,7 +21,7 @@ export class Started {
     this.#failed.add(name);
   }
 
-  /** Throws TE0404 if one has ended. */
+  /** Throws if one has ended. */
   check(): void {
     const file = clusterIn(this.#dataDir);
     const living = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));
@@ -33,7 +33,7 @@ export class Started {
   }
 }
 
-export function endedAfterStart(dataDir: string, names: readonly string[]): CliError {
+export function endedAfterStart(dataDir: string, names: readonly string[]): OperationError {
   const logs = names.map((name) => quoted(logPath(dataDir, name)));
-  return new CliError("TE0404", `${names.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
+  return new OperationError("processEnded", `${names.join(", ")} ended after the start`, { fix: `see ${logs.join(" and ")}` });
 }

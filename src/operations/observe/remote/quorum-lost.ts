@@ -1,7 +1,9 @@
-import { majority } from "../cluster/members/index.js";
-import type { CallContext, Member } from "../store/etcd/api/index.js";
-import { RemoteEtcd, type RemoteOptions } from "../store/etcd/rpc/client/index.js";
-import { DIAGNOSIS_TIMEOUT_MS } from "./limits.js";
+import { majority } from "../../../cluster/members/index.js";
+import type { CallContext, Member } from "../../../store/etcd/api/index.js";
+import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
+
+/** After a request has failed, each member gets so long to say whether it has a leader. */
+const DIAGNOSIS_TIMEOUT_MS = 1_000;
 
 type Remotes = (endpoints: readonly string[]) => RemoteOptions;
 interface Asking {

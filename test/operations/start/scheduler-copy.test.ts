@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Out } from "../../src/cli/out.js";
-import { keepSchedulerConfig } from "../../src/cli/scheduler-config.js";
-import { warnOfStored } from "../../src/cli/stored-warnings.js";
-import { PLAIN } from "../../src/cli/style.js";
-import { schedulerCopyPath } from "../../src/cluster/directory/index.js";
-import type { ClusterSpec } from "../../src/cluster/settings/index.js";
-import { folderFor } from "../kit/folder.js";
+import type { Out } from "../../../src/cli/out.js";
+import { PLAIN } from "../../../src/cli/style.js";
+import { warnOfStored } from "../../../src/cli/warnings.js";
+import { schedulerCopyPath } from "../../../src/cluster/directory/index.js";
+import type { ClusterSpec } from "../../../src/cluster/settings/index.js";
+import { keepSchedulerConfig } from "../../../src/operations/start/scheduler-config.js";
+import { folderFor } from "../../kit/folder.js";
 
 const GOOD = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{ schedulerName: own }]\n";
 const dataDir = folderFor("trimast-scheduler-copy-");

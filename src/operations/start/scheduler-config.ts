@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync } from "node:fs";
-import { replaceFile, schedulerCopyPath } from "../cluster/directory/index.js";
-import * as CLUSTER_LIMITS from "../cluster/limits/index.js";
-import type { ClusterSpec } from "../cluster/settings/index.js";
-import { readText } from "../lib/host/text/index.js";
-import { CliError } from "./errors.js";
+import { replaceFile, schedulerCopyPath } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { readText } from "../../lib/host/text/index.js";
+import { OperationError } from "../base/index.js";
 
 /** Keeps a copy of the scheduler's configuration in the data directory. It is used when the original file is missing, as after a move. */
 export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): Promise<ClusterSpec> {
@@ -16,7 +16,7 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
     return spec;
   }
   if (existsSync(copy)) return { ...spec, schedulerConfig: copy };
-  throw new CliError("TE0101", `the scheduler's configuration ${file} is gone`, {
+  throw new OperationError("wrongSettings", `the scheduler's configuration ${file} is gone`, {
     fix: "put it back, or start the cluster with --scheduler-config FILE",
   });
 }
@@ -24,11 +24,11 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
 /** What the configuration says without effect, one sentence each. A mistake in it is reported here, not in a master's log. */
 export async function schedulerNotes(path: string | undefined): Promise<readonly string[]> {
   if (path === undefined) return [];
-  const { readSchedulerConfig } = await import("../master/loops/index.js");
+  const { readSchedulerConfig } = await import("../../master/loops/index.js");
   try {
     return readSchedulerConfig(path).notes ?? [];
   } catch (error) {
-    throw new CliError("TE0101", (error as Error).message);
+    throw new OperationError("wrongSettings", (error as Error).message);
   }
 }
 

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type ClusterFile, clusterCertificate, masterDirectory, ownCertificate } from "../cluster/directory/index.js";
-import { isSecure } from "../lib/host/index.js";
-import type { RemoteTls } from "../store/etcd/rpc/client/index.js";
-import { CliError } from "./errors.js";
-import { pick } from "./resolve.js";
+import { type ClusterFile, clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
+import { pick } from "../../cluster/settings/index.js";
+import { isSecure } from "../../lib/host/index.js";
+import type { RemoteTls } from "../../store/etcd/rpc/client/index.js";
+import { OperationError } from "../base/index.js";
 
 export interface TlsFlags {
   readonly cacert?: string;
@@ -30,7 +30,7 @@ function fromFlags(flags: TlsFlags): RemoteTls | undefined {
   const cert = pick(flags.cert, "cert", process.env);
   const key = pick(flags.key, "key", process.env);
   if ((cert === undefined) !== (key === undefined))
-    throw new CliError("TE0002", "--cert and --key belong together: one of them is missing", { fix: "--cert FILE --key FILE" });
+    throw new OperationError("wrongValue", "--cert and --key belong together: one of them is missing", { fix: "--cert FILE --key FILE" });
   return readTls({ ca, cert, key }, flags.insecureSkipTlsVerify);
 }
 
@@ -73,7 +73,7 @@ function read(file: string, from: string): Buffer {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw new CliError("TE0002", `${from}: ${file} cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`, {
+    throw new OperationError("wrongValue", `${from}: ${file} cannot be read: ${(error as NodeJS.ErrnoException).code ?? String(error)}`, {
       fix: `ls -l ${file}`,
     });
   }

@@ -1,10 +1,10 @@
-import type { MasterStatus } from "../cluster/control/index.js";
-import type { ClusterFile } from "../cluster/directory/index.js";
-import { type AskMember, STATUS_TIMEOUT_MS } from "../cluster/members/index.js";
-import { hexId } from "../lib/base/index.js";
-import { type CallContext, GRPC, RemoteError } from "../store/etcd/api/index.js";
-import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../store/etcd/rpc/client/index.js";
-import { tlsFor } from "./client-tls.js";
+import type { MasterStatus } from "../../../cluster/control/index.js";
+import type { ClusterFile } from "../../../cluster/directory/index.js";
+import { type AskMember, STATUS_TIMEOUT_MS } from "../../../cluster/members/index.js";
+import { hexId } from "../../../lib/base/index.js";
+import { type CallContext, GRPC, RemoteError } from "../../../store/etcd/api/index.js";
+import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
+import { tlsFor } from "../../store-tls/index.js";
 
 /** OpenSSL's words: grpc-js passes on no code of a failed handshake. */
 const UNTIMELY = /certificate (has expired|is not yet valid)/;

@@ -1,0 +1,91 @@
+import { isSecure } from "../../lib/host/index.js";
+import { SettingsRefused } from "./error.js";
+import type { ClusterSpec, ServingSettings } from "./spec.js";
+
+interface Protection {
+  /** Whether `next` protects less than `last`. */
+  readonly isWeakened: (last: ClusterSpec, next: ClusterSpec) => boolean;
+  /** The consequence of losing it, as the end of a sentence. */
+  readonly harm: string;
+  /** Data that was exposed once stays exposed, so deleting a line is not enough: the file must list the key in `spec.unset`. */
+  readonly needsUnset?: true;
+}
+type Comparison = Protection["isWeakened"];
+type List = readonly (string | number)[] | undefined;
+
+const whenGone =
+  (read: (spec: ClusterSpec) => unknown): Comparison =>
+  (last, next) =>
+    Boolean(read(last)) && !read(next);
+const hasMore = (list: List, than: List): boolean => !than?.includes("*") && (list ?? []).some((item) => !than?.includes(item));
+const whenGrantGrows =
+  (key: keyof Pick<ServingSettings, "allowedUsers" | "allowedHosts" | "allowedOrigins">): Comparison =>
+  (last, next) =>
+    hasMore(next.masters[0]?.serving?.[key], last.masters[0]?.serving?.[key]);
+const clientTlsIsGone = whenGone(({ masters }) => masters.some((m) => m.clientUrls.some(isSecure)));
+const peerTlsIsGone = whenGone(({ masters }) => masters.some((m) => m.peerUrls.some(isSecure)));
+
+/** The settings that protect a cluster, by their keys in its file. */
+export const PROTECTIONS: Readonly<Record<string, Protection>> = {
+  encryptionConfig: { isWeakened: whenGone((s) => s.encryptionConfig), harm: "would go on in plain text without it", needsUnset: true },
+  tls: {
+    isWeakened: (last, next) => clientTlsIsGone(last, next) || peerTlsIsGone(last, next),
+    harm: "would go on in plain text without it",
+    needsUnset: true,
+  },
+  admissionConfig: { isWeakened: whenGone((s) => s.admissionConfig), harm: "would admit objects that it refuses now" },
+  enableAdmissionPlugins: {
+    isWeakened: (last, next) => hasMore(last.enableAdmissionPlugins, next.enableAdmissionPlugins),
+    harm: "would run fewer admission plugins",
+  },
+  disableAdmissionPlugins: {
+    isWeakened: (last, next) => hasMore(next.disableAdmissionPlugins, last.disableAdmissionPlugins),
+    harm: "would run fewer admission plugins",
+  },
+  auditPolicy: { isWeakened: whenGone((s) => s.auditPolicy), harm: "would stop writing its audit log" },
+  auditWebhook: { isWeakened: whenGone((s) => s.auditWebhook), harm: "would stop sending audit events" },
+  authenticationConfig: { isWeakened: whenGone((s) => s.authenticationConfig), harm: "would lose its rules for anonymous access" },
+  authorizationConfig: { isWeakened: whenGone((s) => s.authorizationConfig), harm: "would stop asking its authorizers" },
+  seccompDefault: {
+    isWeakened: (last, next) => last.runtime !== undefined && last.seccompDefault === true && next.seccompDefault !== true,
+    harm: "would run containers without a seccomp profile",
+  },
+  allowedUsers: { isWeakened: whenGrantGrows("allowedUsers"), harm: "would open its store to more local users" },
+  allowedHosts: { isWeakened: whenGrantGrows("allowedHosts"), harm: "would accept requests for more host names" },
+  allowedOrigins: { isWeakened: whenGrantGrows("allowedOrigins"), harm: "would accept requests from more web pages" },
+};
+
+export interface SettingsChange {
+  /** The settings that were last in force. */
+  readonly last: ClusterSpec;
+  readonly next: ClusterSpec;
+  /** The user's own file that `next` comes from. Absent if it comes from a backup, from another machine or from the defaults. */
+  readonly file?: Pick<ClusterSpec, "unset"> | undefined;
+}
+
+/**
+ * Every start and operation passes its settings through this before it changes anything. Only the user's own file can weaken a protection.
+ * Returns the keys that the file weakens without listing them in `spec.unset`, and throws SettingsRefused for any other loss.
+ */
+export function guardProtections({ last, next, file }: SettingsChange): readonly string[] {
+  const weakened = Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(last, next) && !file?.unset?.includes(key));
+  for (const [key, { harm, needsUnset }] of weakened) {
+    if (file === undefined)
+      throw new SettingsRefused(
+        "file",
+        `these settings weaken the cluster's ${key}: it ${harm}`,
+        `name the cluster's own file with --config FILE${needsUnset ? `; to go on without ${key}, add \`unset: [${key}]\` to its spec` : ""}`,
+      );
+    if (needsUnset)
+      throw new SettingsRefused(
+        "file",
+        `the cluster has ${key}, and ${harm}`,
+        `put spec.${key} back; if that is meant, add \`unset: [${key}]\` to spec`,
+      );
+  }
+  return weakened.map(([key]) => key);
+}
+
+/** The cluster-wide protections that `spec` has, for a cluster that gets its other settings from elsewhere. */
+export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
+  Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));

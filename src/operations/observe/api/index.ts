@@ -1,0 +1,1 @@
+export { adminOf, apiUrlOf, readAdmin } from "./admin.js";

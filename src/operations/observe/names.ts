@@ -1,0 +1,23 @@
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { nearest } from "../../lib/base/index.js";
+import { OperationError } from "../base/index.js";
+/** "leader" or a master's name; a wrong one names the nearest. `nodes`: names that would do too. */
+export function masterName(
+  spec: { readonly masters: readonly { readonly name: string }[] },
+  name: string,
+  nodes: readonly string[] = [],
+): string {
+  const masters = spec.masters.map((m) => m.name);
+  if (masters.includes(name)) return name;
+  const names = [...masters, ...nodes];
+  const near = nearest(name, [...names, "leader"]);
+  throw new OperationError(
+    "noSuchMaster",
+    `no master ${nodes.length > 0 ? "or node " : ""}named ${name}: there are ${names.join(", ")}${near === undefined ? "" : `. Did you mean ${near}?`}`,
+  );
+}
+export const masterNames = (spec: ClusterSpec, list: readonly string[]): readonly string[] =>
+  list
+    .flatMap((part) => part.split(","))
+    .filter((n) => n !== "")
+    .map((n) => masterName(spec, n));

@@ -1,0 +1,2 @@
+export { askMemberOf } from "./ask-member.js";
+export { isQuorumLost } from "./quorum-lost.js";

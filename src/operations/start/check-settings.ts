@@ -1,0 +1,25 @@
+import { isDeepStrictEqual } from "node:util";
+import { type ClusterSpec, namedSettingFiles } from "../../cluster/settings/index.js";
+import { OperationError } from "../base/index.js";
+
+/** The files that masters read at their start. The scheduler's configuration has a check of its own, because a copy can replace it. */
+function filesOf(spec: ClusterSpec): readonly unknown[] {
+  const ofApi = spec.loops === undefined ? [] : namedSettingFiles(spec).filter((file) => file !== spec.schedulerConfig);
+  return [...ofApi, ...spec.masters.flatMap(({ tls }) => [tls?.client, tls?.peer]).filter((side) => side?.kind === "files")];
+}
+
+/**
+ * A protection that is on record cannot simply be taken out again, so a start that would fail on a new file is refused before it is recorded.
+ * `next` lists only the masters of this machine. Without `last`, all files count as new.
+ */
+export async function checkNewSettings(next: ClusterSpec, last: ClusterSpec | undefined): Promise<void> {
+  const known = last === undefined ? [] : filesOf(last);
+  if (filesOf(next).every((file) => known.some((other) => isDeepStrictEqual(file, other)))) return;
+  const { checkSettingFiles } = await import("../../master/process/index.js");
+  await checkSettingFiles(next).catch((error: Error) => {
+    throw new OperationError("startFailed", error.message, {
+      fix: "correct that file, or its path in the cluster's settings",
+      cause: error,
+    });
+  });
+}

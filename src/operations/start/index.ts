@@ -1,0 +1,4 @@
+export { checkNewSettings } from "./check-settings.js";
+export { fullPlace, prepareUndo, refuseForeignFiles, refuseForeignMember, refuseFullDisk, rememberedCluster } from "./data-directory.js";
+export { keepSchedulerConfig, placeSchedulerConfig, schedulerNotes } from "./scheduler-config.js";
+export { storedWarnings } from "./stored-warnings.js";

@@ -1,0 +1,1 @@
+export { readTls, type TlsFlags, tlsFor } from "./client-tls.js";
