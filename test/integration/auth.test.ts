@@ -1,11 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, describe, expect, onTestFinished, test } from "vitest";
 import type { StoreSettings } from "../../src/cluster/settings/index.js";
 import { fromLatin1, NO_BYTES, NO_LEASE } from "../../src/lib/base/index.js";
 import { type CallContext, type Credentials, EtcdError, type PutRequest, rangeRequest } from "../../src/store/etcd/api/index.js";
 import { RemoteEtcd } from "../../src/store/etcd/rpc/client/index.js";
+import { TestApi } from "../kit/api.js";
 import { Workshop } from "../kit/command-line.js";
 import { addMember, TestCluster, type TestMaster } from "../kit/masters.js";
 import { missingProgram } from "../kit/missing.js";
@@ -267,4 +268,19 @@ test("signed tokens are good everywhere, and of no use once users or roles chang
   await client(cluster.masters, ROOT).auth.userAdd({}, { name: "bob", password: "x", noPassword: false });
   expect(await codeOf(put(api, "a", { token }))).toBe("authOldRevision");
   expect(await codeOf(put(ann, "a"))).toBe("ok");
+});
+
+test("a master's own API serves and starts again while the store's ports need a login", async () => {
+  const api = await TestApi.start(1);
+  onTestFinished(() => api.stop());
+  const store = new RemoteEtcd({ endpoints: api.stores });
+  open.push(store);
+  await store.auth.userAdd({}, { name: "root", password: "", noPassword: true });
+  await store.auth.userGrantRole({}, { user: "root", role: "root" });
+  await store.auth.enable({});
+  const create = async (name: string) => (await api.request("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
+  expect([await codeOf(put(store, "a")), await create("before")]).toEqual(["userEmpty", 201]);
+  await api.trimast("down");
+  await api.trimast("up", "--detach");
+  expect(await create("after")).toBe(201);
 });

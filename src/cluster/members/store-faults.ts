@@ -10,7 +10,9 @@ export function storeFaults(
 ): readonly Broken[] {
   const { name, status } = member;
   if (status === undefined) return [];
-  const noSpaceFix = isFull ? "ends when there is room" : "compact and defragment, then disarm the alarm";
+  const noSpaceFix = isFull
+    ? "ends when there is room"
+    : "raise spec.store.quota, or etcdctl compact REVISION and etcdctl defrag; then etcdctl alarm disarm";
   const alarms = status.alarms.map((alarm) => ({
     what: `alarm ${alarm}`,
     fix: alarm.endsWith(":corrupt") ? "trimast verify" : noSpaceFix,

@@ -85,7 +85,8 @@ export function startApiThread({ args, log, loaded, fatal }: ApiThreadOptions): 
   listening.promise.catch(() => {});
   const watches: { stop(): void }[] = [];
   const listen = async ({ member, methods, nowMs }: StoreAnswers): Promise<void> => {
-    serveThread({ port: own, methods, nowMs, statusOf });
+    // The API has its own authorization, and must keep working after `etcdctl auth enable` has closed the store's ports.
+    serveThread({ port: own, methods, nowMs, statusOf, user: "root" });
     order({ kind: "begin", paths: methods.map((m) => m.path), ...linkStateOf(member) });
     watches.push(...mirrorMember(member, order));
     await listening.promise;

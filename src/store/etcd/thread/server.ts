@@ -9,6 +9,8 @@ export interface ServeThreadOptions {
   readonly port: Port;
   readonly methods: readonly RpcMethod[];
   readonly nowMs: () => number;
+  /** While authentication is on, calls without a token are made as this user. */
+  readonly user?: string;
   /** Passed in, so that the other thread, which loads this room too, need not load gRPC's servers. */
   readonly statusOf: (error: unknown) => RpcStatus;
 }
@@ -19,7 +21,7 @@ interface Running {
 }
 
 /** Answers calls of another thread of this process, which is trusted as an in-process caller is. Returns what ends it. */
-export function serveThread({ port, methods, nowMs, statusOf }: ServeThreadOptions): { close(): void } {
+export function serveThread({ port, methods, nowMs, statusOf, user = "" }: ServeThreadOptions): { close(): void } {
   const outbox = new Outbox(port);
   const running = new Map<number, Running>();
   /** Token of the call that is opened next. */
@@ -31,6 +33,7 @@ export function serveThread({ port, methods, nowMs, statusOf }: ServeThreadOptio
     const call = new OpenCall(frame.call, { outbox, over, statusOf });
     const context: CallContext = {
       caller: call,
+      user,
       ...(waitMs === undefined ? {} : { deadlineMonotonicMs: nowMs() + waitMs }),
       ...(frame.kind === "openLed" ? { requireLeader: true } : {}),
       ...(token === undefined ? {} : { token }),
