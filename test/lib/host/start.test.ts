@@ -50,6 +50,18 @@ describe("a program's parts", () => {
     expect(start()).toEqual({ seen: { read: names, written: [] }, value: { value: join("a", "1") } });
   });
 
+  test("are saved once more with the functions that have run since", () => {
+    writeFileSync(join(folder, "late.js"), `exports.late = () => [${"Math.random(), ".repeat(100)}];`);
+    const { seen, spy } = watched(openCodeCache(folder, "build", []));
+    const parts = new Parts(folder, spy, true);
+    const { late } = parts.run("late.js") as { late(): void };
+    const cold = readFileSync(join(kept(), "late.js")).length;
+    late();
+    parts.keepWarmCode();
+    parts.keepWarmCode();
+    expect([seen.written, readFileSync(join(kept(), "late.js")).length > cold]).toEqual([["late.js", "late.js"], true]);
+  });
+
   test("are loaded once, but for the program itself, which runs anew", () => {
     const parts = new Parts(folder, openCodeCache(folder, "build", []));
     expect([parts.run("main.js"), parts.run("main.js")]).toEqual([{ value: join("a", "1") }, { value: join("a", "2") }]);

@@ -9,6 +9,14 @@ import { withSourcePlaces } from "./source-places.js";
 /** A part of a program, as a CommonJS module. */
 type Part = (exports: object, require: (id: string) => unknown, module: { exports: object }, dirname: string) => void;
 
+interface Compiled {
+  readonly part: string;
+  readonly script: Script;
+}
+
+/** By then a master has usually started and served its first requests. */
+const WARM_UP_MS = 10_000;
+
 /** V8 refuses code that was made with other flags than it has now: that is no reason to replace it. Those of the command line have a folder of their own. */
 const hasUsualFlags = (): boolean => !process.env["NODE_OPTIONS"];
 
@@ -20,7 +28,9 @@ export class Parts {
   readonly #require: NodeJS.Require;
   readonly #loaded = new Map<string, { exports: object }>();
   /** Compiled anew, and not kept yet. */
-  #compiled: { readonly part: string; readonly script: Script }[] = [];
+  #compiled: Compiled[] = [];
+  /** Saved when they were loaded, and not yet with the functions that ran since. */
+  #cold: Compiled[] = [];
   #depth = 0;
 
   constructor(folder: string, cache: CodeCache, mayReplace: boolean = hasUsualFlags()) {
@@ -64,8 +74,16 @@ export class Parts {
 
   /** Saves the compiled code now, so that it includes what the parts ran at their start. */
   #keep(): void {
-    const compiled = this.#compiled;
-    this.#compiled = [];
+    this.#save(this.#compiled);
+    this.#cold.push(...this.#compiled.splice(0));
+  }
+
+  /** V8 compiles a function at its first call, so code that is saved later spares the next start more work. Does nothing if all parts came from the cache. */
+  keepWarmCode(): void {
+    this.#save(this.#cold.splice(0));
+  }
+
+  #save(compiled: readonly Compiled[]): void {
     for (const { part, script } of compiled) this.#cache.write(part, script.createCachedData());
   }
 }
@@ -88,7 +106,14 @@ let parts: Parts | undefined;
 /** What the small files in `dist` call. */
 export function run(program: string, build: string): void {
   ensureHome();
-  if (parts === undefined) process.on("uncaughtExceptionMonitor", showSource);
-  parts ??= new Parts(__dirname, openCodeCache(__dirname, build));
+  parts ??= openParts(build);
   parts.run(program);
+}
+
+function openParts(build: string): Parts {
+  const opened = new Parts(__dirname, openCodeCache(__dirname, build));
+  process.on("uncaughtExceptionMonitor", showSource);
+  process.on("exit", () => opened.keepWarmCode());
+  setTimeout(() => opened.keepWarmCode(), WARM_UP_MS).unref();
+  return opened;
 }
