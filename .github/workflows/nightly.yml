@@ -64,6 +64,7 @@ jobs:
           - npm run chaos -- libraries
           - npm run chaos -- upgrade
           - npm run chaos -- year
+          - npm run chaos -- pairs
           - npm run soak
           - npm run soak -- day --minutes 60
           - npm run oracle

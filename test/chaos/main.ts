@@ -14,6 +14,9 @@ import { disksReportText, isGoodDisks, runDisksChaos, SCENARIOS } from "./disks/
 import { isGoodLoops, loopsReportText } from "./loops/report.js";
 import { runLoopsChaos } from "./loops/run.js";
 import { isGoodNodes, nodesReportText, runNodesChaos } from "./nodes/run.js";
+import { startMachines } from "./pairs/machines.js";
+import { runPairs } from "./pairs/run.js";
+import { startUpCluster } from "./pairs/up.js";
 import { reportText } from "./report.js";
 import { isGood, runChaos } from "./run.js";
 import { canIsolate, isIsolated, runIsolated } from "./sick/isolated.js";
@@ -30,7 +33,7 @@ import { runWritesChaos, writesReportText } from "./writes/run.js";
 import { runYear, yearText } from "./year/run.js";
 
 /**
- * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|planted|libraries|year] --minutes M [--masters 3|5] [--seed S]
+ * `npm run chaos -- [loops|definitions|watches|webhooks|writes|nodes|traffic|lost-node|volumes|upgrade|disks|accidents|sick|clients|planted|libraries|year|pairs] --minutes M [--masters 3|5] [--seed S]
  * [--workers W]`: real masters under load and under attack. `disks` also takes `--faults N` and `--only SCENARIO,...`;
  * `clients` takes `--only operator,loops`; `sick` takes `--only SICKNESS,...`, and with `--peers FOLDER` runs on the etcd and kube-apiserver there;
  * `accidents` takes both too. test/planted/README.md has the options of `planted`, and test/libraries/README.md those of `libraries`.
@@ -185,6 +188,15 @@ async function year(): Promise<void> {
   process.stdout.write(`${yearText(report)}\n`);
   process.exitCode = report.wrong.length === 0 ? 0 : 1;
 }
+async function pairs(): Promise<void> {
+  const kinds = Object.entries({ up: startUpCluster, init: startMachines }).filter(([kind]) => (positionals[1] ?? kind) === kind);
+  if (kinds.length === 0) throw new Error(`no kind of cluster ${positionals[1]}; there are: up, init`);
+  for (const [kind, start] of kinds) {
+    const { pairs: count, wrong } = await runPairs(await start(), { only: values.only?.split(","), progress: common.progress });
+    process.stdout.write(`${kind}: ${wrong ?? `every protection held in ${count} pairs`}\n`);
+    if (wrong !== undefined) process.exitCode = 1;
+  }
+}
 const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   store,
   loops,
@@ -204,6 +216,7 @@ const CAMPAIGNS: Readonly<Record<string, () => Promise<void>>> = {
   planted,
   libraries,
   year,
+  pairs,
 };
 try {
   const [name = "store"] = positionals;
