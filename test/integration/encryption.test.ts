@@ -1,5 +1,5 @@
 // A cluster whose store holds no plain text: keys that change, and a KMS plugin that comes late.
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { prefixEnd, rangeRequest } from "../../src/store/etcd/api/index.js";
@@ -74,10 +74,19 @@ async function waysIn(prefix: string): Promise<readonly string[]> {
   await store.close();
   return [...new Set(kvs.map(({ value }) => /^k8s:enc:[^:]+:v\d:[^:]+:/.exec(Buffer.from(value).toString("latin1"))?.[0] ?? "plain"))];
 }
-const filesIn = (directory: string): readonly string[] =>
-  readdirSync(directory, { recursive: true, encoding: "utf8" })
-    .map((name) => join(directory, name))
-    .filter((path) => statSync(path).isFile());
+/** Masters rename and delete files meanwhile. */
+const filesWith = (text: string, directory: string): readonly string[] =>
+  readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .filter((path) => {
+      try {
+        return readFileSync(path).includes(text);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
+        throw error;
+      }
+    });
 /** Reads each secret and writes it back as it is. */
 async function rewrite(): Promise<readonly string[]> {
   const { items } = (await api.request("GET", SECRETS)).json() as { items: { metadata: { name: string } }[] };
@@ -103,7 +112,7 @@ test("no value is stored as plain text; every master reads them, takes another c
   await found(["m1", "m2", "m3"], OTHERS);
   expect(await waysIn("/registry/")).toEqual(["k8s:enc:aesgcm:v1:a:"]);
   for (const server of api.servers) expect((await api.requestAt(server, "GET", SECRETS, undefined, {})).text).toContain(NEEDLE);
-  expect(filesIn(at.path("d")).filter((path) => readFileSync(path).includes(NEEDLE))).toEqual([]);
+  expect(filesWith(NEEDLE, at.path("d"))).toEqual([]);
 
   // A master whose API begins after the first one's would start with the new configuration.
   expect(await reloads("success")).toBe(0);

@@ -5,10 +5,12 @@ import { isGoodUpgrade, runUpgrade, upgradeText } from "./upgrade/run.js";
 
 /** Of one cluster: each release has a master. Release 0.4.0 has to begin a group, because earlier ones refuse the clusters that it founds. */
 const RELEASES_AT_ONCE = 3;
+/** The test builds every recorded release and upgrades several clusters, which exceeds the usual limit on a slow machine. */
+const TEST_MS_MAX = 900_000;
 
-test("a cluster in use goes from all earlier releases to this one, and back: clients see failovers, containers nothing", async ({
-  skip,
-}) => {
+test("a cluster in use goes from all earlier releases to this one, and back: clients see failovers, containers nothing", {
+  timeout: TEST_MS_MAX,
+}, async ({ skip }) => {
   const releases = recordedReleases();
   if (typeof releases === "string") return skip(releases);
   for (let i = 0; i < releases.length; i += RELEASES_AT_ONCE) {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -44,10 +44,9 @@ test.skipIf(lacks(isSmall ? undefined : NO_SMALL_DISK))(
         path: "/api/v1/namespaces/default/configmaps",
         body: { metadata: { name }, data: { x: "x".repeat(9_999) } },
       });
-    const filler = join(directory, "filler");
-    writeFileSync(filler, Buffer.alloc(64 * 1024));
     for (let i = 0; lost() < 5; i++) await write(`m${i}`);
-    rmSync(filler);
+    // Events that are still queued need room too, and a slow machine has many of them.
+    execFileSync("mount", ["-o", "remount,size=64m", directory]);
     await write("last");
     await api.stop();
     await auditor.close();
