@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type ClusterFile, clusterCertificate, masterDirectory, ownCertificate } from "../../cluster/directory/index.js";
 import { pick } from "../../cluster/settings/index.js";
@@ -60,6 +60,8 @@ function fromCluster(dataDir: string, { spec }: ClusterFile): RemoteTls {
     if (side === undefined) continue;
     const own = side.kind === "cluster" ? clusterCertificate(dataDir) : side;
     const files = own.kind === "auto" ? ownCertificate(masterDirectory(resolve(dataDir), m.name), "client") : own;
+    // A master that lost its disk has no self-signed certificate until it starts, and the others must stay reachable.
+    if (own.kind === "auto" && !existsSync(files.certFile)) continue;
     const why = `the certificates of ${m.name}`;
     trusted.push(read(files.certFile, why));
     if (own.kind === "auto" || own.trustedCaFile === undefined) continue;
