@@ -51,7 +51,11 @@ class UpCluster {
   async restoreInPlace(file: string): Promise<void> {
     await this.trimast("down");
     this.wipe(...MASTERS);
-    await this.trimast("snapshot", "restore", file);
+    await this.trimast("snapshot", "restore", file).catch((error: Error) => {
+      // After a rotation the backup has other keys than the directory. The refusal advises this flag.
+      if (!error.message.includes("holds other keys")) throw error;
+      return this.trimast("snapshot", "restore", file, "--from", this.dataDir);
+    });
     await this.up();
   }
   async restoreElsewhere(file: string, ...flags: readonly string[]): Promise<void> {
