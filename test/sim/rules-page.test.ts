@@ -6,7 +6,7 @@ import { ACCIDENTS } from "./accidents.js";
 import { BUGS } from "./bugs.js";
 import { ENDINGS } from "./endings.js";
 
-const rows = readFileSync("docs/start-rules.md", "utf8")
+const rows = readFileSync("src/store/etcd/decision/RULES.md", "utf8")
   .split("\n")
   .flatMap((line) => (line.startsWith("| `") ? [line.split("|").map((cell) => cell.trim())] : []));
 

@@ -8,8 +8,8 @@ const ROOT = resolve(import.meta.dirname, "../..");
 const below = (folder: string): string[] =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${slashed(name)}`);
 const SOURCES = below("src");
-const DOCUMENTS = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md", ...below("docs"), ...SOURCES].filter((name) =>
-  name.endsWith(".md"),
+const DOCUMENTS = ["README.md", "CONTRIBUTING.md", "ARCHITECTURE.md", "SECURITY.md", "CHANGELOG.md", ...below("docs"), ...SOURCES].filter(
+  (name) => name.endsWith(".md"),
 );
 const textOf = (name: string): string => readFileSync(join(ROOT, name), "utf8");
 const withoutBlocks = (text: string): string => text.replace(/^```[\s\S]*?^```/gm, "");
