@@ -62,7 +62,7 @@ const PROGRAMS = {
   trimast: "src/cli/main.ts",
   "master-process": "src/master/process/main.ts",
   "component-process": "src/node/process/component-process.ts",
-  keeper: "src/cli/keeper/process.ts",
+  keeper: "src/cli/try/keeper-process.ts",
   "api-thread": "src/master/process/api/api-thread.ts",
 };
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { DEFAULT_DATA_DIR, isMachineDirectory, MACHINE_DIRECTORY } from "../cluster/directory/index.js";
 import { pick } from "../cluster/settings/index.js";
-import type { Env } from "./context/files.js";
+import type { Env } from "../cluster/context/index.js";
 import { CliError } from "./errors.js";
 import { directoryOf } from "./which-cluster.js";
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { CliError } from "../../src/cli/errors.js";
-import { ACCEPTED, REFUSED } from "../../src/cli/etcd/accepted.js";
-import { etcdSettings, flagKind, SUPPORTED } from "../../src/cli/etcd/flags.js";
-import { etcdMaster } from "../../src/cli/etcd/master.js";
+import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.js";
+import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.js";
+import { etcdMaster } from "../../src/compat/etcd/master.js";
 import { etcdVersion } from "../../src/cli/verbs/etcd.js";
 import { parseGoDuration } from "../../src/cluster/settings/index.js";
 import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";

@@ -6,7 +6,7 @@ import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from 
 import { clusterIn } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
-import { CleanupProcess } from "../keeper/keeper.js";
+import { CleanupProcess } from "../../testing/keeper/index.js";
 import type { Out } from "../out.js";
 import { recordingName, recordPast, refuseExisting } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";

@@ -4,7 +4,7 @@ import { type Plan, plansFor } from "../../faults/search/index.js";
 import { alarmLines, playCarried, playPlans, prepare, REFERENCE_RUNS, type SearchOptions } from "../../testing/try/index.js";
 import { NoVerdict, type PlanResult, type StoppedPlan } from "../../testing/try/types.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
-import { CleanupProcess } from "../keeper/keeper.js";
+import { CleanupProcess } from "../../testing/keeper/index.js";
 import { TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
 import { warn } from "../style.js";

@@ -29,7 +29,7 @@ import {
   rememberedCluster,
   schedulerNotes,
 } from "../../operations/start/index.js";
-import { addContext, type Context } from "../context/context.js";
+import { addContext, type Context } from "../../cluster/context/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { inDirectory, quoted } from "../hints.js";
 import { changeNumber, startMissing } from "../nodes/container-nodes.js";

@@ -1,7 +1,7 @@
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { clusterIn, observe } from "../../operations/observe/index.js";
-import { openInBrowser } from "../browser.js";
+import { openInBrowser } from "../terminal/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";

@@ -6,15 +6,15 @@ import { isLoopback, VERSION } from "../../cluster/settings/index.js";
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
 import { refuseForeignMember } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
-import { ACCEPTED, REFUSED } from "../etcd/accepted.js";
-import { readConfigFile } from "../etcd/config-file.js";
-import { discoverCluster } from "../etcd/discovery.js";
-import { etcdSettings, SUPPORTED, storeFlags } from "../etcd/flags.js";
-import { etcdLog } from "../etcd/log.js";
-import { dataDirOf, type EtcdMaster, etcdMaster } from "../etcd/master.js";
-import { serviceManager, type TellServiceManager, watchdogMs } from "../etcd/service-manager.js";
-import { suggestFinishUpgrade } from "../etcd/upgrade-hint.js";
-import { placeLog } from "../etcd/wal-directory.js";
+import { ACCEPTED, REFUSED } from "../../compat/etcd/index.js";
+import { readConfigFile } from "../../compat/etcd/index.js";
+import { discoverCluster } from "../../compat/etcd/index.js";
+import { etcdSettings, SUPPORTED, storeFlags } from "../../compat/etcd/index.js";
+import { etcdLog } from "../../compat/etcd/index.js";
+import { dataDirOf, type EtcdMaster, etcdMaster } from "../../compat/etcd/index.js";
+import { serviceManager, type TellServiceManager, watchdogMs } from "../../compat/etcd/index.js";
+import { suggestFinishUpgrade } from "../../compat/etcd/index.js";
+import { placeLog } from "../../compat/etcd/index.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 
@@ -43,7 +43,7 @@ export async function etcd(args: readonly string[], out: Out): Promise<ExitCode>
 }
 
 /** What etcd's program does besides being a member. */
-const COMMANDS = { gateway: () => import("../etcd/gateway.js"), "grpc-proxy": () => import("../etcd/grpc-proxy.js") } as const;
+const COMMANDS = { gateway: () => import("../../compat/etcd/gateway.js"), "grpc-proxy": () => import("../../compat/etcd/grpc-proxy.js") } as const;
 
 async function command(name: keyof typeof COMMANDS, args: readonly string[], out: Out): Promise<ExitCode> {
   const { FLAGS, run } = await COMMANDS[name]();

@@ -49,7 +49,7 @@ import { stopProcesses } from "../../node/lifecycle/index.js";
 import { clusterIn, endedAfterStart, masterNames, observe, refuseBesideOriginal, Started } from "../../operations/observe/index.js";
 import { keepSchedulerConfig } from "../../operations/start/index.js";
 import { isConfirmed } from "../confirm.js";
-import { removeContext } from "../context/context.js";
+import { removeContext } from "../../cluster/context/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { apart, startThese } from "../nodes/container-nodes.js";

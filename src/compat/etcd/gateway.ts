@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from "node:net";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { addressOf, endpointOf, type Log } from "../../lib/host/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
 import { etcdLog } from "./log.js";

@@ -2,7 +2,7 @@ import { writeSync } from "node:fs";
 import { escapeControls } from "../../lib/base/index.js";
 import type { Log, LogFields, LogLevel } from "../../lib/host/index.js";
 import { withSourceStacks } from "../../lib/host/node/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 import { logFile, type Rotation, rotationOf } from "./log-files.js";
 

@@ -1,6 +1,6 @@
 import type { ProcessRef } from "../../lib/host/process/index.js";
-import type { ErrorCode } from "../errors.js";
-import type { UpFlags } from "../up/plan.js";
+import type { ErrorCode } from "../../cli/errors.js";
+import type { UpFlags } from "../../cli/up/plan.js";
 
 /** A process that must not outlive the command. `isGroup`: it leads a process group of its own, which ends with it. */
 export interface Guarded extends ProcessRef {

@@ -1,7 +1,7 @@
 import { type Keys, type MasterSpec, type Settings, TLS, TLS_CLIENT, TLS_PEER, tlsFiles } from "../../cluster/settings/index.js";
 import { isSecure, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
 import { readTls } from "../../operations/store-tls/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
 
 type SideValues = Partial<Settings<typeof TLS_PEER>>;

@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { readText } from "../../lib/host/text/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { etcdSettings, flagKind, type Note, type ParsedEtcd } from "./flags.js";
 import { SECURITY_SECTIONS } from "./tls.js";
 
 /** etcd's own configuration file. As etcd has it: with a file, flags and variables count for nothing. */
 export async function readConfigFile(file: string): Promise<ParsedEtcd> {
   if (!existsSync(file)) throw new CliError("TE0101", `error loading config file ${file}: no such file`);
-  const read = (await import("../yaml.js")).readYaml(readText(file));
+  const read = (await import("../../cli/yaml.js")).readYaml(readText(file));
   if (read.kind === "fault") throw new CliError("TE0101", `error loading config file ${file}: line ${read.line}: ${read.message}`);
   const content: unknown = read.document.toJS() ?? {};
   if (typeof content !== "object" || content === null || Array.isArray(content))

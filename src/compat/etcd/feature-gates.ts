@@ -1,4 +1,4 @@
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 
 /** etcd's feature gates, each with the flag that it stands for; "" where the feature is always on here, or there is nothing that it would change. */

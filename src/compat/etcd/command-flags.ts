@@ -1,5 +1,5 @@
 import type { FlagKind } from "../../cluster/settings/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { checkKind } from "./flags.js";
 
 /** Arguments of etcd's own commands `gateway start` and `grpc-proxy start`: flags may stand on either side of `start`, and lists may be given

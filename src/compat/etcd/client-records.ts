@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 import { trustIn } from "../../lib/base/index.js";
 import { endpointOf, type Log } from "../../lib/host/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { isTrue, listOf } from "./flags.js";
 import { urlsOfRecords } from "./srv-records.js";
 

@@ -3,7 +3,7 @@ import { parseGoDuration } from "../../cluster/settings/index.js";
 import { hexId, utf8, utf8Text } from "../../lib/base/index.js";
 import { endpointOf, type Log } from "../../lib/host/index.js";
 import { type EtcdApi, prefixEnd, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { type EtcdSettings, listOf } from "./flags.js";
 import { DEFAULT_PEER, nameOf } from "./master.js";
 import { urlsOfRecords } from "./srv-records.js";

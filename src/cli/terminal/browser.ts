@@ -1,4 +1,4 @@
-import { startChild } from "../lib/host/programs/index.js";
+import { startChild } from "../../lib/host/programs/index.js";
 
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {
   darwin: ["open"],

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { addContext, removeContext } from "../../src/cli/context/context.js";
+import { addContext, removeContext } from "../../src/cluster/context/context.js";
 import { ensurePki } from "../../src/cluster/pki/index.js";
 import { type ClusterSpec, shippedCluster } from "../../src/cluster/settings/index.js";
 import { HAS_MODES } from "../kit/systems.js";

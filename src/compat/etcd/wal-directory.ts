@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CliError } from "../errors.js";
-import { quoted } from "../hints.js";
+import { CliError } from "../../cli/errors.js";
+import { quoted } from "../../cli/hints.js";
 
 /** `--wal-dir`: the log lies on another disk, and the data directory has a link to it. */
 export function placeLog(dataDir: string, walDir: string): void {

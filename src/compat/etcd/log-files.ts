@@ -14,7 +14,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
 import { isSpecialFile } from "../../lib/host/folders/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 
 /** When a log file is put aside, and how many stay. 0: no limit. */
 export interface Rotation {

@@ -14,7 +14,7 @@ import {
 import { parseDuration } from "../../kube/meta/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { LogFields } from "../../lib/host/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { ACCEPTED, REFUSED } from "./accepted.js";
 import { DISCOVERY } from "./discovery-flags.js";
 

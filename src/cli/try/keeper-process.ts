@@ -7,8 +7,8 @@ import { toCliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { PLAIN } from "../style.js";
 import type { UpFlags } from "../up/plan.js";
-import { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "./directory.js";
-import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
+import { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "../../testing/keeper/index.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "../../testing/keeper/index.js";
 
 const tell = (event: CleanupEvent): void => void (process.connected && process.send?.(event, undefined, undefined, () => {}));
 const silent = (): void => {};

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { clusterFilePath } from "../../cluster/directory/index.js";
-import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../../cluster/pki/index.js";
-import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { quoted } from "../hints.js";
-import { useKubeconfig } from "../platform.js";
+import { clusterFilePath } from "../directory/index.js";
+import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../pki/index.js";
+import type { ClusterSpec } from "../settings/index.js";
+import { quoted } from "../../cli/hints.js";
+import { useKubeconfig } from "../../cli/platform.js";
 import type { Kubeconfig } from "./edit.js";
 import {
   closeToOthers,

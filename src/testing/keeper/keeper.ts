@@ -2,10 +2,10 @@ import { join } from "node:path";
 import { bundled } from "../../cluster/processes/index.js";
 import { refOf } from "../../lib/host/process/index.js";
 import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import { CliError } from "../errors.js";
-import type { Out } from "../out.js";
-import { warn } from "../style.js";
-import type { UpFlags } from "../up/plan.js";
+import { CliError } from "../../cli/errors.js";
+import type { Out } from "../../cli/out.js";
+import { warn } from "../../cli/style.js";
+import type { UpFlags } from "../../cli/up/plan.js";
 import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
 
 /** A process beside this one that outlives it just long enough to clean up, also after SIGKILL. */

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_STORE, parseGoDuration } from "../../cluster/settings/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
 import { listOf } from "./flags.js";
@@ -67,7 +67,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const tls = tlsOf(new Map([...flags, ["cipher-suites", flags.get("listen-cipher-suites") ?? ""]]));
   const address = flags.get("listen-addr") ?? "127.0.0.1:23790";
   const metrics = flags.get("metrics-addr") ?? "";
-  const { startProxy } = await import("../../compat/grpc-proxy/index.js");
+  const { startProxy } = await import("../grpc-proxy/index.js");
   const remoteTls = remoteOf(flags);
   await startProxy({
     endpoints: await clientEndpoints(flags, log),

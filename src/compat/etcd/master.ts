@@ -10,7 +10,7 @@ import {
   type StoreSettings,
 } from "../../cluster/settings/index.js";
 import { filled } from "../../lib/base/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 import { withFeatureGates } from "./feature-gates.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
 import { checkCertificates, tlsOf } from "./tls.js";
