@@ -1077,6 +1077,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/directory",
       "cluster/pki",
       "cluster/settings",
+      "cluster/limits",
     ],
     node: true,
   },
@@ -1108,7 +1109,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: [
       "compat/apiserver-flags",
       "kube/meta",
-      "lib/base/yaml",
       "lib/host/folders",
       "lib/host/proxy",
       "lib/host/start",
@@ -1116,7 +1116,6 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "lib/base",
       "lib/host",
       "node/containers",
-      "node/cri/server",
       "store/etcd/api",
       "store/etcd/rpc/client",
       "lib/host/node",
@@ -1144,14 +1143,12 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "master/rotation",
       "operations/rotate",
       "testing/chaos",
-      "faults/journal",
       "cluster/control",
       "cluster/directory",
       "cluster/limits",
       "cluster/pki",
       "cluster/processes",
       "cluster/settings",
-      "compat/grpc-proxy",
       "compat/kube-apiserver",
       "control-plane/scheduler",
       "node/lifecycle",
@@ -1164,6 +1161,15 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "operations/observe/remote",
       "operations/start",
       "operations/store-tls",
+      "cli/terminal",
+      "cluster/context",
+      "compat/envtest",
+      "compat/etcd",
+      "operations/client-fault",
+      "operations/doctor",
+      "operations/images",
+      "operations/node-runtime",
+      "testing/keeper",
     ],
     node: true,
   },
@@ -1324,6 +1330,7 @@ export const ROOMS: Readonly<Record<string, Room>> = {
       "cluster/settings",
       "operations/base",
     ],
+    node: true,
   },
   "operations/observe/remote": {
     may: [
@@ -1358,4 +1365,66 @@ export const ROOMS: Readonly<Record<string, Room>> = {
     may: ["cluster/directory", "cluster/settings", "lib/host", "operations/base", "store/etcd/rpc/client"],
     node: true,
   },
+  "compat/etcd": {
+    may: [
+      "cluster/control",
+      "cluster/directory",
+      "cluster/settings",
+      "compat/grpc-proxy",
+      "kube/meta",
+      "lib/base",
+      "lib/base/yaml",
+      "lib/host",
+      "lib/host/folders",
+      "lib/host/node",
+      "lib/host/programs",
+      "lib/host/text",
+      "master/process",
+      "operations/base",
+      "operations/start",
+      "operations/store-tls",
+      "store/etcd/api",
+      "store/etcd/rpc/client",
+    ],
+    node: true,
+  },
+  "compat/envtest": { may: ["operations/base"], node: true },
+  "cluster/context": { may: ["cluster/directory", "cluster/pki", "cluster/settings", "lib/base/yaml", "lib/host/folders"], node: true },
+  "testing/keeper": {
+    may: ["cluster/directory", "cluster/processes", "lib/host/process", "lib/host/programs", "operations/base"],
+    node: true,
+  },
+  "cli/terminal": { may: ["lib/host/programs"], node: true },
+  "operations/doctor": {
+    may: [
+      "cluster/directory",
+      "cluster/members",
+      "cluster/processes",
+      "cluster/settings",
+      "lib/host/folders",
+      "lib/host/proxy",
+      "node/containers",
+      "operations/observe",
+    ],
+    node: true,
+  },
+  "operations/images": {
+    may: ["lib/host/programs", "node/containers", "node/images", "node/images/service", "operations/base"],
+    node: true,
+  },
+  "operations/node-runtime": {
+    may: ["lib/host/folders", "lib/host/node", "node/containers", "node/cri/server", "operations/base"],
+    node: true,
+  },
+  "operations/client-fault": {
+    may: ["cluster/directory", "cluster/members", "faults/table", "lib/host/process", "operations/base", "operations/observe"],
+  },
 };
+
+/** A command parses and prints. Files and processes belong to operations, or to cli/terminal if the command line needs them for itself. */
+export const BANNED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
+  cli: ["node:fs", "node:fs/promises", "node:child_process", "lib/host/programs", "lib/host/process"],
+};
+
+/** Calls of globals need no import, so they are banned by name. */
+export const BANNED_CALLS: Readonly<Record<string, readonly string[]>> = { cli: ["process.kill"] };

@@ -423,6 +423,7 @@ const OF_REASON = {
   imageFailed: "TE0802",
   buildFailed: "TE0803",
   programFailed: "TE0901",
+  keeperEnded: "TE0003",
   wrongMachineState: "TE1001",
   cannotJoin: "TE1002",
   machineNeeded: "TE1003",

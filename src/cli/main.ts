@@ -5,7 +5,7 @@ import { typedDataDir } from "./hints.js";
 import { errorText, processOut } from "./out.js";
 import { runProgram } from "./program/program.js";
 import { dataDirOf } from "./resolve.js";
-import { hideSecrets } from "./secrets.js";
+import { hideSecrets } from "./terminal/index.js";
 
 /** Verbs load when they are used: a start must not wait for what it does not need. */
 hideSecrets();

@@ -1,9 +1,6 @@
 import { CliError } from "./errors.js";
-import { quoted } from "./hints.js";
 
-/** A line to paste that makes `kubectl` use this file. Windows' shell is PowerShell. */
-export const useKubeconfig = (file: string, platform: string = process.platform): string =>
-  platform === "win32" ? `$env:KUBECONFIG = '${file.replaceAll("'", "''")}'` : `export KUBECONFIG=${quoted(file)}`;
+export { useKubeconfig } from "../cluster/settings/index.js";
 
 /** Refused before anything is written: a directory with half a node in it would keep the next start from working. */
 export function refuseContainers(platform: string = process.platform): void {

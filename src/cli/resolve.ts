@@ -1,14 +1,11 @@
-import { existsSync } from "node:fs";
-import { DEFAULT_DATA_DIR, isMachineDirectory, MACHINE_DIRECTORY } from "../cluster/directory/index.js";
+import { defaultDataDir, isMachineDirectory } from "../cluster/directory/index.js";
 import { pick } from "../cluster/settings/index.js";
-import type { Env } from "../cluster/context/index.js";
 import { CliError } from "./errors.js";
 import { directoryOf } from "./which-cluster.js";
 
-/** Without a flag, a variable or a cluster in the working directory: this machine's own, if `init` or `join` has made one. */
-export const dataDirOf = (flag: string | undefined, env: Env): string =>
-  chosenDataDir(flag, env) ??
-  (!existsSync(DEFAULT_DATA_DIR) && isMachineDirectory(MACHINE_DIRECTORY) ? MACHINE_DIRECTORY : DEFAULT_DATA_DIR);
+type Env = Readonly<Record<string, string | undefined>>;
+
+export const dataDirOf = (flag: string | undefined, env: Env): string => chosenDataDir(flag, env) ?? defaultDataDir();
 
 /** For commands that start, stop or delete the processes and data of a directory themselves. A service's directory is not theirs. */
 export function ownDataDirOf(flag: string | undefined, env: Env): string {

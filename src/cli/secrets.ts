@@ -1,38 +1,11 @@
-import { readFileSync } from "node:fs";
 import { CliError } from "./errors.js";
-
-/** Flags whose values others must not see. */
-const SECRET: ReadonlySet<string> = new Set(["--token", "--creds", "--password", "--user"]);
-/** The argument of `join`. */
-const JOIN_TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}:/;
-const HIDDEN = "...";
-
-/** Command lines are shown to every user of a machine (`ps`): this one without its secrets. `--user NAME:PASSWORD` keeps its name. */
-export function withoutSecrets(args: readonly string[]): readonly string[] {
-  return args.map((arg, i) => {
-    if (JOIN_TOKEN.test(arg)) return HIDDEN;
-    const [flag = "", value] = arg.includes("=")
-      ? [arg.slice(0, arg.indexOf("=")), arg.slice(arg.indexOf("=") + 1)]
-      : [args[i - 1] ?? "", arg];
-    if (!SECRET.has(flag) || value === undefined) return arg;
-    const name = flag === "--user" ? value.split(":")[0] : undefined;
-    const shown = name === value ? value : name === undefined ? HIDDEN : `${name}:${HIDDEN}`;
-    return arg === value ? shown : `${flag}=${shown}`;
-  });
-}
-
-/** At the start of a command: what a shell keeps in its history stays there. */
-export function hideSecrets(): void {
-  const shown = withoutSecrets(process.argv);
-  // The system writes it over the old command line, which is longer.
-  if (shown.some((arg, i) => arg !== process.argv[i])) process.title = shown.join(" ");
-}
+import { readNamedInput } from "./terminal/index.js";
 
 /** A secret from a file, or from standard input ("-"), so that it is in no command line. */
 export function readSecret(flag: string, file: string): string {
   let text: string;
   try {
-    text = readFileSync(file === "-" ? 0 : file, "utf8").trim();
+    text = readNamedInput(file).trim();
   } catch (error) {
     throw new CliError("TE0002", `${flag} ${file}: ${(error as Error).message}`, { fix: `${flag} FILE, or ${flag} - for standard input` });
   }

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ClusterFile } from "../cluster/directory/index.js";
 import type { Resolved } from "../cluster/settings/index.js";
@@ -20,6 +19,7 @@ import {
 } from "../cluster/settings/index.js";
 import { CliError } from "./errors.js";
 import { refuseContainers } from "./platform.js";
+import { namedFileExists } from "./terminal/index.js";
 
 /** Flags that are settings, with an example of each. Their values are read as those of a cluster file. */
 const EXAMPLES = {
@@ -61,7 +61,7 @@ export function flagLayer(flags: SettingFlags, keys = ALL, env = process.env): L
   });
   const layer: Layer = Object.fromEntries(entries);
   if (layer.runtime !== undefined) refuseContainers();
-  const missing = layer.images?.find((file) => !existsSync(file));
+  const missing = layer.images?.find((file) => !namedFileExists(file));
   if (missing !== undefined)
     throw new CliError("TE0002", `--images ${missing}: there is no such file`, { fix: "docker save IMAGE -o FILE" });
   return layer;
@@ -90,7 +90,7 @@ export async function wantedCluster(flags: ClusterFlags, stored?: Pick<ClusterFi
   if (!isMastersCount(count))
     throw new CliError("TE0002", `${masters?.from} ${masters?.value}: a quorum has 1, 3 or 5 masters`, { fix: "--masters 3" });
   if (config === undefined) return { wanted: shippedCluster(count), isFile: false, origin: stored?.origin ?? shippedPath(count) };
-  if (!existsSync(config.value))
+  if (!namedFileExists(config.value))
     throw new CliError("TE0101", `${config.from}: there is no file ${config.value}`, { fix: "ls cluster-configs" });
   const wanted = await readClusterConfig(config.value);
   if (masters !== undefined && wanted.masters.length !== count)

@@ -1,7 +1,5 @@
-import { lstatSync, readlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
 import type { Command } from "commander";
-import { clustersFolder } from "../cluster/directory/index.js";
+import { directoryOfName } from "../cluster/directory/index.js";
 import { CliError } from "./errors.js";
 
 /** Names are folders in the home directory and parts of a context's name. */
@@ -46,9 +44,5 @@ export function directoryOf(name: string, from = "--name"): string {
         fix: "trimast ls",
       },
     );
-  const entry = join(clustersFolder(), name);
-  const isLink = lstatSync(entry, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  // What it led to may be gone: then the name is free, and the folder is the place of a new cluster.
-  const target = isLink ? resolve(readlinkSync(entry)) : entry;
-  return lstatSync(target, { throwIfNoEntry: false }) === undefined ? entry : target;
+  return directoryOfName(name);
 }

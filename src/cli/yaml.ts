@@ -1,3 +1,2 @@
 // Loaded when a verb needs it. By its own name the bundled package would arrive with nothing but a `default`.
 export { stringify } from "yaml";
-export { readYaml } from "../lib/base/yaml/index.js";

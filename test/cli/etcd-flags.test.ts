@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { CliError } from "../../src/cli/errors.js";
+import { type CliError, toCliError } from "../../src/cli/errors.js";
+import { etcdVersion } from "../../src/cli/verbs/etcd.js";
+import { parseGoDuration } from "../../src/cluster/settings/index.js";
 import { ACCEPTED, REFUSED } from "../../src/compat/etcd/accepted.js";
 import { etcdSettings, flagKind, SUPPORTED } from "../../src/compat/etcd/flags.js";
 import { etcdMaster } from "../../src/compat/etcd/master.js";
-import { etcdVersion } from "../../src/cli/verbs/etcd.js";
-import { parseGoDuration } from "../../src/cluster/settings/index.js";
+import { OperationError } from "../../src/operations/base/index.js";
 import { ETCD_VERSION } from "../../src/store/etcd/member/index.js";
 import { ETCD_FLAGS, EXPERIMENTAL_FLAGS } from "./etcd-flag-names.js";
 
@@ -13,7 +14,7 @@ function refusal(args: readonly string[], env: Record<string, string> = {}): Cli
   try {
     master(args, env);
   } catch (error) {
-    if (error instanceof CliError) return error;
+    if (error instanceof OperationError) return toCliError(error);
     throw error;
   }
   throw new Error("it was accepted");

@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { secretOf, withoutSecrets } from "../../src/cli/secrets.js";
+import { secretOf } from "../../src/cli/secrets.js";
+import { withoutSecrets } from "../../src/cli/terminal/process-title.js";
 import { Workshop } from "../kit/command-line.js";
 
 let at: Workshop | undefined;

@@ -13,10 +13,10 @@ const exec = promisify(execFile);
 const BRANCHES = [
   { source: "node/images/uncompressed.ts", tests: ["test/node/images/unzstd.test.ts"], majors: [20, 24, 26] },
   { source: "lib/wire/socket/upgrade.ts", tests: ["test/lib/http/upgrades.test.ts"], majors: [24, 26] },
-  { source: "cli/etcd/service-manager.ts", tests: ["test/integration/etcd-starts.test.ts", "-t", "Type=notify"], majors: [20, 24] },
+  { source: "compat/etcd/service-manager.ts", tests: ["test/integration/etcd-starts.test.ts", "-t", "Type=notify"], majors: [20, 24] },
 ];
 /** These report the version, and do nothing else with it. */
-const REPORTS = ["cli/status/doctor.ts"];
+const REPORTS = ["operations/doctor/probes.ts"];
 const BRANCHING = /process\.versions\.|\b(process|zlib|fs|tls|crypto|module) as (\{|Newer)/;
 
 test("the table has every branch", () => {

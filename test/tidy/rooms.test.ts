@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { slashed } from "../kit/systems.js";
-import { GROUPS, ROOMS } from "../rooms.js";
+import { BANNED_CALLS, BANNED_IMPORTS, GROUPS, ROOMS } from "../rooms.js";
 
 const SRC = resolve(import.meta.dirname, "../../src");
 const FILES = readdirSync(SRC, { recursive: true, encoding: "utf8" })
@@ -81,6 +81,20 @@ describe("rooms", () => {
 
   test("only rooms that serve a machine import node: modules", () => {
     const wrong = FILES.filter((f) => ROOMS[roomOf(f)]?.node !== true && importsOf(f).some((s) => s.startsWith("node:")));
+    expect(wrong).toEqual([]);
+  });
+
+  test("a command parses and prints: no room uses a module or a call that is banned in it", () => {
+    const wrong = FILES.flatMap((file) => {
+      const room = roomOf(file);
+      // Node's modules can also be imported without their prefix.
+      const modules = importsOf(file).map((spec) =>
+        spec.startsWith(".") ? roomOf(target(file, spec)) : spec.replace(/^(node:)?/, "node:"),
+      );
+      const imports = (BANNED_IMPORTS[room] ?? []).filter((name) => modules.includes(name));
+      const calls = (BANNED_CALLS[room] ?? []).filter((name) => withoutComments(readFileSync(join(SRC, file), "utf8")).includes(name));
+      return [...imports, ...calls].map((name) => `${file} -> ${name}`);
+    });
     expect(wrong).toEqual([]);
   });
 

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { type Bytes, hexId, type LeaseId, leaseId, NO_BYTES, NO_LEASE, utf8 } from "../../lib/base/index.js";
 import {
   type Compare,
@@ -12,6 +11,7 @@ import {
   type WatchEvent,
 } from "../../store/etcd/api/index.js";
 import { CliError } from "../errors.js";
+import { readStandardInput } from "../terminal/index.js";
 
 export interface RangeFlags {
   readonly prefix?: boolean;
@@ -34,7 +34,7 @@ export function leaseOf(text: string): LeaseId {
 }
 
 /** The value of a put: the argument, or standard input when there is none. */
-export const putValue = (argument: string | undefined): Bytes => (argument === undefined ? readFileSync(0) : utf8(argument));
+export const putValue = (argument: string | undefined): Bytes => (argument === undefined ? readStandardInput() : utf8(argument));
 
 export function wholeNumber(text: string | undefined, what: string): number {
   if (text === undefined) return 0;

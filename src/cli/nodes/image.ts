@@ -1,13 +1,9 @@
-import { createReadStream, createWriteStream, existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { pipeline } from "node:stream/promises";
-import { startProgram } from "../../lib/host/programs/index.js";
-import type { ByteSource } from "../../node/images/index.js";
-import type { NodeImage, NodeImages } from "../../node/images/service/index.js";
+import type { NodeImage } from "../../node/images/service/index.js";
+import { importArchive } from "../../operations/images/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, table } from "../style.js";
+import { namedFileExists } from "../terminal/index.js";
 import { findLogins, type LoginFlags, tryLogins } from "./image-logins.js";
 import { type NodeImagesFlags, withEveryNode, withNodeImages } from "./node-images.js";
 
@@ -32,12 +28,16 @@ export async function imageImport(files: readonly string[], flags: ImageFlags & 
   if (flags.name !== undefined && files.length > 1)
     throw new CliError("TE0002", "--name is for one archive", { fix: "trimast image import --name NAME FILE" });
   for (const file of files)
-    if (file !== STDIN && !existsSync(file)) throw new CliError("TE0002", `there is no file ${file}`, { fix: "ls *.tar" });
+    if (file !== STDIN && !namedFileExists(file)) throw new CliError("TE0002", `there is no file ${file}`, { fix: "ls *.tar" });
   return withEveryNode(flags, async (nodes) => {
     const imported: NodeImage[] = [];
     for (const file of files) {
       const fix = "docker save IMAGE > FILE.tar, or podman save, writes an archive";
-      const added = await failing(importInto(nodes, file, flags.name), file === STDIN ? "standard input" : file, fix);
+      const added = await failing(
+        importArchive(nodes, { source: file === STDIN ? process.stdin : file, name: flags.name, stderr: process.stderr }),
+        file === STDIN ? "standard input" : file,
+        fix,
+      );
       imported.push(...added);
       const replaced = added.flatMap((image) => image.replacedNames ?? []);
       if (replaced.length > 0) out.complain(renamedText(replaced, flags.name ?? ""));
@@ -51,20 +51,6 @@ export async function imageImport(files: readonly string[], flags: ImageFlags & 
 
 const renamedText = (replaced: readonly string[], name: string): string =>
   `the archive's ${replaced.join(", ")} was imported as ${name}: here --name names the image, and --cluster chooses a cluster`;
-
-async function importInto(nodes: readonly NodeImages[], file: string, name: string | undefined): Promise<readonly NodeImage[]> {
-  // Standard input comes once.
-  const folder = file === STDIN && nodes.length > 1 ? mkdtempSync(join(tmpdir(), "trimast-image-")) : undefined;
-  try {
-    const kept = folder === undefined ? file : join(folder, "archive");
-    if (folder !== undefined) await pipeline(process.stdin, createWriteStream(kept));
-    let added: readonly NodeImage[] = [];
-    for (const node of nodes) added = await node.import(await archiveOf(kept), name);
-    return added;
-  } finally {
-    if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
-  }
-}
 
 export function imageRemove(names: readonly string[], flags: ImageFlags, out: Out): Promise<ExitCode> {
   return withEveryNode(flags, async (nodes) => {
@@ -105,15 +91,6 @@ export function imagePush(name: string, to: string | undefined, flags: RegistryF
 }
 
 const STDIN = "-";
-/** A directory is an image layout of OCI, which becomes an archive on its way. */
-async function archiveOf(file: string): Promise<ByteSource> {
-  if (file === STDIN) return process.stdin;
-  if (!statSync(file).isDirectory()) return createReadStream(file);
-  const { stdin, stdout, stderr } = await startProgram("tar", ["--create", "--directory", file, "--file", "-", "."], { stdio: "pipe" });
-  stdin.end();
-  stderr.pipe(process.stderr, { end: false });
-  return stdout;
-}
 
 const namesOf = ({ tags, digests, id }: NodeImage): readonly string[] => (tags.length > 0 ? tags : [digests[0] ?? id]);
 function sizeText(bytes: number): string {

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { ADDONS, type Addon } from "../../kube/meta/index.js";
 import { ForeignFolder } from "../../lib/host/folders/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
@@ -9,6 +8,7 @@ import type { Out } from "../out.js";
 import { refuseContainers } from "../platform.js";
 import { secretOf } from "../secrets.js";
 import { ok } from "../style.js";
+import { namedFileExists } from "../terminal/index.js";
 
 export interface NodeRunFlags {
   readonly kubeconfig?: string;
@@ -136,7 +136,7 @@ function isExternal({ cloudProvider }: NodeRunFlags): boolean {
   });
 }
 function runtimeOf({ runtime, images = [], cniConfDir }: NodeRunFlags): RuntimeChoice {
-  const missing = images.find((file) => !existsSync(file));
+  const missing = images.find((file) => !namedFileExists(file));
   if (missing !== undefined)
     throw new CliError("TE0002", `--images ${missing}: there is no such file`, { fix: "docker save IMAGE -o FILE" });
   refuseContainers();

@@ -1,12 +1,8 @@
-import { mkdirSync } from "node:fs";
-import { dirname } from "node:path";
-import { ForeignFolder } from "../../lib/host/folders/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { ContainerRuntime } from "../../node/containers/index.js";
-import { serveCri } from "../../node/cri/server/index.js";
+import { serveRuntime } from "../../operations/node-runtime/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { refuseContainers } from "../platform.js";
+import { listenForStop } from "../signals.js";
 import { ok } from "../style.js";
 
 export interface NodeRuntimeFlags {
@@ -29,26 +25,17 @@ export async function nodeRuntime(flags: NodeRuntimeFlags, out: Out): Promise<Ex
     throw new CliError("TE0104", "only root can run the runtime alone", { fix: "trimast up --runtime containers, which needs no root" });
   const path = flags.listen.slice(SOCKET.length);
   refuseContainers();
-  const runtime = await ContainerRuntime.open({
-    directory: flags.rootDir,
-    clock: createNodeClock(),
-    pull: { mirrors: () => mirrors.map((url) => ({ url })) },
-  }).catch((error: Error) => {
-    if (error instanceof ForeignFolder)
-      throw new CliError("TE0110", error.message, { fix: "name a folder that does not exist yet: --root-dir DIR" });
-    throw new CliError("TE0104", `runtime: ${error.message}`);
+  const runtime = await serveRuntime({
+    socket: path,
+    rootDir: flags.rootDir,
+    podCidr: flags.podCidr,
+    archives: flags.images ?? [],
+    mirrors,
   });
-  await runtime.setPodCidr(flags.podCidr);
-  for (const archive of flags.images ?? []) await runtime.images.importFile(archive);
-  mkdirSync(dirname(path), { recursive: true });
-  const server = await serveCri(runtime, path);
+  const stopRequested = listenForStop();
   out.print(ok(out.style, `the runtime listens   ctrl-c ends it, its containers go on`));
   out.print(`    next: crictl --runtime-endpoint ${flags.listen} info`);
-  await new Promise<void>((resolve) => {
-    process.once("SIGINT", resolve);
-    process.once("SIGTERM", resolve);
-  });
-  await server.close();
-  runtime.close();
+  await stopRequested;
+  await runtime.close();
   return EXIT.done;
 }

@@ -1,12 +1,8 @@
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { JOURNALS_VARIABLE } from "../../faults/journal/index.js";
-import { commandKubeconfig, runChaos } from "../../testing/chaos/index.js";
+import { journalsIn, prepareJournals, runChaos, writeCommandKubeconfig } from "../../testing/chaos/index.js";
 import { CliError } from "../errors.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
@@ -18,7 +14,6 @@ const DRAWN_SEEDS = 1_000_000;
 const MASTERS_MIN = 3;
 /** Until then, a signal is taken for a copy of the one that ended the command, as npx sends it. */
 const SILENT_WAIT_MS = 5_000;
-const journalsIn = (temporary: string): string => join(temporary, "journals");
 
 export interface ChaosFindings {
   readonly hasLoss: boolean;
@@ -43,8 +38,7 @@ export class ChaosRun {
 
   /** Returns more variables for the masters. */
   prepareMasters(temporary: string): NodeJS.ProcessEnv {
-    mkdirSync(journalsIn(temporary));
-    return { [JOURNALS_VARIABLE]: journalsIn(temporary) };
+    return prepareJournals(temporary);
   }
 
   /** Returns more variables for the command. */
@@ -53,10 +47,7 @@ export class ChaosRun {
       throw new CliError("TE0002", `--chaos fails a minority of the masters, and needs at least ${MASTERS_MIN}`, { fix: "--masters 3" });
     // Now, because a run that is killed prints no report.
     this.#out.complain(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
-    const [text, path] = [commandKubeconfig(dataDir, spec), join(temporary, "kubeconfig")];
-    if (text === undefined) return {};
-    writeFileSync(path, text, { mode: CLUSTER_LIMITS.FILE_MODE });
-    return { KUBECONFIG: path };
+    return writeCommandKubeconfig(spec, dataDir, temporary);
   }
 
   /** Prints the report after the command's end. */

@@ -1,16 +1,16 @@
-import { constants } from "node:os";
+import { isatty } from "node:tty";
 import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { clientEnvironment } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 import { clusterIn } from "../../operations/observe/index.js";
+import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
-import { CleanupProcess } from "../../testing/keeper/index.js";
 import type { Out } from "../out.js";
 import { recordingName, recordPast, refuseExisting } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
+import { startCleanup } from "./cleanup.js";
 
 export interface RunFlags extends UpFlags {
   /** False: none is made. */
@@ -20,14 +20,9 @@ export interface RunFlags extends UpFlags {
   readonly strict?: boolean;
 }
 
-/** As a shell reports them. */
-const NOT_FOUND = 127;
-const NOT_EXECUTABLE = 126;
-const SIGNAL_BASE = 128;
-
 /** A cluster for one command. The exit code is the command's, or 1 if `--chaos` finds a lost write or, with `--strict`, a broken rule. */
 export async function run(
-  [program = "", ...args]: readonly string[],
+  command: readonly string[],
   { recording, chaos: seed, strict = false, ...flags }: RunFlags,
   out: Out,
 ): Promise<ExitCode> {
@@ -36,16 +31,15 @@ export async function run(
     throw new CliError("TE0001", "--strict judges the command under --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
   if (typeof recording === "string") refuseExisting(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
-  const cleanup = await CleanupProcess.start(out);
+  const cleanup = await startCleanup(out);
   try {
     const dataDir = await cleanup.up(flags, chaos?.prepareMasters(cleanup.directory));
     const { spec } = clusterIn(dataDir);
     out.complain(ok(out.errorStyle, readyText(spec)));
     const env = { ...environmentOf(spec, dataDir, cleanup.directory), ...chaos?.prepareCommand(spec, dataDir, cleanup.directory) };
-    const child = await startProgram(program, args, { stdio: "inherit", env }).catch(notStarted);
-    // On Windows a group is the tree of a process. A batch file, such as npm, runs its programs below cmd.exe.
-    cleanup.guard(child, process.platform === "win32");
-    const ended = follow(child);
+    // The cluster stays until the command has ended, also after a signal, so that the command can clean up.
+    const options = { command, env, keeper: cleanup, signals: process, hasTerminal: isatty(0) };
+    const { ended } = await startCommand(options).catch(notStarted);
     const { hasLoss = false, hasBrokenRule = false } = (await chaos?.during(ended, dataDir, cleanup.directory)) ?? {};
     const { code, wasInterrupted } = await ended;
     const finding = hasLoss ? "a write was lost" : strict && hasBrokenRule && code === 0 ? "the command broke a rule" : undefined;
@@ -74,23 +68,9 @@ function environmentOf({ masters }: ClusterSpec, dataDir: string, temporary: str
 }
 
 function notStarted(error: unknown): never {
-  if (!(error instanceof ProgramError)) throw error;
-  const exit = ((error.cause as NodeJS.ErrnoException).code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE) as ExitCode;
+  if (!(error instanceof CommandNotStarted)) throw error;
+  const exit = error.exitCode as ExitCode;
   throw new CliError("TE0901", error.message, { exit, fix: "name a program on the PATH, or a file that is executable, such as ./e2e.sh" });
-}
-
-/** The cluster stays until the command has ended, so that the command can clean up. */
-async function follow(child: Child): Promise<{ readonly code: number; readonly wasInterrupted: boolean }> {
-  let wasInterrupted = false;
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    process.on(name, () => {
-      wasInterrupted = true;
-      // A terminal sends Ctrl-C to the command itself, and a second one would end its cleanup.
-      if (name !== "SIGINT" || !process.stdin.isTTY) signalChild(child, name);
-    });
-  }
-  await waitForEnd(child);
-  return { code: child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"], wasInterrupted };
 }
 
 async function keepRecording(

@@ -1,13 +1,20 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { type Plan, plansFor } from "../../faults/search/index.js";
-import { alarmLines, playCarried, playPlans, prepare, REFERENCE_RUNS, type SearchOptions } from "../../testing/try/index.js";
+import {
+  playCarried,
+  playPlans,
+  prepare,
+  REFERENCE_RUNS,
+  type SearchOptions,
+  saveAlarms,
+  saveJunitReport,
+} from "../../testing/try/index.js";
 import { NoVerdict, type PlanResult, type StoppedPlan } from "../../testing/try/types.js";
 import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
-import { CleanupProcess } from "../../testing/keeper/index.js";
 import { TRY_PROGRESS_MS } from "../limits.js";
 import type { Out } from "../out.js";
+import { listenForInterrupt } from "../signals.js";
 import { warn } from "../style.js";
+import { type Cleanup, startCleanup } from "./cleanup.js";
 import { type TryFlags, type TryRequest, tryRequestOf } from "./flags.js";
 import {
   CARRIED_LINE,
@@ -28,28 +35,25 @@ const CODES = { start: "TE0901", reference: "TE0902", input: "TE0002" } as const
 export async function tryProgram(command: readonly string[], flags: TryFlags, out: Out): Promise<ExitCode> {
   const request = await tryRequestOf(flags);
   const saveJunit = (text: string): void => {
-    if (flags.junit === undefined) return;
-    mkdirSync(dirname(flags.junit), { recursive: true });
-    writeFileSync(flags.junit, text);
+    if (flags.junit !== undefined) saveJunitReport(flags.junit, text);
   };
+  const interrupted = listenForInterrupt();
   // Also proves that the file can be written, before the long part.
   saveJunit(junitOfNoVerdict(command, "trimast try did not finish"));
-  const interrupted = new AbortController();
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, () => interrupted.abort());
   const screen = new Screen(out, flags.output === "json");
   for (const warning of request.warnings) screen.warn(warning);
-  const cleanup = await CleanupProcess.start(out);
+  const cleanup = await startCleanup(out);
   try {
-    const report = await search({ command, request, flags, cleanup, screen, signal: interrupted.signal });
+    const report = await search({ command, request, flags, cleanup, screen, signal: interrupted });
     saveJunit(junitText(report));
-    saveAlarms(report);
+    saveAlarms(report.alarmsFile, report.results);
     screen.print(summaryText(out.style, report));
     const json = reportJson(report);
     if (flags.output === "json") out.print(JSON.stringify(json, undefined, 2));
     if (json.verdict === "failed") return EXIT.failed;
-    return interrupted.signal.aborted ? EXIT.interrupted : json.verdict === "passed" ? EXIT.done : EXIT.notReady;
+    return interrupted.aborted ? EXIT.interrupted : json.verdict === "passed" ? EXIT.done : EXIT.notReady;
   } catch (error) {
-    if (interrupted.signal.aborted) return EXIT.interrupted;
+    if (interrupted.aborted) return EXIT.interrupted;
     if (!(error instanceof NoVerdict)) throw error;
     saveJunit(junitOfNoVerdict(command, error.message));
     if (flags.output === "json") out.print(JSON.stringify({ verdict: "none", code: CODES[error.about], why: error.message }, undefined, 2));
@@ -64,16 +68,9 @@ interface Search {
   readonly command: readonly string[];
   readonly request: TryRequest;
   readonly flags: TryFlags;
-  readonly cleanup: CleanupProcess;
+  readonly cleanup: Cleanup;
   readonly screen: Screen;
   readonly signal: AbortSignal;
-}
-
-function saveAlarms({ results, alarmsFile }: TryReport): void {
-  const lines = results.flatMap(({ plan, verdict, outcome }) =>
-    verdict === "failed" && outcome.kind === "failed" ? alarmLines(plan, outcome.finding) : [],
-  );
-  if (lines.length > 0) writeFileSync(alarmsFile, `${[...new Set(lines)].sort().join("\n")}\n`);
 }
 
 function choosePlans(all: readonly Plan[], { request, flags }: Search): readonly Plan[] {

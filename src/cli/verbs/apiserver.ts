@@ -1,15 +1,15 @@
-import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { clusterKindOf, masterDirectory, readClusterFile } from "../../cluster/directory/index.js";
-import { apiNames, ensurePki, kubeconfigPath, type Pki } from "../../cluster/pki/index.js";
+import { clusterKindOf, readClusterFile } from "../../cluster/directory/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
 import { type ClusterSpec, peersOf, readClusterConfig } from "../../cluster/settings/index.js";
 import { filled } from "../../lib/base/index.js";
-import { refuseForeignFiles } from "../../operations/start/index.js";
+import { apiCertificateSource, refuseForeignApiDirectory } from "../../operations/start/index.js";
 import { readTls } from "../../operations/store-tls/index.js";
-import { CliError, type ExitCode } from "../errors.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ownDataDirOf } from "../resolve.js";
+import { listenForStop } from "../signals.js";
 import { ok } from "../style.js";
 import { warnAll } from "../warnings.js";
 
@@ -21,8 +21,6 @@ export interface ApiserverFlags {
   readonly listen: string;
   readonly dataDir?: string;
 }
-
-const NO_MASTERS = { masters: [] };
 
 /** The settings with which the directory's masters would start. Defaults would store Secrets in plain text. */
 async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefined> {
@@ -41,15 +39,12 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   if (!/^[^:]+:\d+$/.test(flags.listen))
     throw new CliError("TE0002", `--listen ${flags.listen}: it is host:port`, { fix: "--listen 127.0.0.1:6443" });
   const server = `https://${flags.listen}`;
-  if (!existsSync(join(dataDir, "pki", "ca.crt"))) refuseForeignFiles(dataDir, NO_MASTERS);
+  refuseForeignApiDirectory(dataDir);
   const spec = await readSpec(dataDir, out);
   const settings = { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
-  // The directory's masters use the same certificate, so a renewal must keep their names.
-  const masters = spec?.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
-  const ips = spec === undefined ? [] : apiNames(dataDir, spec, masters);
   // Several servers may share the directory.
   const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
-  const certificates = (): Pki => ensurePki(dataDir, { server, ips });
+  const certificates = apiCertificateSource(dataDir, spec, server);
   const { serveRemote, StoreAway } = await import("../../master/process/index.js");
   const running = await serveRemote({
     endpoints: flags.etcdEndpoints.split(","),
@@ -70,11 +65,10 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
     throw new CliError("TE0501", error.message, { fix: "start the store, or name another with --etcd-endpoints", cause: error });
   });
   await running.ready;
+  const stopRequested = listenForStop();
   out.print(ok(out.style, `the API of ${flags.etcdEndpoints} answers at ${server}`));
   out.print(`    ${useKubeconfig(kubeconfigPath(dataDir))}`);
-  return new Promise((done) => {
-    const stop = (): void => void running.stop().then(() => done(0 as ExitCode));
-    process.once("SIGINT", stop);
-    process.once("SIGTERM", stop);
-  });
+  await stopRequested;
+  await running.stop();
+  return EXIT.done;
 }

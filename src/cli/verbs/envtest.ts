@@ -1,97 +1,10 @@
-import { createHash, randomUUID } from "node:crypto";
-import {
-  accessSync,
-  constants,
-  lstatSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { homedir } from "node:os";
-import { delimiter, join, resolve } from "node:path";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { writeLaunchers } from "../../compat/envtest/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
-
-/** The beginning by which a launcher is recognized. No other file is ever replaced. */
-const HEADER = "#!/bin/sh\n# Written by `trimast envtest`, which replaces this file.\n";
-const LAUNCHER_BYTES_MAX = 64 * 1024;
 
 /** Makes a folder for KUBEBUILDER_ASSETS, and prints nothing but its path on standard output. */
 export function envtest(flags: { readonly dir?: string }, out: Out): ExitCode {
-  if (process.platform === "win32")
-    throw new CliError("TE0001", "the launchers are shell scripts, which Windows cannot run", { fix: "use WSL" });
-  const trimast = [process.execPath, realpathSync(process.argv[1] as string)];
-  const directory = resolve(flags.dir || defaultDirectory(trimast));
-  const launchers = new Map(["etcd", "kube-apiserver"].map((verb) => [join(directory, verb), [...trimast, verb]]));
-  makeDirectory(directory);
-  for (const path of launchers.keys()) if (ownerOf(path) === "other") throw foreign(path);
-  const kubectl = join(directory, "kubectl");
-  if (ownerOf(kubectl) !== "other") {
-    const program = findKubectl();
-    if (program !== undefined) launchers.set(kubectl, [program]);
-    else {
-      rmSync(kubectl, { force: true });
-      out.complain("there is no kubectl on the PATH, so the folder has none: only tests that run kubectl need it");
-    }
-  }
-  for (const [path, command] of launchers) writeLauncher(path, command);
-  out.print(directory);
+  const options = { directory: flags.dir, script: process.argv[1] as string, env: process.env };
+  out.print(writeLaunchers(options, ({ text }) => out.complain(text)));
   return EXIT.done;
-}
-
-/** Each installation and each Node.js has its own folder, so that projects on different releases can run their tests at the same time. */
-function defaultDirectory(trimast: readonly string[]): string {
-  const name = createHash("sha256").update(trimast.join("\n")).digest("hex").slice(0, 12);
-  return join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trimast", "envtest", name);
-}
-function makeDirectory(directory: string): void {
-  try {
-    mkdirSync(directory, { recursive: true });
-  } catch (error) {
-    throw new CliError("TE0002", `cannot create the folder ${directory}: ${(error as Error).message}`, {
-      fix: "trimast envtest --dir FOLDER",
-    });
-  }
-}
-
-const foreign = (path: string): CliError =>
-  new CliError("TE0002", `${path} was not written by trimast envtest, so it stays`, { fix: "trimast envtest --dir EMPTY_FOLDER" });
-
-function ownerOf(path: string): "none" | "trimast" | "other" {
-  const file = lstatSync(path, { throwIfNoEntry: false });
-  if (file === undefined) return "none";
-  return file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER) ? "trimast" : "other";
-}
-
-/** The first on the PATH that is no launcher: the folder itself may be on it. */
-function findKubectl(): string | undefined {
-  const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
-  return folders
-    .map((folder) => resolve(folder, "kubectl"))
-    .find((path) => {
-      try {
-        accessSync(path, constants.X_OK);
-        return statSync(path).isFile() && ownerOf(realpathSync(path)) === "other";
-      } catch {
-        return false;
-      }
-    });
-}
-
-const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-
-/** A launcher appears whole, so that another run, or a test that starts it meanwhile, never sees half of it. */
-function writeLauncher(path: string, command: readonly string[]): void {
-  const temporary = `${path}.${randomUUID()}.tmp`;
-  try {
-    writeFileSync(temporary, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
-    if (ownerOf(path) === "other") throw foreign(path);
-    renameSync(temporary, path);
-  } finally {
-    rmSync(temporary, { force: true });
-  }
 }

@@ -1,20 +1,24 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { MasterFailure } from "../../cluster/control/index.js";
-import { refuseUnfinishedRestore } from "../../cluster/directory/index.js";
 import { isLoopback, VERSION } from "../../cluster/settings/index.js";
+import {
+  ACCEPTED,
+  COMMANDS,
+  type EtcdMaster,
+  etcdLog,
+  etcdSettings,
+  prepareMember,
+  REFUSED,
+  readConfigFile,
+  SUPPORTED,
+  serviceManager,
+  storeFlags,
+  suggestFinishUpgrade,
+  type TellServiceManager,
+  watchdogMs,
+} from "../../compat/etcd/index.js";
 import { endpointOf, isSecure, type Log } from "../../lib/host/index.js";
-import { refuseForeignMember } from "../../operations/start/index.js";
 import { CliError, EXIT, type ExitCode, OF_FAILURE, refusalOf } from "../errors.js";
-import { ACCEPTED, REFUSED } from "../../compat/etcd/index.js";
-import { readConfigFile } from "../../compat/etcd/index.js";
-import { discoverCluster } from "../../compat/etcd/index.js";
-import { etcdSettings, SUPPORTED, storeFlags } from "../../compat/etcd/index.js";
-import { etcdLog } from "../../compat/etcd/index.js";
-import { dataDirOf, type EtcdMaster, etcdMaster } from "../../compat/etcd/index.js";
-import { serviceManager, type TellServiceManager, watchdogMs } from "../../compat/etcd/index.js";
-import { suggestFinishUpgrade } from "../../compat/etcd/index.js";
-import { placeLog } from "../../compat/etcd/index.js";
 import type { Out } from "../out.js";
 import { bare } from "../printers.js";
 
@@ -30,20 +34,12 @@ export async function etcd(args: readonly string[], out: Out): Promise<ExitCode>
   const { settings, notes } = file ? await readConfigFile(file) : given;
   const log = etcdLog(settings);
   for (const note of notes) log[note.level](note.message, note.fields);
-  refuseUnfinishedRestore(dataDirOf(settings));
-  // etcd ignores its --initial-* flags where there is data.
-  const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
-  refuseForeignMember(master.dataDir, master.cluster);
-  const walDir = settings.get("wal-dir");
-  if (walDir) placeLog(master.dataDir, walDir);
+  const master = await prepareMember(settings, log);
   log.info("starting an etcd server", { name: master.name, "data-dir": master.dataDir, ...storeFlags(master.cluster.store) });
   warnOfPlainText(master, log);
   await serve(master, { log, manager });
   return new Promise(() => {});
 }
-
-/** What etcd's program does besides being a member. */
-const COMMANDS = { gateway: () => import("../../compat/etcd/gateway.js"), "grpc-proxy": () => import("../../compat/etcd/grpc-proxy.js") } as const;
 
 async function command(name: keyof typeof COMMANDS, args: readonly string[], out: Out): Promise<ExitCode> {
   const { FLAGS, run } = await COMMANDS[name]();

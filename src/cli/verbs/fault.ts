@@ -1,12 +1,4 @@
-import { processState, signal } from "../../cluster/directory/index.js";
-import {
-  ClientFaultRefused,
-  type ClusterView,
-  clientFaultsIn,
-  endClientFault,
-  pause,
-  setClientFault,
-} from "../../cluster/members/index.js";
+import { ClientFaultRefused, type ClusterView, setClientFault } from "../../cluster/members/index.js";
 import {
   type ClientFault,
   FAULT_KINDS,
@@ -18,12 +10,11 @@ import {
   rowOf,
 } from "../../faults/table/index.js";
 import { filled, nearest } from "../../lib/base/index.js";
-import { type ProcessRef, refOf } from "../../lib/host/process/index.js";
-import { observe } from "../../operations/observe/index.js";
+import { actAtHit, findVictim, killVictim, type Victim } from "../../operations/client-fault/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { HIT_POLL_MS } from "../limits.js";
 import type { Out } from "../out.js";
+import { listenForInterrupt } from "../signals.js";
 import { bad, ok, table, warn } from "../style.js";
 import { durationOf, type FaultFlags, running } from "./faults.js";
 import { kill } from "./kill.js";
@@ -49,6 +40,8 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
   const asked = faultOf(args, flags);
   const victim = victimOf(asked.kind, flags.pid);
   const { view, dataDir } = await running(flags);
+  // A fault that kills must be removed when this command is interrupted, so the handlers are installed before it is set.
+  const signal = killsClient(asked.kind) || asked.kind === "kill-leader" ? listenForInterrupt() : undefined;
   const set = await setClientFault(view, asked).catch((error: unknown) => {
     throw error instanceof ClientFaultRefused ? new CliError("TE0002", error.message, { fix: "trimast fault   lists the faults" }) : error;
   });
@@ -63,7 +56,7 @@ export async function fault(args: readonly string[], flags: ClientFaultFlags, ou
         `the hollow nodes and volumes of up are ${ADMINISTRATOR} too, and meet it. Give your client a name: kubectl --as NAME`,
       ),
     );
-  if (killsClient(set.kind) || set.kind === "kill-leader") return killAtHit({ view, dataDir, set, victim }, out);
+  if (signal !== undefined) return killAtHit({ view, dataDir, set, victim, signal }, out);
   out.print(inDirectory(`    ${set.hits > 0 ? "it has hit open watches. " : ""}next: trimast clients      trimast heal`, dataDir));
   return EXIT.done;
 }
@@ -113,44 +106,33 @@ function countOf(text: string | undefined, flag: string): number | undefined {
   return Number(text);
 }
 
-function victimOf(kind: FaultKind, text: string | undefined): ProcessRef | undefined {
+function victimOf(kind: FaultKind, text: string | undefined): Victim | undefined {
   const pid = countOf(text, "--pid");
   if (!killsClient(kind) && pid === undefined) return undefined;
   const fix = `trimast fault --user NAME ${killsClient(kind) ? kind : "kill"} --pid PID`;
   if (!killsClient(kind)) throw new CliError("TE0001", `--pid is for the fault kill or kill-before, not for ${kind}`, { fix });
   if (pid === undefined) throw new CliError("TE0001", `${kind} needs --pid: a master does not know the process of its client`, { fix });
-  const process_ = pid > 1 ? refOf(pid) : undefined;
-  if (process_ === undefined || processState(process_) === "gone")
-    throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
-  return process_;
+  const victim = findVictim(pid);
+  if (victim === undefined) throw new CliError("TE0002", `there is no process ${pid} to kill`, { fix });
+  return victim;
 }
 
 interface Waiting {
   readonly view: ClusterView;
   readonly dataDir: string;
   readonly set: FaultView;
-  readonly victim: ProcessRef | undefined;
+  readonly victim: Victim | undefined;
+  readonly signal: AbortSignal;
 }
 
-/** The master withholds the answer, so the kill comes before it however long this takes to notice. */
-async function killAtHit({ view, dataDir, set, victim }: Waiting, out: Out): Promise<ExitCode> {
-  const interrupted = new AbortController();
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, () => interrupted.abort());
+async function killAtHit({ victim, ...waiting }: Waiting, out: Out): Promise<ExitCode> {
   out.print("    waiting for its write; Ctrl-C ends the fault");
-  try {
-    for (; !interrupted.signal.aborted; await pause(HIT_POLL_MS)) {
-      const now = clientFaultsIn(await observe(dataDir)).find(({ id }) => id === set.id);
-      if (now === undefined)
-        throw new CliError("TE0402", `the fault ended before ${set.user} stored such a write`, { fix: "trimast clients" });
-      if (now.hits === 0) continue;
-      if (victim === undefined) return await kill("leader", { dataDir }, out);
-      if (!signal(victim, "SIGKILL")) throw new CliError("TE0002", `process ${victim.pid} is gone already, or is another user's`);
-      const fate = set.kind === "kill-before" ? "is not stored" : "is stored";
-      out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${fate}, and was never answered`));
-      return EXIT.done;
-    }
-    return EXIT.interrupted;
-  } finally {
-    await endClientFault(view, set.id);
-  }
+  const code = await actAtHit(waiting, async () => {
+    if (victim === undefined) return kill("leader", { dataDir: waiting.dataDir }, out);
+    killVictim(victim);
+    const fate = waiting.set.kind === "kill-before" ? "is not stored" : "is stored";
+    out.print(bad(out.style, `process ${victim.pid} killed (SIGKILL): its write ${fate}, and was never answered`));
+    return EXIT.done;
+  });
+  return code ?? EXIT.interrupted;
 }

@@ -1,13 +1,11 @@
-import { existsSync } from "node:fs";
 import { readClusterFile } from "../../cluster/directory/index.js";
-import { apiAddress, kubeconfigPath } from "../../cluster/pki/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
+import { apiAddress } from "../../cluster/pki/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
-import { startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 import { proxyExceptions } from "../../lib/host/proxy/index.js";
-import { runningKubeconfig } from "../../operations/observe/index.js";
-import { CliError, type ExitCode } from "../errors.js";
+import { existingKubeconfig, runningKubeconfig } from "../../operations/observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { dataDirOf } from "../resolve.js";
+import { runKubectl } from "../terminal/index.js";
 
 /** These commands of kubectl change nothing at a server, and work while the cluster is stopped. */
 const NEED_NO_SERVER: ReadonlySet<string> = new Set(["config", "version", "completion", "kustomize", "plugin", "help", "--help", "-h", ""]);
@@ -26,18 +24,14 @@ function apiHostsOf(dataDir: string): readonly string[] {
 /** The kubectl on the path with this cluster's kubeconfig; everything else goes through as it is. */
 export async function kubectl(args: readonly string[], flags: { readonly dataDir?: string }): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const kubeconfig = kubeconfigPath(dataDir);
-  if (!existsSync(kubeconfig)) {
-    throw new CliError("TE0201", `${dataDir} has no kubeconfig: no cluster with an API was started there`, { fix: fixFor("noApi") });
-  }
+  const kubeconfig = existingKubeconfig(dataDir);
   if (!NEED_NO_SERVER.has(args[0] ?? "")) runningKubeconfig(dataDir);
-  const env = { ...process.env, ...proxyExceptions(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
-  const child = await startProgram("kubectl", args, { stdio: "inherit", env }).catch((error: Error) => {
+  const env = { ...proxyExceptions(apiHostsOf(dataDir), process.env), KUBECONFIG: kubeconfig };
+  const code = await runKubectl(args, env).catch((error: Error) => {
     throw new CliError("TE0003", "there is no kubectl on the path", {
       cause: error,
       fix: "https://kubernetes.io/docs/tasks/tools, or any client with KUBECONFIG set to the file kubeconfig in the data directory",
     });
   });
-  await waitForEnd(child);
-  return (child.exitCode ?? 1) as ExitCode;
+  return (code ?? EXIT.failed) as ExitCode;
 }

@@ -5,6 +5,7 @@ import {
   controlSocketPath,
   isSpread,
   masterDirectory,
+  ownProcess,
   refuseUnfinishedRestore,
   updateClusterFile,
   withMaster,
@@ -14,7 +15,6 @@ import { offLoopback } from "../../cluster/processes/index.js";
 import { type MasterSpec, protectingSettings, provenanceOf } from "../../cluster/settings/index.js";
 import { present } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
-import { refOf } from "../../lib/host/process/index.js";
 import { masterName } from "../../operations/observe/index.js";
 import {
   checkNewSettings,
@@ -63,7 +63,7 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   const controlSocket = controlSocketPath(dataDir, name);
   const record = (): void =>
     void updateClusterFile(dataDir, (file) =>
-      withMaster(fileOf(dataDir, file, { ...planned, spec }), { ...refOf(process.pid), name, socket: controlSocket }),
+      withMaster(fileOf(dataDir, file, { ...planned, spec }), { ...ownProcess(), name, socket: controlSocket }),
     );
   try {
     const args = {

@@ -2,9 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { clusterFilePath } from "../directory/index.js";
 import { type Access, accessParts, adminAccess, kubeconfigPath, kubeconfigText } from "../pki/index.js";
-import type { ClusterSpec } from "../settings/index.js";
-import { quoted } from "../../cli/hints.js";
-import { useKubeconfig } from "../../cli/platform.js";
+import { type ClusterSpec, quoted, useKubeconfig } from "../settings/index.js";
 import type { Kubeconfig } from "./edit.js";
 import {
   closeToOthers,

@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq, Scalar, type YAMLMap, type YAMLSeq } from "yaml";
-import { readYaml } from "../../cli/yaml.js";
+import { readYaml } from "../../lib/base/yaml/index.js";
 
 // Changes a kubeconfig as text: comments, order, quotes and fields that we do not know stay. Loaded only for files that have something in them.
 

@@ -1,2 +1,1 @@
-export type { Env } from "./files.js";
 export { addContext, type Context, removeContext } from "./context.js";

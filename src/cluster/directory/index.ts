@@ -17,7 +17,7 @@ export { withOwnProcesses } from "./copies.js";
 export { whenDirectoryIsGone } from "./directory-gone.js";
 export { replaceFile, syncDirectory } from "./durable-file.js";
 export { type ClusterFile, type ComponentProcess, type MasterProcess, requestLimitWarning } from "./formats.js";
-export { clusterKindOf } from "./kind.js";
+export { clusterKindOf, defaultDataDir } from "./kind.js";
 export {
   findUnfinishedSetup,
   isMachineDirectory,
@@ -35,7 +35,7 @@ export {
   writeMachineFile,
 } from "./machine-file.js";
 export { hostsOf, isElsewhere, isEverywhere, isOnNetwork, isSpread } from "./machines.js";
-export { ANY, claimName, clustersFolder, givenName, namedDirectories, placeName, releaseName } from "./names.js";
+export { ANY, claimName, clustersFolder, directoryOfName, givenName, namedDirectories, placeName, releaseName } from "./names.js";
 export { lowestFree, type NodeGroup, type NodeRange, nextFirst, rangeText, readStages, type StagesFile } from "./node-groups.js";
 export {
   BACKUP_FILE,
@@ -68,7 +68,7 @@ export {
   schedulerCopyPath,
   supervisorSocketPath,
 } from "./paths.js";
-export { isAlive, isDoubtful, killGroup, processState, signal } from "./process-state.js";
+export { isAlive, isDoubtful, killGroup, ownProcess, processState, signal } from "./process-state.js";
 export { findMasters } from "./rebuild.js";
 export { DirectoryNotEmpty, Restoration } from "./restoration.js";
 export { readMark, refuseUnfinishedRestore } from "./restore-mark.js";

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import type { ClusterKind } from "../settings/index.js";
 import { readClusterFile } from "./cluster-file.js";
 import type { ClusterFile } from "./formats.js";
-import { isMachineDirectory, readMachineFile } from "./machine-file.js";
+import { isMachineDirectory, MACHINE_DIRECTORY, readMachineFile } from "./machine-file.js";
 import { isOnNetwork } from "./machines.js";
 import { holdsOurLog } from "./owned.js";
-import { argumentsPath, masterDirectory } from "./paths.js";
+import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
 /** The kind of cluster in a data directory; `ifNone` if it holds none. It is called to report errors, so it never throws. */
 export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
@@ -26,3 +26,7 @@ function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind
   const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));
   return masters.length > 0 || !hasAllData || isOnNetwork(spec) ? "master" : "up";
 }
+
+/** If the working directory has no cluster, commands act on this machine's own, provided that `init` or `join` has made one. */
+export const defaultDataDir = (): string =>
+  !existsSync(DEFAULT_DATA_DIR) && isMachineDirectory(MACHINE_DIRECTORY) ? MACHINE_DIRECTORY : DEFAULT_DATA_DIR;

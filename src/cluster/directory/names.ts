@@ -33,6 +33,15 @@ export function placeName(dataDir: string): string {
 export const givenName = (dataDir: string): string | undefined =>
   dirname(resolve(dataDir)) === clustersFolder() ? basename(resolve(dataDir)) : undefined;
 
+/** Returns the data directory of the cluster with this name, or the place where `up` is to create it. */
+export function directoryOfName(name: string): string {
+  const entry = join(clustersFolder(), name);
+  const isLink = lstatSync(entry, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  // If the link's target is gone, the name is free, and a new cluster is created in the link's place.
+  const target = isLink ? resolve(readlinkSync(entry)) : entry;
+  return lstatSync(target, { throwIfNoEntry: false }) === undefined ? entry : target;
+}
+
 /** Keeps a name for the cluster in this directory, and returns it: its own, or one like it if another cluster of this user has that. */
 export function claimName(dataDir: string, ownName: string): string {
   const place = placeName(dataDir);

@@ -24,7 +24,7 @@ export {
 export { type Layer, type Provenance, provenanceOf, storedLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
 export { guardProtections, PROTECTIONS, protectingSettings, type SettingsChange } from "./protections.js";
-export { quoted } from "./quoted.js";
+export { quoted, useKubeconfig } from "./quoted.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
 export {
   CLUSTER_NAMES,

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 import { trustIn } from "../../lib/base/index.js";
 import { endpointOf, type Log } from "../../lib/host/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { isTrue, listOf } from "./flags.js";
 import { urlsOfRecords } from "./srv-records.js";
 
@@ -18,7 +18,7 @@ export async function clientEndpoints(flags: ReadonlyMap<string, string>, log: L
   const endpoints = all.filter((_, i) => good[i]);
   if (endpoints.length > 0) return endpoints;
   const why = all.length === 0 ? "no records name its members" : `none of ${all.join()} shows a certificate of it`;
-  throw new CliError("TE0002", `--discovery-srv ${domain}: ${why}`, { fix: "--endpoints 127.0.0.1:2379" });
+  throw new OperationError("wrongValue", `--discovery-srv ${domain}: ${why}`, { fix: "--endpoints 127.0.0.1:2379" });
 }
 
 const HANDSHAKE_MS = 5_000;

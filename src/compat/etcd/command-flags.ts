@@ -1,5 +1,5 @@
 import type { FlagKind } from "../../cluster/settings/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { checkKind } from "./flags.js";
 
 /** Arguments of etcd's own commands `gateway start` and `grpc-proxy start`: flags may stand on either side of `start`, and lists may be given
@@ -20,15 +20,16 @@ export function commandFlags(
     }
     const name = match[1] as string;
     const kind = Object.hasOwn(known, name) ? known[name] : undefined;
-    if (kind === undefined) throw new CliError("TE0702", `unknown flag --${name} of ${command}`, { fix: `trimast etcd ${command} --help` });
+    if (kind === undefined)
+      throw new OperationError("etcdFlagUnknown", `unknown flag --${name} of ${command}`, { fix: `trimast etcd ${command} --help` });
     const value = match[2] ?? (kind === "bool" ? "true" : args[++i]);
-    if (value === undefined) throw new CliError("TE0002", `flag --${name} needs a value`, { fix: `--${name}=VALUE` });
+    if (value === undefined) throw new OperationError("wrongValue", `flag --${name} needs a value`, { fix: `--${name}=VALUE` });
     checkKind(name, kind, value);
     const before = values.get(name);
     values.set(name, before === undefined || kind !== "string" ? value : `${before},${value}`);
   }
   if (verbs.join(" ") !== "start")
-    throw new CliError("TE0001", `${command} has one command, start, not "${verbs.join(" ")}"`, {
+    throw new OperationError("usage", `${command} has one command, start, not "${verbs.join(" ")}"`, {
       fix: `trimast etcd ${command} start --endpoints 127.0.0.1:2379`,
     });
   return values;

@@ -1,17 +1,20 @@
 import { existsSync } from "node:fs";
 import { readText } from "../../lib/host/text/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { etcdSettings, flagKind, type Note, type ParsedEtcd } from "./flags.js";
 import { SECURITY_SECTIONS } from "./tls.js";
 
 /** etcd's own configuration file. As etcd has it: with a file, flags and variables count for nothing. */
 export async function readConfigFile(file: string): Promise<ParsedEtcd> {
-  if (!existsSync(file)) throw new CliError("TE0101", `error loading config file ${file}: no such file`);
-  const read = (await import("../../cli/yaml.js")).readYaml(readText(file));
-  if (read.kind === "fault") throw new CliError("TE0101", `error loading config file ${file}: line ${read.line}: ${read.message}`);
+  if (!existsSync(file)) throw new OperationError("wrongSettings", `error loading config file ${file}: no such file`);
+  const read = (await import("../../lib/base/yaml/index.js")).readYaml(readText(file));
+  if (read.kind === "fault")
+    throw new OperationError("wrongSettings", `error loading config file ${file}: line ${read.line}: ${read.message}`);
   const content: unknown = read.document.toJS() ?? {};
   if (typeof content !== "object" || content === null || Array.isArray(content))
-    throw new CliError("TE0101", `error loading config file ${file}: it is no mapping`, { fix: "write `name: m1`, one setting a line" });
+    throw new OperationError("wrongSettings", `error loading config file ${file}: it is no mapping`, {
+      fix: "write `name: m1`, one setting a line",
+    });
   const notes: Note[] = [
     {
       level: "info",
@@ -51,6 +54,6 @@ function securityArgs(name: string, section: Readonly<Record<string, string>>, v
     if (isUnset(value)) return [];
     const flag = section[key];
     if (flag !== undefined) return [argument(flag, value)];
-    throw new CliError("TE0101", `${name} has no key ${key}; there are ${Object.keys(section).join(", ")}`);
+    throw new OperationError("wrongSettings", `${name} has no key ${key}; there are ${Object.keys(section).join(", ")}`);
   });
 }

@@ -2,8 +2,8 @@ import { lookup } from "node:dns/promises";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { hexId, utf8, utf8Text } from "../../lib/base/index.js";
 import { endpointOf, type Log } from "../../lib/host/index.js";
+import { OperationError } from "../../operations/base/index.js";
 import { type EtcdApi, prefixEnd, putRequest, rangeRequest } from "../../store/etcd/api/index.js";
-import { CliError } from "../../cli/errors.js";
 import { type EtcdSettings, listOf } from "./flags.js";
 import { DEFAULT_PEER, nameOf } from "./master.js";
 import { urlsOfRecords } from "./srv-records.js";
@@ -16,14 +16,14 @@ export async function discoverCluster(settings: EtcdSettings, log: Log): Promise
   const token = settings.get("discovery-token") ?? "";
   if (domain === "" && endpoints.length === 0 && token === "") return settings;
   if ([domain !== "", endpoints.length > 0, (settings.get("initial-cluster") ?? "") !== ""].filter(Boolean).length > 1)
-    throw new CliError(
-      "TE0002",
+    throw new OperationError(
+      "wrongValue",
       'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery", "discovery-endpoints" or "discovery-srv"',
       { fix: "--initial-cluster alone" },
     );
   if (domain !== "") return fromNames(settings, domain, log);
   if (endpoints.length === 0 || token === "")
-    throw new CliError("TE0002", "both --discovery-token and --discovery-endpoints must be set", {
+    throw new OperationError("wrongValue", "both --discovery-token and --discovery-endpoints must be set", {
       fix: "--discovery-token TOKEN --discovery-endpoints http://127.0.0.1:2379",
     });
   return fromEtcd(settings, { token, endpoints }, log);
@@ -38,7 +38,7 @@ async function fromNames(settings: EtcdSettings, domain: string, log: Log): Prom
   const isMine = await matcherOf(peerUrlsOf(settings));
   const mine = await filtered(urls, isMine);
   if (mine.length === 0) {
-    throw new CliError("TE0002", `cannot find local etcd member "${nameOf(settings)}" in SRV records of ${domain}`, {
+    throw new OperationError("wrongValue", `cannot find local etcd member "${nameOf(settings)}" in SRV records of ${domain}`, {
       fix: `--initial-advertise-peer-urls with an address that the records name: ${urls.join() || "there are none"}`,
     });
   }
@@ -102,7 +102,7 @@ async function fromEtcd(settings: EtcdSettings, { token, endpoints }: Registry, 
     }
   } catch (error) {
     if (!(error instanceof Full)) throw error;
-    throw new CliError("TE0104", error.message, {
+    throw new OperationError("startFailed", error.message, {
       fix: "use another --discovery-token, or start it with --initial-cluster-state existing",
     });
   } finally {

@@ -1,4 +1,4 @@
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 
 /** etcd's feature gates, each with the flag that it stands for; "" where the feature is always on here, or there is nothing that it would change. */
@@ -21,9 +21,10 @@ export function withFeatureGates(settings: EtcdSettings): EtcdSettings {
   const flags = listOf(settings.get("feature-gates")).flatMap((part): (readonly [string, string])[] => {
     const [name = "", value] = part.split("=");
     const fix = "--feature-gates InitialCorruptCheck=true";
-    if (!Object.hasOwn(GATES, name)) throw new CliError("TE0002", `unrecognized feature gate: ${name}`, { fix });
-    if (value === undefined) throw new CliError("TE0002", `missing bool value for ${name}`, { fix });
-    if (!isTrue(value) && !/^(0|f|false)$/i.test(value)) throw new CliError("TE0002", `invalid value of ${name}=${value}`, { fix });
+    if (!Object.hasOwn(GATES, name)) throw new OperationError("wrongValue", `unrecognized feature gate: ${name}`, { fix });
+    if (value === undefined) throw new OperationError("wrongValue", `missing bool value for ${name}`, { fix });
+    if (!isTrue(value) && !/^(0|f|false)$/i.test(value))
+      throw new OperationError("wrongValue", `invalid value of ${name}=${value}`, { fix });
     const flag = GATES[name] as string;
     return flag === "" ? [] : [[flag, value]];
   });

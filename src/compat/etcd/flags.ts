@@ -14,7 +14,7 @@ import {
 import { parseDuration } from "../../kube/meta/index.js";
 import { nearest } from "../../lib/base/index.js";
 import type { LogFields } from "../../lib/host/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { ACCEPTED, REFUSED } from "./accepted.js";
 import { DISCOVERY } from "./discovery-flags.js";
 
@@ -100,13 +100,13 @@ export function parseEtcdArgs(args: readonly string[]): Map<string, string> {
   const values = new Map<string, string>();
   for (let i = 0; i < args.length; i++) {
     const match = /^--?([A-Za-z][\w-]*)(?:=([\s\S]*))?$/.exec(args[i] ?? "");
-    if (!match) throw new CliError("TE0702", `'${args[i]}' is not a valid flag`);
+    if (!match) throw new OperationError("etcdFlagUnknown", `'${args[i]}' is not a valid flag`);
     const name = match[1] ?? "";
     const kind = knownKind(name);
     if (match[2] !== undefined) values.set(name, match[2]);
     else if (kind === "bool") values.set(name, "true");
     else if (i + 1 < args.length) values.set(name, args[++i] ?? "");
-    else throw new CliError("TE0002", `flag --${name} needs a value`, { fix: `--${name}=VALUE` });
+    else throw new OperationError("wrongValue", `flag --${name} needs a value`, { fix: `--${name}=VALUE` });
     checkValue(name, kind, values.get(name) ?? "");
   }
   return values;
@@ -116,7 +116,7 @@ function knownKind(name: string): FlagKind {
   const kind = flagKind(name);
   if (kind) return kind;
   const near = nearest(name, [...Object.keys(SUPPORTED), ...Object.keys(ACCEPTED)]);
-  throw new CliError("TE0702", `unknown flag --${name}${near ? `, did you mean --${near}?` : ""}`);
+  throw new OperationError("etcdFlagUnknown", `unknown flag --${name}${near ? `, did you mean --${near}?` : ""}`);
 }
 
 export function checkKind(name: string, kind: FlagKind, value: string): void {
@@ -126,14 +126,15 @@ export function checkKind(name: string, kind: FlagKind, value: string): void {
     number: /^-?\d+$/.test(value),
     duration: parseDuration(value) !== undefined,
   };
-  if (!fits[kind]) throw new CliError("TE0002", `invalid value "${value}" for flag --${name}: it is a ${kind}`, { fix: `--${name}=VALUE` });
+  if (!fits[kind])
+    throw new OperationError("wrongValue", `invalid value "${value}" for flag --${name}: it is a ${kind}`, { fix: `--${name}=VALUE` });
 }
 
 function checkValue(name: string, kind: FlagKind, value: string): void {
   checkKind(name, kind, value);
   const refused = Object.hasOwn(REFUSED, name) ? REFUSED[name] : undefined;
   if (refused !== undefined && value !== "" && value !== refused.harmless)
-    throw new CliError("TE0701", `flag --${name} is not supported: ${refused.why}`, { fix: refused.fix });
+    throw new OperationError("etcdFlagUnsupported", `flag --${name} is not supported: ${refused.why}`, { fix: refused.fix });
 }
 
 /** Flags and ETCD_ variables together; the same setting from both is refused, as etcd refuses it. With a configuration file variables count
@@ -157,8 +158,8 @@ export function etcdSettings(args: readonly string[], env: Env): ParsedEtcd {
       continue;
     }
     if (flags.has(name)) {
-      throw new CliError(
-        "TE0703",
+      throw new OperationError(
+        "etcdFlagConflict",
         `conflicting environment variable ${variable} is shadowed by the command-line flag --${name} (either unset the environment variable or disable the flag)`,
       );
     }
@@ -205,7 +206,7 @@ export function readFlags<K extends Keys>(keys: K, settings: EtcdSettings): Part
     const name = etcd?.names.find((n) => settings.has(n)) ?? etcd?.names[0] ?? "";
     const text = settings.get(name) ?? etcd?.default;
     const value = text === undefined ? undefined : etcd?.form.read(text);
-    if (value instanceof Refusal) throw new CliError("TE0002", value.why, { fix: `--${name} ${value.fix ?? "VALUE"}` });
+    if (value instanceof Refusal) throw new OperationError("wrongValue", value.why, { fix: `--${name} ${value.fix ?? "VALUE"}` });
     return value === undefined ? [] : [[setting, value]];
   });
   return Object.fromEntries(values) as Partial<Settings<K>>;

@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from "node:net";
 import { parseGoDuration } from "../../cluster/settings/index.js";
 import { addressOf, endpointOf, type Log } from "../../lib/host/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
 import { etcdLog } from "./log.js";
@@ -27,16 +27,18 @@ export async function run(args: readonly string[]): Promise<void> {
   const log = etcdLog(new Map());
   const listen = endpointOf(flags.get("listen-addr") ?? "127.0.0.1:23790");
   const endpoints = (await clientEndpoints(flags, log)).map((url) => ({ url, endpoint: endpointOf(url), awayUntilMs: 0 }));
-  if (endpoints.length === 0) throw new CliError("TE0002", "no endpoints found", { fix: "--endpoints 127.0.0.1:2379" });
+  if (endpoints.length === 0) throw new OperationError("wrongValue", "no endpoints found", { fix: "--endpoints 127.0.0.1:2379" });
   const itself = endpoints.find(({ endpoint }) => JSON.stringify(addressOf(endpoint)) === JSON.stringify(addressOf(listen)));
   if (itself !== undefined)
-    throw new CliError("TE0002", `the endpoint ${itself.url} is the address of the gateway`, { fix: "--listen-addr 127.0.0.1:23790" });
+    throw new OperationError("wrongValue", `the endpoint ${itself.url} is the address of the gateway`, {
+      fix: "--listen-addr 127.0.0.1:23790",
+    });
   const members = new Members(endpoints, { retryMs: parseGoDuration(flags.get("retry-delay") ?? "1m"), log });
   // What a client sends while its member is being found waits in the socket.
   const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => void join(client, members));
   server.maxConnections = CONNECTIONS_MAX;
   await new Promise<void>((resolve, reject) => {
-    server.once("error", (error) => reject(new CliError("TE0109", error.message, { fix: "--listen-addr 127.0.0.1:23790" })));
+    server.once("error", (error) => reject(new OperationError("cannotListen", error.message, { fix: "--listen-addr 127.0.0.1:23790" })));
     server.listen(addressOf(listen), resolve);
   });
   log.info("ready to proxy client requests", { endpoints: endpoints.map(({ url }) => url).join() });

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_STORE, parseGoDuration } from "../../cluster/settings/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { clientEndpoints } from "./client-records.js";
 import { commandFlags } from "./command-flags.js";
 import { listOf } from "./flags.js";
@@ -62,7 +62,7 @@ export async function run(args: readonly string[]): Promise<void> {
   const flags = commandFlags("grpc-proxy", args, FLAGS);
   const refused = REFUSED.find((name) => flags.get(name));
   if (refused !== undefined)
-    throw new CliError("TE0701", `flag --${refused} is not supported by this proxy`, { fix: `leave --${refused} out` });
+    throw new OperationError("etcdFlagUnsupported", `flag --${refused} is not supported by this proxy`, { fix: `leave --${refused} out` });
   const log = etcdLog(new Map([["debug", flags.get("debug") ?? "false"]]));
   const tls = tlsOf(new Map([...flags, ["cipher-suites", flags.get("listen-cipher-suites") ?? ""]]));
   const address = flags.get("listen-addr") ?? "127.0.0.1:23790";
@@ -92,7 +92,7 @@ function remoteOf(flags: ReadonlyMap<string, string>) {
   const name = tls?.cert && /^CN=(.*)$/m.exec(new X509Certificate(tls.cert).subject);
   // Members take the name in a certificate for the user: every client of the proxy would be that one.
   if (name)
-    throw new CliError("TE0002", `cert has non empty Common Name (${name[1]}): --cert ${flags.get("cert")}`, {
+    throw new OperationError("wrongValue", `cert has non empty Common Name (${name[1]}): --cert ${flags.get("cert")}`, {
       fix: "use a certificate without one",
     });
   return tls;

@@ -14,7 +14,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
 import { isSpecialFile } from "../../lib/host/folders/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 
 /** When a log file is put aside, and how many stay. 0: no limit. */
 export interface Rotation {
@@ -33,8 +33,8 @@ const KEYS: ReadonlySet<string> = new Set(["maxsize", "maxage", "maxbackups", "l
 
 /** The value of --log-rotation-config-json. Keys that are left out mean what etcd takes them for. */
 export function rotationOf(json: string): Rotation {
-  const refuse = (why: string): CliError =>
-    new CliError("TE0002", `invalid log rotation config: ${why}`, {
+  const refuse = (why: string): OperationError =>
+    new OperationError("wrongValue", `invalid log rotation config: ${why}`, {
       fix: `--log-rotation-config-json '{"maxsize": 100, "maxbackups": 5}'`,
     });
   let read: unknown;
@@ -99,7 +99,7 @@ function opened(path: string): number {
   try {
     return openSync(path, "a", MODE);
   } catch (error) {
-    throw new CliError("TE0002", `the log ${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`, {
+    throw new OperationError("wrongValue", `the log ${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`, {
       fix: "--log-outputs stderr",
     });
   }

@@ -2,7 +2,7 @@ import { writeSync } from "node:fs";
 import { escapeControls } from "../../lib/base/index.js";
 import type { Log, LogFields, LogLevel } from "../../lib/host/index.js";
 import { withSourceStacks } from "../../lib/host/node/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { type EtcdSettings, isTrue, listOf } from "./flags.js";
 import { logFile, type Rotation, rotationOf } from "./log-files.js";
 
@@ -25,7 +25,7 @@ export function etcdLog(settings: EtcdSettings): Log {
   const format = oneOf("log-format", settings.get("log-format") || "json", FORMATS);
   const level = isTrue(settings.get("debug")) ? "debug" : LEVELS[(settings.get("log-level") || "info").toLowerCase()];
   if (level === undefined) {
-    throw new CliError("TE0002", `unrecognized level: "${settings.get("log-level")}"`, { fix: "--log-level info" });
+    throw new OperationError("wrongValue", `unrecognized level: "${settings.get("log-level")}"`, { fix: "--log-level info" });
   }
   const writers = outputsOf(settings);
   const at =
@@ -49,7 +49,7 @@ export function etcdLog(settings: EtcdSettings): Log {
 function oneOf<T extends string>(flag: string, value: string, known: readonly T[]): T {
   const found = known.find((name) => name === value);
   if (found !== undefined) return found;
-  throw new CliError("TE0002", `--${flag} ${value} is not one of ${known.join(", ")}`, { fix: `--${flag} ${known[0]}` });
+  throw new OperationError("wrongValue", `--${flag} ${value} is not one of ${known.join(", ")}`, { fix: `--${flag} ${known[0]}` });
 }
 
 /** Names that are no files. Under systemd, what a service writes there is in its journal. */
@@ -60,9 +60,11 @@ function outputsOf(settings: EtcdSettings): readonly ((line: string) => void)[] 
   const names = [...new Set(listOf(list))];
   const rotation = isTrue(settings.get("enable-log-rotation")) ? rotationOf(settings.get("log-rotation-config-json") || "{}") : undefined;
   if (names.length > 1 && names.includes("default"))
-    throw new CliError("TE0002", `multi logoutput for "default" is not supported yet`, { fix: "--log-outputs stderr,FILE" });
+    throw new OperationError("wrongValue", `multi logoutput for "default" is not supported yet`, { fix: "--log-outputs stderr,FILE" });
   if (rotation !== undefined && names.filter((name) => !(name in DESCRIPTORS)).length !== 1)
-    throw new CliError("TE0002", "log outputs requires a single file path when log rotation is enabled", { fix: "--log-outputs FILE" });
+    throw new OperationError("wrongValue", "log outputs requires a single file path when log rotation is enabled", {
+      fix: "--log-outputs FILE",
+    });
   return names.map((name) => writerOf(name, rotation));
 }
 

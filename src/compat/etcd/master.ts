@@ -10,7 +10,7 @@ import {
   type StoreSettings,
 } from "../../cluster/settings/index.js";
 import { filled } from "../../lib/base/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../../operations/base/index.js";
 import { withFeatureGates } from "./feature-gates.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
 import { checkCertificates, tlsOf } from "./tls.js";
@@ -35,7 +35,7 @@ export function etcdMaster(flags: EtcdSettings): EtcdMaster {
   const name = nameOf(settings);
   const listenClient = urls("listen-client-urls", text("listen-client-urls", DEFAULT_CLIENT));
   if (settings.has("listen-client-urls") && !settings.has("advertise-client-urls")) {
-    throw new CliError("TE0002", "--advertise-client-urls is required when --listen-client-urls is set explicitly", {
+    throw new OperationError("wrongValue", "--advertise-client-urls is required when --listen-client-urls is set explicitly", {
       fix: `--advertise-client-urls ${listenClient.join()}`,
     });
   }
@@ -57,7 +57,7 @@ export function etcdMaster(flags: EtcdSettings): EtcdMaster {
   const masters = initialCluster(text("initial-cluster", advertisePeer.map((u) => `${name}=${u}`).join()), mine);
   const state = text("initial-cluster-state", "new");
   if (state !== "new" && state !== "existing")
-    throw new CliError("TE0002", `invalid value "${state}" for --initial-cluster-state: new or existing`);
+    throw new OperationError("wrongValue", `invalid value "${state}" for --initial-cluster-state: new or existing`);
   return {
     cluster: { name: "etcd", masters, store: storeOf(settings) },
     name,
@@ -74,7 +74,7 @@ function urls(flag: string, list: string): readonly string[] {
     if (!/^https?:\/\/(\[[0-9a-fA-F:]+\]|[\w.-]+):\d{1,5}\/?$/.test(url)) {
       const why =
         /^\w+:\/\//.test(url) && !/^https?:/.test(url) ? "URL scheme must be http, https, unix, or unixs" : "URL must be http://host:port";
-      throw new CliError("TE0002", `invalid value "${list}" for flag --${flag}: ${why}`, {
+      throw new OperationError("wrongValue", `invalid value "${list}" for flag --${flag}: ${why}`, {
         fix: `--${flag} http://127.0.0.1:2379`,
       });
     }
@@ -88,7 +88,7 @@ function initialCluster(list: string, mine: MasterSpec): readonly MasterSpec[] {
   for (const part of list.split(",")) {
     const at = part.indexOf("=");
     if (at <= 0)
-      throw new CliError("TE0002", `invalid value "${list}" for flag --initial-cluster: write name=url,name=url`, {
+      throw new OperationError("wrongValue", `invalid value "${list}" for flag --initial-cluster: write name=url,name=url`, {
         fix: "--initial-cluster m1=http://127.0.0.1:2380",
       });
     const name = part.slice(0, at).trim();
@@ -96,12 +96,12 @@ function initialCluster(list: string, mine: MasterSpec): readonly MasterSpec[] {
   }
   const own = peers.get(mine.name);
   if (!own)
-    throw new CliError("TE0002", `couldn't find local name "${mine.name}" in the initial cluster configuration`, {
+    throw new OperationError("wrongValue", `couldn't find local name "${mine.name}" in the initial cluster configuration`, {
       fix: `--initial-cluster ${mine.name}=${mine.advertisePeerUrls[0]}`,
     });
   if (own.toSorted().join() !== mine.advertisePeerUrls.toSorted().join()) {
-    throw new CliError(
-      "TE0002",
+    throw new OperationError(
+      "wrongValue",
       `--initial-cluster has ${mine.name}=${own.join()} but --initial-advertise-peer-urls is ${mine.advertisePeerUrls.join()}`,
       { fix: `--initial-advertise-peer-urls ${own.join()}` },
     );
@@ -137,16 +137,20 @@ function storeOf(settings: EtcdSettings): StoreSettings {
   const store = { ...given, corruptCheckMs: given.corruptCheckMs || compactHashCheckMs(settings) };
   const { heartbeatMs, electionMs } = store;
   if (electionMs < 5 * heartbeatMs) {
-    throw new CliError(
-      "TE0002",
+    throw new OperationError(
+      "wrongValue",
       `--election-timeout[${electionMs}ms] should be at least as 5 times as --heartbeat-interval[${heartbeatMs}ms]`,
       { fix: `--election-timeout ${heartbeatMs * 10}` },
     );
   }
   if (electionMs > ELECTION_MS_MAX)
-    throw new CliError("TE0002", `--election-timeout[${electionMs}ms] is too long, and should be set less than ${ELECTION_MS_MAX}ms`, {
-      fix: "--election-timeout 1000",
-    });
+    throw new OperationError(
+      "wrongValue",
+      `--election-timeout[${electionMs}ms] is too long, and should be set less than ${ELECTION_MS_MAX}ms`,
+      {
+        fix: "--election-timeout 1000",
+      },
+    );
   return store;
 }
 
@@ -157,7 +161,7 @@ function compactHashCheckMs(settings: EtcdSettings): number {
   const time = settings.get("compact-hash-check-time") ?? settings.get("experimental-compact-hash-check-time") ?? COMPACT_HASH_CHECK;
   const ms = parseGoDuration(time);
   if (ms > 0) return ms;
-  throw new CliError("TE0002", `--compact-hash-check-time must be >0 (set to ${time})`, {
+  throw new OperationError("wrongValue", `--compact-hash-check-time must be >0 (set to ${time})`, {
     fix: `--compact-hash-check-time ${COMPACT_HASH_CHECK}`,
   });
 }
@@ -165,10 +169,10 @@ function compactHashCheckMs(settings: EtcdSettings): number {
 function autoCompactionOf(settings: EtcdSettings): StoreSettings["autoCompaction"] {
   const { mode = "periodic", retention = "0" } = readFlags(AUTO_COMPACTION, settings);
   if (mode !== "periodic" && mode !== "revision")
-    throw new CliError("TE0002", `unknown auto-compaction-mode "${mode}"`, { fix: "--auto-compaction-mode periodic" });
+    throw new OperationError("wrongValue", `unknown auto-compaction-mode "${mode}"`, { fix: "--auto-compaction-mode periodic" });
   if (mode === "revision") {
     if (!/^\d+$/.test(retention))
-      throw new CliError("TE0002", `auto-compaction-retention ${retention} is not a number of revisions`, {
+      throw new OperationError("wrongValue", `auto-compaction-retention ${retention} is not a number of revisions`, {
         fix: "--auto-compaction-retention 1000",
       });
     return Number(retention) === 0 ? { kind: "off" } : { kind: "revision", retention: Number(retention) };
@@ -176,6 +180,8 @@ function autoCompactionOf(settings: EtcdSettings): StoreSettings["autoCompaction
   // A bare number is hours.
   const retentionMs = /^\d+$/.test(retention) ? Number(retention) * 3_600_000 : parseGoDuration(retention);
   if (!Number.isFinite(retentionMs))
-    throw new CliError("TE0002", `error parsing auto-compaction-retention: ${retention}`, { fix: "--auto-compaction-retention 1h" });
+    throw new OperationError("wrongValue", `error parsing auto-compaction-retention: ${retention}`, {
+      fix: "--auto-compaction-retention 1h",
+    });
   return retentionMs === 0 ? { kind: "off" } : { kind: "periodic", retentionMs };
 }

@@ -1,7 +1,7 @@
 import { type Keys, type MasterSpec, type Settings, TLS, TLS_CLIENT, TLS_PEER, tlsFiles } from "../../cluster/settings/index.js";
 import { isSecure, type TlsSettings, type TlsSide } from "../../lib/host/index.js";
+import { OperationError } from "../../operations/base/index.js";
 import { readTls } from "../../operations/store-tls/index.js";
-import { CliError } from "../../cli/errors.js";
 import { type EtcdSettings, isTrue, readFlags } from "./flags.js";
 
 type SideValues = Partial<Settings<typeof TLS_PEER>>;
@@ -23,9 +23,13 @@ export function tlsOf(settings: EtcdSettings): TlsSettings | undefined {
   if (!keys.some((table) => Object.values(table).some(({ etcd }) => etcd?.names.some((name) => settings.has(name))))) return undefined;
   const { minVersion, maxVersion, cipherSuites = [] } = readFlags(TLS, settings);
   if (minVersion === "TLSv1.3" && maxVersion === "TLSv1.2")
-    throw new CliError("TE0002", "min version (TLS1.3) is greater than max version (TLS1.2)", { fix: "--tls-max-version TLS1.3" });
+    throw new OperationError("wrongValue", "min version (TLS1.3) is greater than max version (TLS1.2)", {
+      fix: "--tls-max-version TLS1.3",
+    });
   if (cipherSuites.length > 0 && minVersion === "TLSv1.3")
-    throw new CliError("TE0002", "cipher suites cannot be configured when only TLS1.3 is enabled", { fix: "leave --cipher-suites out" });
+    throw new OperationError("wrongValue", "cipher suites cannot be configured when only TLS1.3 is enabled", {
+      fix: "leave --cipher-suites out",
+    });
   const client = sideOf(settings, "client");
   const peer = sideOf(settings, "peer");
   return {
@@ -45,14 +49,14 @@ export function checkCertificates(master: MasterSpec): void {
     { side: master.tls?.peer, urls: master.peerUrls, what: "(--peer-cert-file, --peer-key-file) must be provided for peer url" },
   ];
   if (master.tls?.client === undefined && master.metricsUrls?.some(isSecure)) {
-    throw new CliError("TE0002", "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url", {
+    throw new OperationError("wrongValue", "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url", {
       fix: "--auto-tls",
     });
   }
   for (const { side, urls, what } of sides) {
     const url = side === undefined ? urls.find(isSecure) : undefined;
     if (url !== undefined)
-      throw new CliError("TE0002", `TLS key/cert ${what} ${url} with HTTPS scheme`, { fix: "--auto-tls --peer-auto-tls" });
+      throw new OperationError("wrongValue", `TLS key/cert ${what} ${url} with HTTPS scheme`, { fix: "--auto-tls --peer-auto-tls" });
   }
 }
 
@@ -63,11 +67,13 @@ function sideOf(settings: EtcdSettings, side: "client" | "peer"): TlsSide | unde
   if (certFile === undefined || keyFile === undefined) {
     if (values.auto !== true) return undefined;
     if (validityDays > 0) return { kind: "auto", days: validityDays };
-    throw new CliError("TE0002", "selfSignedCertValidity is invalid,it should be greater than 0", { fix: "--self-signed-cert-validity 1" });
+    throw new OperationError("wrongValue", "selfSignedCertValidity is invalid,it should be greater than 0", {
+      fix: "--self-signed-cert-validity 1",
+    });
   }
   refuseHalf(side, values, "clientCertFile", "clientKeyFile");
   if (values.allowedHostnames?.length && values.allowedNames?.length)
-    throw new CliError("TE0002", "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive", {
+    throw new OperationError("wrongValue", "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive", {
       fix: "leave one of them out",
     });
   return tlsFiles({ ...values, certFile, keyFile });
@@ -82,7 +88,7 @@ function refuseHalf(
 ): void {
   if ((values[cert] === undefined) === (values[key] === undefined)) return;
   const [certFlag, keyFlag] = [cert, key].map((name) => `--${SIDES[side][name].etcd?.names[0]}`);
-  throw new CliError("TE0002", `${certFlag} and ${keyFlag} belong together: one of them is missing`, {
+  throw new OperationError("wrongValue", `${certFlag} and ${keyFlag} belong together: one of them is missing`, {
     fix: `${certFlag} FILE ${keyFlag} FILE`,
   });
 }

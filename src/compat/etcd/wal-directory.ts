@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CliError } from "../../cli/errors.js";
-import { quoted } from "../../cli/hints.js";
+import { quoted } from "../../cluster/settings/index.js";
+import { OperationError } from "../../operations/base/index.js";
 
 /** `--wal-dir`: the log lies on another disk, and the data directory has a link to it. */
 export function placeLog(dataDir: string, walDir: string): void {
@@ -12,19 +12,25 @@ export function placeLog(dataDir: string, walDir: string): void {
   if (present?.isSymbolicLink()) {
     const known = resolve(dataDir, readlinkSync(log));
     if (known === place) return;
-    throw new CliError("TE0105", `the log of ${dataDir} is in ${known}, not in ${place}`, { fix: `--wal-dir ${quoted(known)}` });
+    throw new OperationError("wrongDirectory", `the log of ${dataDir} is in ${known}, not in ${place}`, {
+      fix: `--wal-dir ${quoted(known)}`,
+    });
   }
   if (present !== undefined) {
-    throw new CliError("TE0105", `${dataDir} has its log in ${log}, not in ${place}`, {
+    throw new OperationError("wrongDirectory", `${dataDir} has its log in ${log}, not in ${place}`, {
       fix: `leave --wal-dir out; or move the log while the member is stopped: mv ${quoted(log)} ${quoted(place)} && ln -s ${quoted(place)} ${quoted(log)}`,
     });
   }
   mkdirSync(place, { recursive: true, mode: 0o700 });
   const foreign = readdirSync(place).filter((name) => name !== "lost+found");
   if (foreign.length > 0)
-    throw new CliError("TE0110", `${place} is not empty, and ${dataDir} knows nothing of a log there: ${foreign.slice(0, 3).join(", ")}`, {
-      fix: `--wal-dir ${quoted(join(place, "trimast"))}`,
-    });
+    throw new OperationError(
+      "foreignFiles",
+      `${place} is not empty, and ${dataDir} knows nothing of a log there: ${foreign.slice(0, 3).join(", ")}`,
+      {
+        fix: `--wal-dir ${quoted(join(place, "trimast"))}`,
+      },
+    );
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
   symlinkSync(place, log);
 }

@@ -54,6 +54,7 @@ export type Reason =
   | "imageFailed"
   | "buildFailed"
   | "programFailed"
+  | "keeperEnded"
   | "wrongMachineState"
   | "cannotJoin"
   | "machineNeeded"

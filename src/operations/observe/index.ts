@@ -1,3 +1,4 @@
+export { existingKubeconfig } from "./kubeconfig.js";
 export { masterName, masterNames } from "./names.js";
 export { endedAfterStart, Started } from "./started.js";
 export {

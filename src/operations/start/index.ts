@@ -1,3 +1,4 @@
+export { apiCertificateSource, refuseForeignApiDirectory } from "./api-directory.js";
 export { checkNewSettings } from "./check-settings.js";
 export { fullPlace, prepareUndo, refuseForeignFiles, refuseForeignMember, refuseFullDisk, rememberedCluster } from "./data-directory.js";
 export { keepSchedulerConfig, placeSchedulerConfig, schedulerNotes } from "./scheduler-config.js";

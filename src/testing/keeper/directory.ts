@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readClusterFile } from "../../cluster/directory/index.js";
 import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/index.js";
-import type { Out } from "../../cli/out.js";
 import { CLUSTER_FOLDER } from "./messages.js";
 
 const PREFIX = "trimast-run-";
@@ -19,9 +18,9 @@ export function makeDirectory(): string {
 }
 
 /** `reset` knows what a cluster has outside its directory, and the mounts of its pods inside. If it fails, the directory stays. */
-export async function removeDirectory(directory: string, out: Out): Promise<void> {
+export async function removeDirectory(directory: string, reset: (dataDir: string) => Promise<unknown>): Promise<void> {
   const dataDir = join(directory, CLUSTER_FOLDER);
-  if (readClusterFile(dataDir) !== undefined) await (await import("../../cli/verbs/lifecycle.js")).reset({ dataDir, yes: true }, out);
+  if (readClusterFile(dataDir) !== undefined) await reset(dataDir);
   rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES });
 }
 

@@ -1,3 +1,3 @@
-export { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "./directory.js";
-export { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
+export { CommandNotStarted, startCommand } from "./command.js";
+export { keepDirectory, tellParent } from "./keep.js";
 export { CleanupProcess } from "./keeper.js";

@@ -2,28 +2,31 @@ import { join } from "node:path";
 import { bundled } from "../../cluster/processes/index.js";
 import { refOf } from "../../lib/host/process/index.js";
 import { type Child, startChild, waitForEnd } from "../../lib/host/programs/index.js";
-import { CliError } from "../../cli/errors.js";
-import type { Out } from "../../cli/out.js";
-import { warn } from "../../cli/style.js";
-import type { UpFlags } from "../../cli/up/plan.js";
-import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
+import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded, type StartFailure } from "./messages.js";
+
+export interface CleanupOptions<Code> {
+  /** An "output" event is a line that the cluster's start wrote to standard error. */
+  readonly report: Report<Warning | Extract<CleanupEvent<Code>, { readonly kind: "output" }>>;
+  readonly toError: (failure: StartFailure<Code>) => Error;
+}
 
 /** A process beside this one that outlives it just long enough to clean up, also after SIGKILL. */
-export class CleanupProcess {
+export class CleanupProcess<Flags, Code> {
   readonly #child: Child;
-  readonly #out: Out;
+  readonly #options: CleanupOptions<Code>;
   readonly #guarded = new Set<Guarded>();
   #directory = "";
 
-  private constructor(out: Out) {
-    this.#out = out;
+  private constructor(options: CleanupOptions<Code>) {
+    this.#options = options;
     // In a group of its own: what ends this process with its group must not end the cleanup process.
-    const options = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
-    this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...options, stdio: [...options.stdio] });
-    this.#child.on("message", (event: CleanupEvent) => event.kind === "warning" && out.complain(event.text));
+    const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
+    this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
+    this.#child.on("message", (event: CleanupEvent<Code>) => event.kind === "output" && options.report(event));
   }
-  static async start(out: Out): Promise<CleanupProcess> {
-    const cleanup = new CleanupProcess(out);
+  static async start<Flags, Code>(options: CleanupOptions<Code>): Promise<CleanupProcess<Flags, Code>> {
+    const cleanup = new CleanupProcess<Flags, Code>(options);
     cleanup.#directory = (await cleanup.#next("directory")).path;
     return cleanup;
   }
@@ -33,7 +36,7 @@ export class CleanupProcess {
     return this.#directory;
   }
   /** Starts a cluster in the directory, and returns its data directory when its nodes have joined. */
-  async up(flags: UpFlags, env: NodeJS.ProcessEnv = {}): Promise<string> {
+  async up(flags: Flags, env: NodeJS.ProcessEnv = {}): Promise<string> {
     this.#order({ kind: "up", flags, env });
     await this.#next("ready");
     return join(this.#directory, CLUSTER_FOLDER);
@@ -53,21 +56,21 @@ export class CleanupProcess {
     if (this.#child.connected) this.#child.disconnect();
     await waitForEnd(this.#child);
     if (this.#child.exitCode === 0 || this.#directory === "") return;
-    this.#out.complain(warn(this.#out.errorStyle, `${this.#directory} could not be removed; a later run tries again`));
+    this.#options.report({ kind: "warning", text: `${this.#directory} could not be removed; a later run tries again` });
   }
 
-  #order(order: CleanupRequest): void {
+  #order(order: CleanupRequest<Flags>): void {
     if (this.#child.connected) this.#child.send(order, () => {});
   }
-  #next<Kind extends CleanupEvent["kind"]>(kind: Kind): Promise<Extract<CleanupEvent, { readonly kind: Kind }>> {
+  #next<Kind extends CleanupEvent<Code>["kind"]>(kind: Kind): Promise<Extract<CleanupEvent<Code>, { readonly kind: Kind }>> {
     return new Promise((resolve, reject) => {
-      this.#child.on("message", (event: CleanupEvent) => {
-        if (event.kind === kind) resolve(event as Extract<CleanupEvent, { readonly kind: Kind }>);
-        if (event.kind === "failed") reject(new CliError(event.code, event.message, { fix: event.fix }));
+      this.#child.on("message", (event: CleanupEvent<Code>) => {
+        if (event.kind === kind) resolve(event as Extract<CleanupEvent<Code>, { readonly kind: Kind }>);
+        if (event.kind === "failed") reject(this.#options.toError(event.failure));
       });
       const fix = "check that the temporary directory (TMPDIR) exists, can be written to, and has room";
       void waitForEnd(this.#child).then(() =>
-        reject(new CliError("TE0003", "the process that keeps the temporary directory has ended", { fix })),
+        reject(new OperationError("keeperEnded", "the process that keeps the temporary directory has ended", { fix })),
       );
     });
   }

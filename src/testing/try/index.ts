@@ -1,5 +1,6 @@
 export { AcceptedAlarms, alarmLines } from "./ci/alarms.js";
 export { isIgnoreRule } from "./ci/ignore.js";
+export { saveAlarms, saveJunitReport } from "./ci/report-files.js";
 export { shardOf } from "./ci/shards.js";
 export { LONG_WAIT_MS, REFERENCE_RUNS } from "./limits.js";
 export { type PlanFile, parsePlanFile } from "./plan-file.js";

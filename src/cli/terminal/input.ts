@@ -1,0 +1,11 @@
+import { existsSync, readFileSync } from "node:fs";
+
+const STDIN = 0;
+
+/** Checks a path that the user typed, so that the error can name the flag before any work begins. */
+export const namedFileExists = (path: string): boolean => existsSync(path);
+
+/** Reads the text of a file that the user named. The name "-" stands for standard input. */
+export const readNamedInput = (file: string): string => readFileSync(file === "-" ? STDIN : file, "utf8");
+
+export const readStandardInput = (): Buffer => readFileSync(STDIN);

@@ -1,0 +1,1 @@
+export { writeLaunchers } from "./launchers.js";

@@ -1,0 +1,106 @@
+import { createHash, randomUUID } from "node:crypto";
+import {
+  accessSync,
+  constants,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, join, resolve } from "node:path";
+import { OperationError, type Report, type Warning } from "../../operations/base/index.js";
+
+/** The beginning by which a launcher is recognized. No other file is ever replaced. */
+const HEADER = "#!/bin/sh\n# Written by `trimast envtest`, which replaces this file.\n";
+const LAUNCHER_BYTES_MAX = 64 * 1024;
+
+export interface EnvtestOptions {
+  /** The default is a folder in the user's cache. */
+  readonly directory: string | undefined;
+  /** The path of the script that the launchers start. */
+  readonly script: string;
+  /** PATH and XDG_CACHE_HOME are read from here. */
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** Fills a folder for KUBEBUILDER_ASSETS, and returns its path. */
+export function writeLaunchers(options: EnvtestOptions, report: Report<Warning>): string {
+  if (process.platform === "win32")
+    throw new OperationError("usage", "the launchers are shell scripts, which Windows cannot run", { fix: "use WSL" });
+  const trimast = [process.execPath, realpathSync(options.script)];
+  const directory = resolve(options.directory || defaultDirectory(trimast, options.env));
+  const launchers = new Map(["etcd", "kube-apiserver"].map((verb) => [join(directory, verb), [...trimast, verb]]));
+  makeDirectory(directory);
+  for (const path of launchers.keys()) if (ownerOf(path) === "other") throw foreign(path);
+  const kubectl = join(directory, "kubectl");
+  if (ownerOf(kubectl) !== "other") {
+    const program = findKubectl(options.env);
+    if (program !== undefined) launchers.set(kubectl, [program]);
+    else {
+      rmSync(kubectl, { force: true });
+      report({ kind: "warning", text: "there is no kubectl on the PATH, so the folder has none: only tests that run kubectl need it" });
+    }
+  }
+  for (const [path, command] of launchers) writeLauncher(path, command);
+  return directory;
+}
+
+/** Each installation and each Node.js has its own folder, so that projects on different releases can run their tests at the same time. */
+function defaultDirectory(trimast: readonly string[], env: NodeJS.ProcessEnv): string {
+  const name = createHash("sha256").update(trimast.join("\n")).digest("hex").slice(0, 12);
+  return join(env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "trimast", "envtest", name);
+}
+function makeDirectory(directory: string): void {
+  try {
+    mkdirSync(directory, { recursive: true });
+  } catch (error) {
+    throw new OperationError("wrongValue", `cannot create the folder ${directory}: ${(error as Error).message}`, {
+      fix: "trimast envtest --dir FOLDER",
+    });
+  }
+}
+
+const foreign = (path: string): OperationError =>
+  new OperationError("wrongValue", `${path} was not written by trimast envtest, so it stays`, {
+    fix: "trimast envtest --dir EMPTY_FOLDER",
+  });
+
+function ownerOf(path: string): "none" | "trimast" | "other" {
+  const file = lstatSync(path, { throwIfNoEntry: false });
+  if (file === undefined) return "none";
+  return file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER) ? "trimast" : "other";
+}
+
+/** The first on the PATH that is no launcher: the folder itself may be on it. */
+function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
+  const folders = (env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
+  return folders
+    .map((folder) => resolve(folder, "kubectl"))
+    .find((path) => {
+      try {
+        accessSync(path, constants.X_OK);
+        return statSync(path).isFile() && ownerOf(realpathSync(path)) === "other";
+      } catch {
+        return false;
+      }
+    });
+}
+
+const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** A launcher appears whole, so that another run, or a test that starts it meanwhile, never sees half of it. */
+function writeLauncher(path: string, command: readonly string[]): void {
+  const temporary = `${path}.${randomUUID()}.tmp`;
+  try {
+    writeFileSync(temporary, `${HEADER}exec ${command.map(quote).join(" ")} "$@"\n`, { mode: 0o755, flag: "wx" });
+    if (ownerOf(path) === "other") throw foreign(path);
+    renameSync(temporary, path);
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}

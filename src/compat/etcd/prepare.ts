@@ -1,0 +1,20 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { refuseUnfinishedRestore } from "../../cluster/directory/index.js";
+import type { Log } from "../../lib/host/index.js";
+import { refuseForeignMember } from "../../operations/start/index.js";
+import { discoverCluster } from "./discovery.js";
+import type { EtcdSettings } from "./flags.js";
+import { dataDirOf, type EtcdMaster, etcdMaster } from "./master.js";
+import { placeLog } from "./wal-directory.js";
+
+/** Finds the member's cluster and checks its data directory. The link to `--wal-dir` is written only after all checks have passed. */
+export async function prepareMember(settings: EtcdSettings, log: Log): Promise<EtcdMaster> {
+  refuseUnfinishedRestore(dataDirOf(settings));
+  // etcd ignores its --initial-* flags where there is data.
+  const master = etcdMaster(existsSync(resolve(dataDirOf(settings), "wal")) ? settings : await discoverCluster(settings, log));
+  refuseForeignMember(master.dataDir, master.cluster);
+  const walDir = settings.get("wal-dir");
+  if (walDir) placeLog(master.dataDir, walDir);
+  return master;
+}

@@ -1,0 +1,1 @@
+export { actAtHit, findVictim, killVictim, type Victim } from "./hit.js";

@@ -1,0 +1,68 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { findProgram, runProgram, startProgram, tryProgram, waitForEnd } from "../../lib/host/programs/index.js";
+import { fullName } from "../../node/images/index.js";
+import { OperationError } from "../base/index.js";
+
+/** These programs build images. They are tried in this order. */
+export const ENGINES = ["docker", "podman", "nerdctl", "buildah"] as const;
+export type Engine = (typeof ENGINES)[number];
+
+/** These arguments write an image to a file. podman and buildah call `shop:1` localhost/shop:1, where pods look for docker.io/library/shop:1. */
+const SAVE: Readonly<Record<Engine, (tag: string, file: string) => readonly string[]>> = {
+  docker: (tag, file) => ["save", "-o", file, tag],
+  nerdctl: (tag, file) => ["save", "-o", file, tag],
+  podman: (tag, file) => ["push", tag, `docker-archive:${file}:${fullName(tag)}`],
+  buildah: (tag, file) => ["push", tag, `docker-archive:${file}:${fullName(tag)}`],
+};
+const SAVE_MS_MAX = 1_800_000;
+
+export interface BuildOptions {
+  readonly engine: Engine;
+  /** These are passed to the engine's `build` command. */
+  readonly args: readonly string[];
+  readonly tags: readonly string[];
+}
+
+/** Builds with the engine, which inherits the standard streams. `use` gets one archive for each tag, and they are deleted after it. */
+export async function buildImages<T>({ engine, args, tags }: BuildOptions, use: (archives: readonly string[]) => Promise<T>): Promise<T> {
+  const child = await startProgram(engine, ["build", ...folderLast(args)], { stdio: "inherit" });
+  await waitForEnd(child);
+  const exitCode = child.exitCode ?? 1;
+  if (exitCode !== 0) throw new OperationError("buildFailed", `${engine} build: exit code ${exitCode}`, { fix: "its own words are above" });
+  const folder = mkdtempSync(join(tmpdir(), "trimast-build-"));
+  try {
+    const files = tags.map((_, i) => join(folder, `${i}.tar`));
+    for (const [i, tag] of tags.entries())
+      await runProgram(engine, SAVE[engine](tag, files[i] ?? ""), { timeoutMs: SAVE_MS_MAX }).catch(notSaved);
+    return await use(files);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+function notSaved(error: Error): never {
+  throw new OperationError("buildFailed", error.message, {
+    cause: error,
+    fix: "trimast image import FILE, with an archive that the program writes",
+  });
+}
+
+/** buildah reads no options after the folder. */
+function folderLast(args: readonly string[]): readonly string[] {
+  const [first, ...rest] = args;
+  return first === undefined || first.startsWith("-") || rest.length === 0 ? args : [...rest, first];
+}
+
+export async function chooseEngine(named: Engine | undefined): Promise<Engine> {
+  const installed = (named === undefined ? ENGINES : [named]).filter((engine) => findProgram(engine) !== undefined);
+  const [first, ...others] = installed;
+  if (first === undefined)
+    throw new OperationError("buildFailed", `neither ${(named === undefined ? ENGINES : [named]).join(" nor ")} is installed`);
+  // The clients of docker and nerdctl are often installed without a running daemon.
+  for (const engine of others.length === 0 ? [] : installed) if (!hasDaemon(engine) || (await answers(engine))) return engine;
+  return first;
+}
+const hasDaemon = (engine: Engine): boolean => engine === "docker" || engine === "nerdctl";
+const answers = async (engine: Engine): Promise<boolean> => (await tryProgram(engine, ["info"], { timeoutMs: INFO_MS_MAX })).exitCode === 0;
+const INFO_MS_MAX = 5_000;

@@ -1,0 +1,44 @@
+import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Readable, Writable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { startProgram } from "../../lib/host/programs/index.js";
+import type { ByteSource } from "../../node/images/index.js";
+import type { NodeImage, NodeImages } from "../../node/images/service/index.js";
+
+export interface ImportOptions {
+  /** A stream with an archive, or the path of an archive or of an OCI image layout. */
+  readonly source: string | Readable;
+  readonly name: string | undefined;
+  /** The error output of tar, which packs an image layout, goes here. */
+  readonly stderr: Writable;
+}
+
+export async function importArchive(nodes: readonly NodeImages[], options: ImportOptions): Promise<readonly NodeImage[]> {
+  if (typeof options.source === "string" || nodes.length <= 1) return importIntoEach(nodes, options);
+  // A stream can be read only once, so several nodes read a copy.
+  const folder = mkdtempSync(join(tmpdir(), "trimast-image-"));
+  try {
+    const copy = join(folder, "archive");
+    await pipeline(options.source, createWriteStream(copy));
+    return await importIntoEach(nodes, { ...options, source: copy });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+async function importIntoEach(nodes: readonly NodeImages[], options: ImportOptions): Promise<readonly NodeImage[]> {
+  let added: readonly NodeImage[] = [];
+  for (const node of nodes) added = await node.import(await openArchive(options), options.name);
+  return added;
+}
+
+async function openArchive({ source, stderr }: ImportOptions): Promise<ByteSource> {
+  if (typeof source !== "string") return source;
+  if (!statSync(source).isDirectory()) return createReadStream(source);
+  const tar = await startProgram("tar", ["--create", "--directory", source, "--file", "-", "."], { stdio: "pipe" });
+  tar.stdin.end();
+  tar.stderr.pipe(stderr, { end: false });
+  return tar.stdout;
+}

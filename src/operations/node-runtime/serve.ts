@@ -1,0 +1,38 @@
+import { mkdirSync } from "node:fs";
+import { dirname } from "node:path";
+import { ForeignFolder } from "../../lib/host/folders/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { ContainerRuntime } from "../../node/containers/index.js";
+import { serveCri } from "../../node/cri/server/index.js";
+import { OperationError } from "../base/index.js";
+
+export interface RuntimeOptions {
+  readonly socket: string;
+  readonly rootDir: string;
+  readonly podCidr: string;
+  /** These image archives are imported before the socket is opened. */
+  readonly archives: readonly string[];
+  readonly mirrors: readonly string[];
+}
+
+export async function serveRuntime({ socket, rootDir, podCidr, archives, mirrors }: RuntimeOptions): Promise<{ close(): Promise<void> }> {
+  const runtime = await ContainerRuntime.open({
+    directory: rootDir,
+    clock: createNodeClock(),
+    pull: { mirrors: () => mirrors.map((url) => ({ url })) },
+  }).catch((error: Error) => {
+    if (error instanceof ForeignFolder)
+      throw new OperationError("foreignFiles", error.message, { fix: "name a folder that does not exist yet: --root-dir DIR" });
+    throw new OperationError("startFailed", `runtime: ${error.message}`);
+  });
+  await runtime.setPodCidr(podCidr);
+  for (const archive of archives) await runtime.images.importFile(archive);
+  mkdirSync(dirname(socket), { recursive: true });
+  const server = await serveCri(runtime, socket);
+  return {
+    close: async () => {
+      await server.close();
+      runtime.close();
+    },
+  };
+}

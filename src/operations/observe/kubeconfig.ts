@@ -1,0 +1,13 @@
+import { existsSync } from "node:fs";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import { fixFor } from "../../cluster/settings/index.js";
+import { OperationError } from "../base/index.js";
+
+/** Returns the path of the cluster's kubeconfig, whether or not the cluster runs. */
+export function existingKubeconfig(dataDir: string): string {
+  const kubeconfig = kubeconfigPath(dataDir);
+  if (existsSync(kubeconfig)) return kubeconfig;
+  throw new OperationError("notRunning", `${dataDir} has no kubeconfig: no cluster with an API was started there`, {
+    fix: fixFor("noApi"),
+  });
+}

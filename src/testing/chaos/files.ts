@@ -1,0 +1,22 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { FILE_MODE } from "../../cluster/limits/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { JOURNALS_VARIABLE } from "../../faults/journal/index.js";
+import { commandKubeconfig } from "./client.js";
+
+export const journalsIn = (temporary: string): string => join(temporary, "journals");
+
+/** Creates the folder for the masters' journals, and returns the variables that point the masters to it. */
+export function prepareJournals(temporary: string): NodeJS.ProcessEnv {
+  mkdirSync(journalsIn(temporary));
+  return { [JOURNALS_VARIABLE]: journalsIn(temporary) };
+}
+
+/** Writes the kubeconfig of the command under test, and returns the variables that point the command to it. */
+export function writeCommandKubeconfig(spec: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
+  const [text, path] = [commandKubeconfig(dataDir, spec), join(temporary, "kubeconfig")];
+  if (text === undefined) return {};
+  writeFileSync(path, text, { mode: FILE_MODE });
+  return { KUBECONFIG: path };
+}

@@ -1,0 +1,52 @@
+import type { EventEmitter } from "node:events";
+import { constants } from "node:os";
+import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
+
+/** These exit codes are the ones that a shell reports. */
+const NOT_FOUND = 127;
+const NOT_EXECUTABLE = 126;
+const SIGNAL_BASE = 128;
+
+export class CommandNotStarted extends Error {
+  override readonly name = "CommandNotStarted";
+  readonly exitCode: number;
+  constructor({ message, cause }: ProgramError) {
+    super(message, { cause });
+    this.exitCode = (cause as NodeJS.ErrnoException).code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
+  }
+}
+
+export interface CommandOptions {
+  readonly command: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly keeper: { guard(child: Child, isGroup: boolean): void };
+  /** Signals that this emitter receives are passed on to the command. It is `process`, except in tests. */
+  readonly signals: Pick<EventEmitter, "on">;
+  readonly hasTerminal: boolean;
+}
+
+export interface RunningCommand {
+  readonly ended: Promise<{ readonly code: number; readonly wasInterrupted: boolean }>;
+}
+
+/** Starts a user's command with this process's standard streams. From now on a signal goes to the command, and does not end this process. */
+export async function startCommand({ command, env, keeper, signals, hasTerminal }: CommandOptions): Promise<RunningCommand> {
+  const [program = "", ...args] = command;
+  let wasInterrupted = false;
+  // The handlers must exist before the command does. Otherwise an early signal would end this process, and the keeper would kill the command.
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    signals.on(name, () => {
+      wasInterrupted = true;
+      // A terminal sends Ctrl-C to the command itself, and a second one would end its cleanup.
+      if (name !== "SIGINT" || !hasTerminal) starting.then((child) => signalChild(child, name)).catch(() => {});
+    });
+  }
+  const starting = startProgram(program, args, { stdio: "inherit", env });
+  const child = await starting.catch((error: unknown) => {
+    throw error instanceof ProgramError ? new CommandNotStarted(error) : error;
+  });
+  // On Windows a group is the tree of a process. A batch file, such as npm, runs its programs below cmd.exe.
+  keeper.guard(child, process.platform === "win32");
+  const exitCode = (): number => child.exitCode ?? SIGNAL_BASE + constants.signals[child.signalCode ?? "SIGKILL"];
+  return { ended: waitForEnd(child).then(() => ({ code: exitCode(), wasInterrupted })) };
+}

@@ -1,0 +1,67 @@
+import { join, sep } from "node:path";
+import { descendantsOf, isAlive, signal, signalGroup, startedWith } from "../../lib/host/process/index.js";
+import { abandonedDirectories, makeDirectory, removeDirectory, showInUse } from "./directory.js";
+import { CLUSTER_FOLDER, type CleanupEvent, type CleanupRequest, type Guarded } from "./messages.js";
+
+/** The keeper's entry point supplies these, because it starts and removes a cluster as the commands `up` and `reset` do. */
+export interface ClusterCommands<Flags> {
+  /** Runs the cluster until the signal aborts. It reports "ready" or "failed" to the parent, and never rejects. */
+  up(flags: Flags, dataDir: string, signal: AbortSignal): Promise<unknown>;
+  reset(dataDir: string): Promise<unknown>;
+}
+
+const ignore = (): void => {};
+
+export const tellParent = <Code>(event: CleanupEvent<Code>): void =>
+  void (process.connected && process.send?.(event, undefined, undefined, ignore));
+
+/** Makes this process the owner of a new temporary directory, which it removes when its parent ends in any way. */
+export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): void {
+  // Signals for a whole process tree arrive here too. They are ignored, because the parent decides when the command is over.
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, ignore);
+  const directory = makeDirectory();
+  const ending = new AbortController();
+  let guarded: readonly Guarded[] = [];
+  let isParentDone = false;
+  let cluster: Promise<unknown> = Promise.resolve();
+
+  const cleanUp = async (): Promise<void> => {
+    ending.abort();
+    killAll(isParentDone ? guarded : [...guarded, ...findUnnamed(directory)]);
+    await cluster;
+    await removeDirectory(directory, reset);
+    for (const abandoned of abandonedDirectories()) await removeDirectory(abandoned, reset).catch(ignore);
+  };
+  const exitAfterCleanup = (): void => {
+    if (ending.signal.aborted) return;
+    cleanUp().then(
+      () => process.exit(0),
+      () => process.exit(1),
+    );
+  };
+
+  process.on("message", (request: CleanupRequest<Flags>) => {
+    if (request.kind === "guard") guarded = request.processes;
+    else if (request.kind === "done") isParentDone = true;
+    else {
+      Object.assign(process.env, request.env);
+      cluster = up(request.flags, join(directory, CLUSTER_FOLDER), ending.signal);
+    }
+  });
+  process.on("disconnect", exitAfterCleanup);
+  showInUse(directory);
+  tellParent({ kind: "directory", path: directory });
+  if (!process.connected) exitAfterCleanup();
+}
+
+/** A parent may be killed after it started a program and before it named it. Each such program has its cache in the directory. */
+const findUnnamed = (directory: string): readonly Guarded[] =>
+  startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
+
+function killAll(processes: readonly Guarded[]): void {
+  for (const one of processes.filter((ref) => isAlive(ref))) {
+    const descendants = descendantsOf(one.pid);
+    if (one.isGroup) signalGroup(one.pid, "SIGKILL");
+    for (const ref of [one, ...descendants]) signal(ref, "SIGKILL");
+  }
+}
