@@ -1,4 +1,4 @@
-export { AcceptedAlarms, alarmLines } from "./ci/alarms.js";
+export { AcceptedAlarms } from "./ci/alarms.js";
 export { isIgnoreRule } from "./ci/ignore.js";
 export { saveAlarms, saveJunitReport } from "./ci/report-files.js";
 export { shardOf } from "./ci/shards.js";
