@@ -17,7 +17,7 @@ import { withClient } from "../../node/process/index.js";
 import { hasSystemd, installUnit, serviceProcesses, UNIT, unitWarnings } from "../../operations/service/index.js";
 import { CliError, EXIT } from "../errors.js";
 import { asTyped, quoted } from "../hints.js";
-import { isReady } from "../nodes/node-releases.js";
+import { isReady } from "../../operations/observe/api/index.js";
 import type { Out } from "../out.js";
 import { useKubeconfig } from "../platform.js";
 import { ok, warn } from "../style.js";

@@ -10,7 +10,7 @@ import { wholeNumber } from "../kv/values.js";
 import type { Out } from "../out.js";
 import { ok, warn } from "../style.js";
 import { up } from "../up/up.js";
-import { restoreInto } from "./target.js";
+import { restoreInto } from "../../operations/restore/index.js";
 
 export interface ReplayFlags {
   readonly toRevision?: string;

@@ -26,9 +26,9 @@ import type { Out } from "../out.js";
 import { ownDataDirOf } from "../resolve.js";
 import { ok } from "../style.js";
 import { warnAll } from "../warnings.js";
-import { lostSettings, planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "./plan.js";
-import { NO_VOLUMES, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
-import { restoreInto } from "./target.js";
+import { lostSettings, planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "../../operations/restore/index.js";
+import { NO_VOLUMES, type StagedVolumes, stageVolumes } from "../../operations/restore/index.js";
+import { restoreInto } from "../../operations/restore/index.js";
 
 /** Writes one member's data. `report` follows its name in the output. */
 type Write = (member: Omit<NewMember, "bumpRevision">) => Promise<Restored & { readonly report: string }>;

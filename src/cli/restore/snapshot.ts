@@ -8,7 +8,7 @@ import type { Out } from "../out.js";
 import { bare, megabytes } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, table } from "../style.js";
-import { saveVolumes } from "./volume-backup.js";
+import { saveVolumes } from "../../operations/backup/index.js";
 
 export interface SaveFlags extends KvFlags {
   readonly volumes?: boolean;

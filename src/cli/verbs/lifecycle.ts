@@ -56,7 +56,7 @@ import { apart, startThese } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { ownDataDirOf } from "../resolve.js";
-import { discardVolumes } from "../restore/staged-volumes.js";
+import { discardVolumes } from "../../operations/restore/index.js";
 import { ok, warn } from "../style.js";
 import { warnOfStored } from "../warnings.js";
 

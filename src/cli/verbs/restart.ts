@@ -26,12 +26,12 @@ import {
 import { tlsFor } from "../../operations/store-tls/index.js";
 import { RemoteAdmin } from "../../store/etcd/rpc/client/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { findWorkers } from "../machines/workers.js";
+import { findWorkers } from "../../operations/restart/index.js";
 import { apart, restartThese } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
-import { type Restartable, restartInTurn } from "../rolling-restart.js";
+import { type Restartable, restartInTurn } from "../../operations/restart/index.js";
 import { warnOfStored } from "../warnings.js";
 import { explaining, type LifeFlags, membersAmong, startWhatIsDown, withConfig } from "./lifecycle.js";
 

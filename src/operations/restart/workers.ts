@@ -3,11 +3,11 @@ import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
 import { type Node, RESOURCES } from "../../kube/api/index.js";
 import { type HttpsOptions, isNotFound, repeatIfUnknown } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
-import { adminOf } from "../../operations/observe/api/index.js";
-import { isReady, REAL_NODES, releaseOf } from "../nodes/node-releases.js";
-import type { Out } from "../out.js";
-import type { Restartable } from "../rolling-restart.js";
-import { warn } from "../style.js";
+import { adminOf } from "../observe/api/index.js";
+import { isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
+import type { Out } from "../../cli/out.js";
+import type { Restartable } from "./in-turn.js";
+import { warn } from "../../cli/style.js";
 
 /** Masters that were down before the restart may still be starting their API. */
 const API_MS_MAX = 30_000;

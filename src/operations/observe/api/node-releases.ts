@@ -1,10 +1,10 @@
-import { isHealthy } from "../../cluster/control/index.js";
-import type { ClusterView, MemberView } from "../../cluster/members/index.js";
-import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
-import type { Node } from "../../kube/api/index.js";
-import { httpsTransport, RestClient } from "../../kube/client/index.js";
-import { createNodeClock } from "../../lib/host/node/index.js";
-import { apiUrlOf, readAdmin } from "../../operations/observe/api/index.js";
+import { isHealthy } from "../../../cluster/control/index.js";
+import type { ClusterView, MemberView } from "../../../cluster/members/index.js";
+import { NODE_ANNOTATIONS } from "../../../cluster/processes/index.js";
+import type { Node } from "../../../kube/api/index.js";
+import { httpsTransport, RestClient } from "../../../kube/client/index.js";
+import { createNodeClock } from "../../../lib/host/node/index.js";
+import { apiUrlOf, readAdmin } from "./index.js";
 
 /** null: unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
 export interface NodeReleases {

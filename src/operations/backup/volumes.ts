@@ -11,9 +11,9 @@ import {
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { ProgramError } from "../../lib/host/programs/index.js";
 import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
-import { CliError } from "../errors.js";
-import { quoted } from "../hints.js";
-import { ok, type Style, warn } from "../style.js";
+import { CliError } from "../../cli/errors.js";
+import { quoted } from "../../cli/hints.js";
+import { ok, type Style, warn } from "../../cli/style.js";
 
 /** What `snapshot save` says of everything that the store does not hold. */
 export interface SavedVolumes {

@@ -1,9 +1,9 @@
-import { judgeStop, pollUntil } from "../cluster/members/index.js";
-import type { Started } from "../operations/observe/index.js";
-import { observeEverywhere } from "../operations/observe/index.js";
-import { CliError } from "./errors.js";
-import type { Out } from "./out.js";
-import { ok, warn } from "./style.js";
+import { judgeStop, pollUntil } from "../../cluster/members/index.js";
+import type { Started } from "../observe/index.js";
+import { observeEverywhere } from "../observe/index.js";
+import { CliError } from "../../cli/errors.js";
+import type { Out } from "../../cli/out.js";
+import { ok, warn } from "../../cli/style.js";
 
 /** A large store takes long to load. */
 const SILENT_MS_MAX = 120_000;

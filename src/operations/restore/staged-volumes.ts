@@ -3,10 +3,10 @@ import { dirname, join, resolve } from "node:path";
 import { type LocalVolume, listVolumes, localVolumes, type Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { volumesBackupPath } from "../../master/backups/index.js";
-import { CliError } from "../errors.js";
-import { quoted } from "../hints.js";
-import { ok, type Style } from "../style.js";
-import { restoreVolumes } from "./volume-backup.js";
+import { CliError } from "../../cli/errors.js";
+import { quoted } from "../../cli/hints.js";
+import { ok, type Style } from "../../cli/style.js";
+import { restoreVolumes } from "../backup/index.js";
 
 const containers = () => import("../../node/containers/index.js");
 

@@ -1,5 +1,5 @@
 import { Restoration } from "../../cluster/directory/index.js";
-import { quoted } from "../hints.js";
+import { quoted } from "../../cli/hints.js";
 import { discardVolumes } from "./staged-volumes.js";
 
 /** Runs `write` while the data directory is marked as `restoring`. An error takes back the members and volumes that were written. */

@@ -21,11 +21,11 @@ import {
   clusterBackupPath,
   readClusterBackup,
 } from "../../master/backups/index.js";
-import { placeSchedulerConfig } from "../../operations/start/index.js";
-import { CliError } from "../errors.js";
-import { quoted } from "../hints.js";
-import { type ClusterFlags, isAutoPorts, namesCluster, type Settled, settingsOfMaster, wantedCluster } from "../settings.js";
-import { ok, type Style, warn } from "../style.js";
+import { placeSchedulerConfig } from "../start/index.js";
+import { CliError } from "../../cli/errors.js";
+import { quoted } from "../../cli/hints.js";
+import { type ClusterFlags, isAutoPorts, namesCluster, type Settled, settingsOfMaster, wantedCluster } from "../../cli/settings.js";
+import { ok, type Style, warn } from "../../cli/style.js";
 
 export interface RestoreFlags extends ClusterFlags {
   readonly dataDir: string;

@@ -1,0 +1,1 @@
+export { saveVolumes, restoreVolumes } from "./volumes.js";

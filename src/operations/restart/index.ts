@@ -1,0 +1,2 @@
+export { findWorkers } from "./workers.js";
+export { type Restartable, restartInTurn } from "./in-turn.js";
