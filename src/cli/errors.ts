@@ -489,6 +489,11 @@ export function toCliError(error: unknown, placeOf?: () => string): CliError {
   if (error instanceof DirectoryNotEmpty) return new CliError("TE0602", error.message, { cause: error });
   if (error instanceof FrontRefused) return new CliError("TE0130", error.message, { fix: error.fix, cause: error });
   if (error instanceof KeyDamaged) return new CliError("TE0112", error.message, { fix: error.fix, cause: error });
+  if (error instanceof EtcdError && error.code === "userEmpty")
+    return new CliError("TE0502", error.message, {
+      fix: "the store requires authentication: add --user root:PASSWORD, or set TRIMAST_USER=root:PASSWORD",
+      cause: error,
+    });
   if (error instanceof EtcdError) return new CliError("TE0502", error.message, { cause: error });
   const failure = writeFailureOf(error);
   if (failure !== undefined) {

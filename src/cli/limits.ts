@@ -10,10 +10,6 @@ export const WAIT_TIMEOUT_MS = 30_000;
 /** fdatasync slower than this makes every write slow. */
 export const SLOW_SYNC_MS = 10;
 export const SYNC_PROBES = 20;
-/** Before the version is raised, every member hashes its whole store. */
-export const FINISH_UPGRADE_TIMEOUT_MS = 60_000;
-/** Before that, each saves a backup, which reads its store twice. */
-export const UPGRADE_BACKUP_TIMEOUT_MS = 15 * 60_000;
 /** How often `fault kill` asks whether the client has written. */
 export const HIT_POLL_MS = 50;
 /** `heal` waits so long for sick masters to recover before it reports on them. */

@@ -13,6 +13,11 @@ afterEach(() => at.close());
 
 const ONE = ["--detach", "--masters", "1", "--ports", "auto"] as const;
 const STAGE = "apiVersion: trimast.dev/v1alpha1\nkind: Stage\nmetadata: { name: forever }\nspec: { from: Running, next: { stays: } }\n";
+const ENCRYPTION = JSON.stringify({
+  apiVersion: "apiserver.config.k8s.io/v1",
+  kind: "EncryptionConfiguration",
+  resources: [{ resources: ["secrets"], providers: [{ aesgcm: { keys: [{ name: "k", secret: Buffer.alloc(32).toString("base64") }] } }] }],
+});
 const NODES = "/api/v1/nodes";
 const SECRETS = "/api/v1/namespaces/default/secrets";
 
@@ -122,15 +127,33 @@ describe("a restored cluster", () => {
     expect(await isKnown("again", token)).toBe(true);
   });
 
-  test("that release 0.1.0 restored gets the loops and nodes which it left out", async () => {
+  test("in place keeps the directory's settings, and one that release 0.1.0 restored gets its loops and nodes", async () => {
     await start(...ONE, "--data-dir", "d");
+    await at.done("snapshot", "save", "b.db", "--data-dir", "d");
     await at.done("down", "--data-dir", "d");
+    // The cluster gets encryption after the backup.
+    at.write("enc.yaml", ENCRYPTION);
+    const protectedSpec = { ...at.clusterFile("d").spec, encryptionConfig: at.path("enc.yaml") };
+    at.write("d/cluster.json", JSON.stringify({ ...at.clusterFile("d"), spec: protectedSpec }));
+    renameSync(at.path("d", "m1"), at.path("m1.old"));
+    await at.done("snapshot", "restore", "b.db", "--data-dir", "d");
+    expect(at.clusterFile("d").spec).toEqual(protectedSpec);
+
     const { spec, ...file } = at.clusterFile("d");
     const { loops: _loops, nodes: _nodes, ...left } = spec;
     at.write("d/cluster.json", JSON.stringify({ ...file, spec: left }));
     await start("--data-dir", "d");
     await nodesJoin("d", ["node-1", "node-2", "node-3"]);
     await converges(TestApi.of(at.path("d")), "fresh");
+    const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "new" }, stringData: { a: "b" } };
+    expect((await TestApi.of(at.path("d")).request("POST", SECRETS, secret)).code).toBe(201);
+    expect(await at.done("kv", "get", "/registry/secrets/default/new", "--data-dir", "d")).toContain("k8s:enc:aesgcm");
+
+    // A restart leaves a master running if its next start could not read the keys.
+    const { masters } = at.clusterFile("d");
+    rmSync(at.path("enc.yaml"));
+    expect(await at.run(["restart", "--data-dir", "d"])).toMatchObject({ code: 1, stderr: expect.stringContaining("enc.yaml") });
+    expect(at.clusterFile("d").masters).toEqual(masters);
   });
 
   test("a file of another snapshot is refused, and a store alone stays one", async () => {

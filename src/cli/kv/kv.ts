@@ -4,18 +4,18 @@ import { fixFor, pick } from "../../cluster/settings/index.js";
 import { hexId, leaseId, utf8 } from "../../lib/base/index.js";
 import { isSecure } from "../../lib/host/index.js";
 import { readText } from "../../lib/host/text/index.js";
-import { isQuorumLost } from "../../operations/observe/remote/index.js";
+import { OperationError } from "../../operations/base/index.js";
+import { explainStoreError, isQuorumLost } from "../../operations/observe/remote/index.js";
 import { type TlsFlags, tlsFor } from "../../operations/store-tls/index.js";
 import {
   type Credentials,
-  EtcdError,
   type OpResult,
   putRequest,
   rangeRequest,
   type TxnRequest,
   type WatchResponse,
 } from "../../store/etcd/api/index.js";
-import { RemoteError, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { KV_TIMEOUT_MS } from "../limits.js";
 import type { Out } from "../out.js";
@@ -93,10 +93,6 @@ export function userOf(flags: KvFlags): Credentials | undefined {
   return { name: user.slice(0, at), password: user.slice(at + 1) };
 }
 
-const UNSERVED_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
-const UNAVAILABLE = 14;
-const DEADLINE_EXCEEDED = 4;
-
 interface Call {
   readonly api: RemoteEtcd;
   readonly context: { readonly deadlineMonotonicMs: number };
@@ -110,21 +106,12 @@ export async function withStore(flags: KvFlags, run: (call: Call) => Promise<Exi
   try {
     return await run({ api, context: { deadlineMonotonicMs: performance.now() + timeoutMs } });
   } catch (error) {
-    const failure = explained(error, endpoints, timeoutMs);
-    const isLate = failure instanceof CliError && failure.code === "TE0403";
+    const failure = explainStoreError(error, endpoints, timeoutMs);
+    const isLate = failure instanceof OperationError && failure.reason === "notServed";
     throw isLate && (await isQuorumLost(endpoints, remotes)) ? new CliError("TE0401", failure.message, { cause: error }) : failure;
   } finally {
     api.close();
   }
-}
-
-export function explained(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
-  if (error instanceof EtcdError && UNSERVED_CODES.has(error.code)) return new CliError("TE0403", error.message, { cause: error });
-  if (!(error instanceof RemoteError)) return error;
-  if (error.code === UNAVAILABLE) return new CliError("TE0501", `no answer from ${endpoints.join(", ")}`, { cause: error });
-  if (error.code === DEADLINE_EXCEEDED)
-    return new CliError("TE0403", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
-  return new CliError("TE0502", error.message, { cause: error });
 }
 
 const json = (value: unknown): string => JSON.stringify(value);

@@ -1,8 +1,5 @@
-import { existsSync } from "node:fs";
-import { hasQuorum } from "../../cluster/members/index.js";
-import { fixFor } from "../../cluster/settings/index.js";
-import { observe } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { checkRecordable, recordCluster } from "../../testing/recorder/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import { withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
@@ -18,12 +15,9 @@ export interface RecordFlags {
 
 export async function record(file: string | undefined, flags: RecordFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const { quorum } = await observe(dataDir);
-  if (quorum.up === 0) throw new CliError("TE0201", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
   const forMs = durationOf(flags.for, "--for");
   const path = file ?? recordingName(new Date());
-  refuseExisting(path);
-  const { recordCluster } = await import("../../testing/recorder/index.js");
+  await checkRecordable(dataDir, path, { needsQuorum: false });
   return withStore({ dataDir }, async ({ api }) => {
     const end = ending(forMs);
     const begun = (): void => {
@@ -43,15 +37,9 @@ export async function record(file: string | undefined, flags: RecordFlags, out: 
   });
 }
 
-export function refuseExisting(path: string): void {
-  if (existsSync(path)) throw new CliError("TE0002", `${path} exists`, { fix: "name another file" });
-}
-
-/** What the store remembers now. */
+/** Records the history that the store has now. */
 export async function recordPast(dataDir: string, file: string): Promise<void> {
-  refuseExisting(file);
-  if (!hasQuorum((await observe(dataDir)).quorum)) throw new CliError("TE0401", "the cluster has no quorum");
-  const { recordCluster } = await import("../../testing/recorder/index.js");
+  await checkRecordable(dataDir, file, { needsQuorum: true });
   await withStore({ dataDir }, async ({ api }) => {
     await recordCluster({ dataDir, etcd: api, file, withSecrets: false, ended: Promise.resolve(), begun: () => {} });
     return EXIT.done;

@@ -1,52 +1,48 @@
-import { readClusterFile } from "../../cluster/directory/index.js";
-import { isSpecialFile } from "../../lib/host/folders/index.js";
-import { clusterBackupOf, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { listVolumes, readClusterFile } from "../../cluster/directory/index.js";
+import { type SavedBackup, saveBackup } from "../../operations/backup/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
 import { quoted } from "../hints.js";
 import { endpointsOf, type KvFlags, withStore } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { bare, megabytes } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
-import { ok, table } from "../style.js";
-import { saveVolumes } from "../../operations/backup/index.js";
+import { ok, table, warn } from "../style.js";
 
 export interface SaveFlags extends KvFlags {
   readonly volumes?: boolean;
 }
 
-/** Streams a backup to a file that appears under its name only when it is whole. What the store does not hold of the cluster (roles, nodes,
- *  keys) goes into a second file beside it, where its data directory is at hand, and its volumes into a third one if they are asked for. */
 export const save = (file: string, flags: SaveFlags, out: Out): Promise<ExitCode> =>
   withStore(flags, async ({ api }) => {
-    const special = [file, clusterBackupPath(file)].find(isSpecialFile);
-    if (special !== undefined)
-      throw new CliError("TE0002", `${special} is no regular file`, {
-        fix: "name a file: a snapshot is read back before it gets its name",
-      });
-    const began = performance.now();
-    const dataDir = dataDirOfCluster(flags);
-    if (flags.volumes === true && dataDir === undefined)
-      throw new CliError("TE0605", "volumes lie in the cluster's data directory, and these endpoints are of another cluster", {
-        fix: "--data-dir DIR, on the machine that has the volumes",
-      });
-    const own = dataDir === undefined ? undefined : readClusterFile(dataDir);
-    const cluster = dataDir === undefined || own === undefined ? undefined : clusterBackupOf(dataDir, own);
-    const bytes = await writeBackup({ path: file, chunks: api.snapshot({}), cluster }).catch((error: unknown) => {
-      throw error instanceof SnapshotDamaged ? new CliError("TE0601", error.message) : error;
-    });
-    const clusterFile = cluster && clusterBackupPath(file);
-    const took = Math.round(performance.now() - began);
-    const volumes = dataDir === undefined ? undefined : await saveVolumes(file, dataDir, flags.volumes === true);
-    if (flags.output === "json")
-      out.print(JSON.stringify({ file, bytes, ...(clusterFile === undefined ? {} : { clusterFile }), ...volumes?.json }));
-    else {
-      out.print(ok(out.style, `saved ${file}: ${bytes} bytes in ${took} ms`));
-      if (clusterFile !== undefined) out.print(ok(out.style, `saved ${clusterFile}: its roles, nodes and keys; keep the two together`));
-      for (const line of volumes?.lines(out.style) ?? []) out.print(line);
-      out.print(`    next: trimast snapshot status ${quoted(file)}`);
-    }
+    const saved = await saveBackup({ store: api, file, dataDir: dataDirOfCluster(flags), withVolumes: flags.volumes === true });
+    if (flags.output === "json") out.print(savedJson(file, saved));
+    else printSaved(file, saved, out);
     return EXIT.done;
   });
+
+const savedJson = (file: string, { bytes, clusterFile, volumes }: SavedBackup): string =>
+  JSON.stringify({
+    file,
+    bytes,
+    clusterFile,
+    ...(volumes.kind === "saved" && { volumesFile: volumes.file }),
+    ...(volumes.kind === "leftOut" && { missingVolumes: volumes.volumes }),
+  });
+
+function printSaved(file: string, { bytes, tookMs, clusterFile, volumes, hasPushedImages }: SavedBackup, out: Out): void {
+  const { style } = out;
+  out.print(ok(style, `saved ${file}: ${bytes} bytes in ${Math.round(tookMs)} ms`));
+  if (clusterFile !== undefined) out.print(ok(style, `saved ${clusterFile}: its roles, nodes and keys; keep the two together`));
+  if (volumes.kind === "leftOut") out.print(warn(style, `not in it: ${listVolumes(volumes.volumes)}; --volumes brings them along`));
+  if (volumes.kind === "saved") {
+    out.print(ok(style, `saved ${volumes.file}: ${listVolumes(volumes.volumes)} (${volumes.bytes} bytes)`));
+    if (volumes.isChanged)
+      out.print(warn(style, "files changed while they were copied: for a copy of one moment, scale their pods down first"));
+  }
+  if (hasPushedImages)
+    out.print(warn(style, "not in it: layers of images that were pushed to this cluster: push them again after a restore"));
+  out.print(`    next: trimast snapshot status ${quoted(file)}`);
+}
 
 /** Only if the snapshot is of this data directory's cluster: `--endpoints` may name another one. */
 function dataDirOfCluster(flags: KvFlags): string | undefined {

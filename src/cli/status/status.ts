@@ -24,7 +24,7 @@ export async function status(flags: StatusFlags, out: Out): Promise<ExitCode> {
 
 async function listNodes(dataDir: string, view: ClusterView): Promise<StatusView["clusterNodes"]> {
   if (verdictOf(view) === "stopped" || view.file.spec.masters.every((m) => m.apiUrl === undefined)) return undefined;
-  return (await import("../../operations/observe/api/node-releases.js")).listNodeReleases(dataDir, view).catch(() => null);
+  return (await import("../../operations/observe/api/index.js")).listNodeReleases(dataDir, view).catch(() => null);
 }
 
 async function statusIn(format: NonNullable<StatusFlags["output"]>, view: StatusView, out: Out): Promise<string> {

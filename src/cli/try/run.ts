@@ -4,11 +4,12 @@ import { clientEnvironment } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { type Child, ProgramError, signalChild, startProgram, waitForEnd } from "../../lib/host/programs/index.js";
 import { clusterIn } from "../../operations/observe/index.js";
+import { refuseExistingFile } from "../../testing/recorder/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import { CleanupProcess } from "../keeper/keeper.js";
 import type { Out } from "../out.js";
-import { recordingName, recordPast, refuseExisting } from "../restore/record.js";
+import { recordingName, recordPast } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 
@@ -34,7 +35,7 @@ export async function run(
   checkFlags(flags);
   if (strict && seed === undefined)
     throw new CliError("TE0001", "--strict judges the command under --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
-  if (typeof recording === "string") refuseExisting(recording);
+  if (typeof recording === "string") refuseExistingFile(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
   const cleanup = await CleanupProcess.start(out);
   try {

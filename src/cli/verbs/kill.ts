@@ -2,11 +2,12 @@ import { controlPost, type MasterStatus, type ProbeAnswer } from "../../cluster/
 import { livingSupervisor, processState, readClusterFile, signal } from "../../cluster/directory/index.js";
 import { type ClusterView, hasQuorum, type MemberView, pause, pollUntil, quorumOf, statusOf } from "../../cluster/members/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
+import { splitNames } from "../../operations/lifecycle/index.js";
 import { clusterIn, masterName, observe, refOfMember } from "../../operations/observe/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { FAILOVER_TIMEOUT_MS } from "../limits.js";
-import { apart, killOne } from "../nodes/container-nodes.js";
+import { killOne } from "../nodes/container-nodes.js";
 import type { Out } from "../out.js";
 import { type KillFacts, killText, quorumLines } from "../printers.js";
 import { dataDirOf } from "../resolve.js";
@@ -20,7 +21,7 @@ export interface KillFlags {
 /** SIGKILL, and then the story of what the others do about it. */
 export async function kill(who: string, flags: KillFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
-  const [node] = apart(dataDir, clusterIn(dataDir), [who]).nodes;
+  const [node] = splitNames(dataDir, clusterIn(dataDir), [who]).nodes;
   if (node !== undefined) return killOne(dataDir, node, flags, out);
   const before = await observe(dataDir);
   const victim = chosen(before, who);

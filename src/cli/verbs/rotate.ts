@@ -1,11 +1,11 @@
 import { kubeconfigPath, type RingName } from "../../cluster/pki/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
-import { type Kind, type Phase, ROTATION_LIMITS } from "../../master/rotation/index.js";
+import type { Kind, Phase } from "../../master/rotation/index.js";
 import { clusterIn } from "../../operations/observe/index.js";
-import { type News, RotationRefused, rotateKeys, type Wait } from "../../operations/rotate/index.js";
+import { type RotationEvent, rotateKeys, type Wait } from "../../operations/rotate/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
-import { endpointsOf, explained, type KvFlags, remotesFor } from "../kv/kv.js";
+import { endpointsOf, type KvFlags, remotesFor } from "../kv/kv.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
 import { ok, warn } from "../style.js";
@@ -45,10 +45,7 @@ export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<
     skippedNodes: flags.skipNode ?? [],
     remote: remotesFor(flags),
     clock: createNodeClock(),
-    tell: (news) => out.print(describeNews(news, kind, out)),
-  }).catch((error: unknown) => {
-    if (error instanceof RotationRefused) throw new CliError("TE0251", error.message, { fix: error.fix });
-    throw explained(error, endpoints, ROTATION_LIMITS.CALL_MS_MAX);
+    report: (event) => out.print(describeEvent(event, kind, out)),
   });
   if (outcome.kind === "timedOut") {
     const { what, fix } = describeWait(outcome.wait);
@@ -62,17 +59,17 @@ export async function rotate(kind: Kind, flags: RotateFlags, out: Out): Promise<
   return EXIT.done;
 }
 
-function describeNews(news: News, kind: Kind, { style }: Out): string {
-  switch (news.kind) {
+function describeEvent(event: RotationEvent, kind: Kind, { style }: Out): string {
+  switch (event.kind) {
     case "resumed":
-      return ok(style, `resuming in phase ${news.phase}`);
+      return ok(style, `resuming in phase ${event.phase}`);
     case "confirmed":
-      return ok(style, `${news.phase}: ${CONFIRMED[kind][news.phase]}`);
+      return ok(style, `${event.phase}: ${CONFIRMED[kind][event.phase]}`);
     case "grace":
-      return `    programs get ${news.ms / 1_000} s to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
+      return `    programs get ${event.ms / 1_000} s to read ${kind === "tokens" ? "their new tokens" : "the new CAs"} (--grace)`;
     case "waiting": {
-      const { what, fix } = describeWait(news.wait);
-      return `${warn(style, `${news.phase}: waiting for ${what}`)}\n    ${fix}`;
+      const { what, fix } = describeWait(event.wait);
+      return `${warn(style, `${event.phase}: waiting for ${what}`)}\n    ${fix}`;
     }
   }
 }

@@ -1,1 +1,2 @@
-export { saveVolumes, restoreVolumes } from "./volumes.js";
+export { type SavedBackup, type SaveOptions, saveBackup } from "./save.js";
+export { throwVolumesError, volumePath } from "./volumes.js";

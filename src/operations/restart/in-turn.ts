@@ -1,9 +1,7 @@
 import { judgeStop, pollUntil } from "../../cluster/members/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
 import type { Started } from "../observe/index.js";
 import { observeEverywhere } from "../observe/index.js";
-import { CliError } from "../../cli/errors.js";
-import type { Out } from "../../cli/out.js";
-import { ok, warn } from "../../cli/style.js";
 
 /** A large store takes long to load. */
 const SILENT_MS_MAX = 120_000;
@@ -12,6 +10,14 @@ const BACK_MS_MAX = 600_000;
 /** After a restart the others need a moment to report their links as healthy. */
 const SPARE_MS_MAX = 30_000;
 const POLL_MS = 250;
+
+export interface Restarted {
+  readonly kind: "restarted";
+  readonly name: string;
+  /** The release that the process runs now, or null if it is unknown. */
+  readonly release: string | null;
+  readonly tookMs: number;
+}
 
 type End = "deleted" | { readonly release: string | null };
 
@@ -27,36 +33,32 @@ interface Run {
   readonly dataDir: string;
   readonly keepsQuorum: boolean;
   readonly started: Started;
-  readonly out: Out;
+  readonly report: Report<Restarted | Warning>;
 }
 
 /** Each process is back before the next one stops. */
 export async function restartInTurn(processes: readonly Restartable[], run: Run): Promise<void> {
-  const { out } = run;
+  const { report } = run;
   for (const one of processes) {
     if (run.keepsQuorum) await waitUntilSpare(one.name, run);
     const beganMs = performance.now();
     await one.restart();
     const end = await waitUntilBack(one, beganMs, run);
-    if (end === "deleted") {
-      out.complain(warn(out.errorStyle, `${one.name} was deleted meanwhile`));
-      continue;
-    }
-    const runs = end.release === null ? "" : `, and runs ${end.release}`;
-    out.print(ok(out.style, `${one.name} restarted${runs}   ${Math.round(performance.now() - beganMs)} ms`));
+    if (end === "deleted") report({ kind: "warning", text: `${one.name} was deleted meanwhile` });
+    else report({ kind: "restarted", name: one.name, release: end.release, tookMs: performance.now() - beganMs });
   }
 }
 
-async function waitUntilSpare(name: string, { dataDir, started, out }: Run): Promise<void> {
+async function waitUntilSpare(name: string, { dataDir, started, report }: Run): Promise<void> {
   const judge = async () => {
     const verdict = judgeStop((await observeEverywhere(dataDir)).members, name);
     started.check();
     return verdict === "notYet" ? undefined : verdict;
   };
   const verdict = await pollUntil(SPARE_MS_MAX, judge, POLL_MS);
-  if (verdict === "onlyVoter") out.complain(warn(out.errorStyle, `${name} is the only voter: writes wait while it restarts`));
+  if (verdict === "onlyVoter") report({ kind: "warning", text: `${name} is the only voter: writes wait while it restarts` });
   else if (verdict !== "safe")
-    throw new CliError("TE1003", `${name} was not restarted: the quorum would be lost`, {
+    throw new OperationError("machineNeeded", `${name} was not restarted: the quorum would be lost`, {
       fix: "trimast status shows what to fix first. If writes may wait, restart one master by its name, without --rolling",
     });
 }
@@ -71,7 +73,7 @@ async function waitUntilBack({ name, progress }: Restartable, beganMs: number, {
   };
   const state = await pollUntil(BACK_MS_MAX, poll, POLL_MS);
   if (typeof state === "object" || state === "deleted") return state;
-  throw new CliError("TE0402", `${name} has not come back: those after it were not restarted`, {
+  throw new OperationError("notReady", `${name} has not come back: those after it were not restarted`, {
     fix: "see its log: journalctl -u trimast on its machine, or the folder logs of the data directory",
   });
 }

@@ -1,2 +1,1 @@
-export { findWorkers } from "./workers.js";
-export { type Restartable, restartInTurn } from "./in-turn.js";
+export { type RestartEvent, type RestartOptions, restartCluster } from "./restart.js";

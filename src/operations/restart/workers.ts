@@ -3,11 +3,9 @@ import { NODE_ANNOTATIONS } from "../../cluster/processes/index.js";
 import { type Node, RESOURCES } from "../../kube/api/index.js";
 import { type HttpsOptions, isNotFound, repeatIfUnknown } from "../../kube/client/index.js";
 import { withClient } from "../../node/process/index.js";
-import { adminOf } from "../observe/api/index.js";
-import { isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
-import type { Out } from "../../cli/out.js";
+import type { Report, Warning } from "../base/index.js";
+import { adminOf, isReady, REAL_NODES, releaseOf } from "../observe/api/index.js";
 import type { Restartable } from "./in-turn.js";
-import { warn } from "../../cli/style.js";
 
 /** Masters that were down before the restart may still be starting their API. */
 const API_MS_MAX = 30_000;
@@ -23,7 +21,11 @@ export function whyNotRestartable(node: Node): string | undefined {
 }
 
 /** Returns the nodes that do not restart with a master, and warns of each that cannot be restarted from here. */
-export async function findWorkers(dataDir: string, { file, members, nodes = [] }: ClusterView, out: Out): Promise<readonly Restartable[]> {
+export async function findWorkers(
+  dataDir: string,
+  { file, members, nodes = [] }: ClusterView,
+  report: Report<Warning>,
+): Promise<readonly Restartable[]> {
   if (file.spec.masters.every((m) => m.apiUrl === undefined)) return [];
   const admin = (await pollUntil(API_MS_MAX, () => adminOf(dataDir).catch(() => undefined), POLL_MS)) ?? (await adminOf(dataDir));
   const { items } = await withClient(admin, "trimast", (client) =>
@@ -34,7 +36,7 @@ export async function findWorkers(dataDir: string, { file, members, nodes = [] }
   for (const node of items.filter(({ metadata }) => !withMasters.includes(metadata.name))) {
     const why = whyNotRestartable(node);
     if (why === undefined) workers.push(byAnnotation(admin, node));
-    else out.complain(warn(out.errorStyle, `node ${node.metadata.name} is not restarted: ${why}`));
+    else report({ kind: "warning", text: `node ${node.metadata.name} is not restarted: ${why}` });
   }
   return workers;
 }

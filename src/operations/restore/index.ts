@@ -1,3 +1,4 @@
-export { restoreInto } from "./target.js";
-export { lostSettings, planRestore, type RestoreFlags, type RestorePlan, restoredLines, withSchedulerConfig } from "./plan.js";
-export { NO_VOLUMES, type StagedVolumes, stageVolumes, discardVolumes } from "./staged-volumes.js";
+export type { Destination } from "./prepare.js";
+export { restoreRecording } from "./replay.js";
+export { importEtcdDirectory, type RestoredCluster, restoreSnapshot } from "./restore.js";
+export { discardVolumes } from "./staged-volumes.js";

@@ -1,45 +1,54 @@
 import { existsSync, lstatSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type LocalVolume, listVolumes, localVolumes, type Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
+import { type LocalVolume, localVolumes, type Restoration, STAGING_FOLDER } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
-import { volumesBackupPath } from "../../master/backups/index.js";
-import { CliError } from "../../cli/errors.js";
-import { quoted } from "../../cli/hints.js";
-import { ok, type Style } from "../../cli/style.js";
-import { restoreVolumes } from "../backup/index.js";
+import { quoted } from "../../cluster/settings/index.js";
+import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
+import { throwVolumesError, volumePath } from "../backup/index.js";
+import { OperationError } from "../base/index.js";
 
 const containers = () => import("../../node/containers/index.js");
 
 /** The only paths that are ever moved or removed, whatever an archive's index or a mark says. */
 const VOLUME_PATH = /^node\/(?!\.\.?\/)[^/]+\/claims\/pvc-[^/]+$/;
 
-export interface StagedVolumes {
-  /** Moves them into the data directory, durably. */
-  publish(restoration: Restoration): Promise<void>;
-  lines(style: Style): readonly string[];
-}
-export const NO_VOLUMES: StagedVolumes = { publish: async () => {}, lines: () => [] };
+/** `missing`: the cluster had these volumes, and neither the backup nor the directory has their files. */
+export type RestoredVolumes =
+  | { readonly kind: "none" }
+  | { readonly kind: "restored" | "missing"; readonly volumes: readonly LocalVolume[] };
 
-/** Unpacks the backup's volumes into the data directory's staging folder. */
+export interface StagedVolumes {
+  /** Moves the volumes into the data directory, durably. */
+  publish(restoration: Restoration): Promise<RestoredVolumes>;
+}
+export const NO_VOLUMES: StagedVolumes = { publish: async () => ({ kind: "none" }) };
+
+/** Unpacks the backup's volumes into the staging folder. It refuses to replace a volume in the data directory, which may be newer. */
 export async function stageVolumes(snapshot: string, dataDir: string, known: readonly LocalVolume[]): Promise<StagedVolumes> {
   const archive = volumesBackupPath(snapshot);
-  if (!existsSync(archive)) return { ...NO_VOLUMES, lines: await restoreVolumes(snapshot, dataDir, known) };
-  // restoreVolumes reports an archive that cannot be read.
-  const index = await (await containers()).readVolumeIndex(archive).catch(() => undefined);
-  const paths = (index?.paths ?? []).filter((path) => VOLUME_PATH.test(path));
+  if (!existsSync(archive)) {
+    const volumes = known.filter((volume) => !existsSync(join(dataDir, volumePath(volume))));
+    return volumes.length === 0 ? NO_VOLUMES : { publish: async () => ({ kind: "missing", volumes }) };
+  }
+  const { readVolumeIndex, unpackVolumes } = await containers();
+  const index = await readVolumeIndex(archive).catch(throwVolumesError);
+  const paths = index.paths.filter((path) => VOLUME_PATH.test(path));
   const present = paths.find((path) => existsSync(join(dataDir, path)));
   if (present !== undefined)
-    throw new CliError("TE0605", `${join(dataDir, present)} is there already`, {
+    throw new OperationError("volumesFailed", `${join(dataDir, present)} is there already`, {
       fix: `move ${quoted(join(dataDir, "node"))} away to take the backup's volumes, or ${quoted(archive)} to keep those that are there`,
     });
-  await restoreVolumes(snapshot, join(dataDir, STAGING_FOLDER), known);
-  return {
-    publish: (restoration) => publish(dataDir, paths, restoration),
-    lines: (style) => [ok(style, `restored ${listVolumes(localVolumes(dataDir))}`)],
-  };
+  if (index.snapshot !== checksumOf(snapshot))
+    throw new OperationError("volumesFailed", `${archive} was written with another snapshot than ${snapshot}`);
+  const staging = join(dataDir, STAGING_FOLDER);
+  const staged = index.paths.find((path) => existsSync(join(staging, path)));
+  if (staged !== undefined) throw new OperationError("volumesFailed", `${join(staging, staged)} is there already`);
+  mkdirSync(staging, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  await unpackVolumes(archive, { base: staging, paths: index.paths }).catch(throwVolumesError);
+  return { publish: (restoration) => publish(dataDir, paths, restoration) };
 }
 
-async function publish(dataDir: string, paths: readonly string[], restoration: Restoration): Promise<void> {
+async function publish(dataDir: string, paths: readonly string[], restoration: Restoration): Promise<RestoredVolumes> {
   const { moveVolumes, removeVolumes, syncVolumeFolders } = await containers();
   const staging = resolve(dataDir, STAGING_FOLDER);
   await syncVolumeFolders([staging]);
@@ -52,9 +61,10 @@ async function publish(dataDir: string, paths: readonly string[], restoration: R
   }
   await removeVolumes([staging]);
   await syncVolumeFolders([resolve(dataDir), ...folders.map((folder) => resolve(dataDir, folder))]);
+  return { kind: "restored", volumes: localVolumes(dataDir) };
 }
 
-/** Survives a rename. A volume of the same name that a user put there has another one. */
+/** The fingerprint survives a rename, and differs for a volume of the same name that a user put there. */
 function fingerprintOf(path: string): string {
   const stats = lstatSync(path, { bigint: true, throwIfNoEntry: false });
   return stats === undefined ? "" : `${stats.ino} ${stats.mtimeNs}`;

@@ -1,14 +1,13 @@
 import { Restoration } from "../../cluster/directory/index.js";
-import { quoted } from "../../cli/hints.js";
 import { discardVolumes } from "./staged-volumes.js";
 
 /** Runs `write` while the data directory is marked as `restoring`. An error takes back the members and volumes that were written. */
 export async function restoreInto<T>(
   dataDir: string,
-  members: readonly string[],
+  mark: { readonly command: string; readonly members: readonly string[] },
   write: (restoration: Restoration) => Promise<T>,
 ): Promise<T> {
-  const restoration = Restoration.begin(dataDir, { command: typedCommand(), members });
+  const restoration = Restoration.begin(dataDir, mark);
   try {
     await discardOwnVolumes(dataDir, restoration);
     const result = await write(restoration);
@@ -21,9 +20,6 @@ export async function restoreInto<T>(
     throw error;
   }
 }
-
-/** With its directory, because paths in it may be relative and a service reports it from elsewhere. */
-const typedCommand = (): string => `cd ${quoted(process.cwd())} && trimast ${process.argv.slice(2).map(quoted).join(" ")}`;
 
 async function discardOwnVolumes(dataDir: string, restoration: Restoration): Promise<void> {
   await discardVolumes(dataDir, restoration.volumes);

@@ -24,21 +24,20 @@ import {
 } from "../../master/rotation/index.js";
 import { GRPC, type Member, RemoteError } from "../../store/etcd/api/index.js";
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { explainStoreError } from "../observe/remote/index.js";
 import { type AskedNodes, askNodes, withdrawRequest } from "./nodes.js";
 import { deleteJoinTokens, publishBundles, renewTokenSecrets } from "./objects.js";
 
-/** Nothing was changed. */
-export class RotationRefused extends Error {
-  override readonly name = "RotationRefused";
-  readonly fix: string;
+/** Unlike other errors of a round, a refusal is not retried. */
+class RotationRefused extends OperationError {
   constructor(message: string, fix: string) {
-    super(message);
-    this.fix = fix;
+    super("rotationRefused", message, { fix });
   }
 }
 
 export type Wait = Extract<Decision, { readonly kind: "wait" }> | { readonly kind: "error"; readonly message: string };
-export type News =
+export type RotationEvent =
   | { readonly kind: "resumed" | "confirmed"; readonly phase: Phase }
   | { readonly kind: "waiting"; readonly phase: Phase; readonly wait: Wait }
   | { readonly kind: "grace"; readonly phase: Phase; readonly ms: number };
@@ -61,13 +60,16 @@ export interface DriverOptions {
   /** Reads the credentials again. */
   readonly remote: (endpoints: readonly string[]) => RemoteOptions;
   readonly clock: Clock;
-  readonly tell: (news: News) => void;
+  readonly report: Report<RotationEvent>;
 }
 
 const ID_BYTES = 6;
 
-/** Begins a rotation, or resumes the one that the store records. Throws RotationRefused, or the store's error if it cannot begin. */
-export const rotateKeys = (options: DriverOptions): Promise<Outcome> => new Driver(options).run();
+/** Begins a rotation, or resumes the one that the store records. */
+export const rotateKeys = (options: DriverOptions): Promise<Outcome> =>
+  new Driver(options).run().catch((error: unknown) => {
+    throw explainStoreError(error, options.endpoints, LIMITS.CALL_MS_MAX);
+  });
 
 interface Store {
   readonly record: KeyRecord;
@@ -88,7 +90,7 @@ class Driver {
   }
 
   async run(): Promise<Outcome> {
-    const { clock, timeoutMs, tell } = this.#o;
+    const { clock, timeoutMs, report } = this.#o;
     let rotation = await this.#withStore((store) => this.#open(store));
     let [sinceMs, told] = [clock.monotonicMs(), ""];
     for (;;) {
@@ -104,7 +106,7 @@ class Driver {
         if (nowMs - sinceMs >= timeoutMs) return { kind: "timedOut", ...news };
         if (nowMs - sinceMs >= LIMITS.QUIET_MS && told !== JSON.stringify(news)) {
           told = JSON.stringify(news);
-          tell({ kind: "waiting", ...news });
+          report({ kind: "waiting", ...news });
         }
       }
       await pause(clock, LIMITS.POLL_MS);
@@ -138,7 +140,7 @@ class Driver {
   }
 
   async #open({ record, seen, members }: Store): Promise<Rotation> {
-    const { dataDir, kind, tell } = this.#o;
+    const { dataDir, kind, report } = this.#o;
     const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
     this.#checkDirectory(rings, members);
     await this.#checkReleases(members);
@@ -148,7 +150,7 @@ class Driver {
     if (existing !== undefined) {
       const holders = members.filter(({ id }) => seen.reports.get(hexId(id))?.kind === "confirmed").map(nameOf);
       if (this.#readKeys(existing) !== undefined) {
-        tell({ kind: "resumed", phase: existing.phase });
+        report({ kind: "resumed", phase: existing.phase });
         return existing;
       }
       if (holders.length > 0)
@@ -234,8 +236,8 @@ class Driver {
   #noteConfirmed(phase: Phase, decision: Decision): void {
     if (this.#confirmedMs !== undefined) return;
     this.#confirmedMs = this.#o.clock.monotonicMs();
-    this.#o.tell({ kind: "confirmed", phase });
-    if (decision.kind === "grace" && this.#graceMs() > 0) this.#o.tell({ kind: "grace", phase, ms: this.#graceMs() });
+    this.#o.report({ kind: "confirmed", phase });
+    if (decision.kind === "grace" && this.#graceMs() > 0) this.#o.report({ kind: "grace", phase, ms: this.#graceMs() });
   }
   #hasWaited(ms: number): boolean {
     return this.#confirmedMs !== undefined && this.#o.clock.monotonicMs() - this.#confirmedMs >= ms;

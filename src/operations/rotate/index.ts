@@ -1,1 +1,1 @@
-export { type DriverOptions, type News, type Outcome, RotationRefused, rotateKeys, type Wait } from "./driver.js";
+export { type DriverOptions, type Outcome, type RotationEvent, rotateKeys, type Wait } from "./driver.js";

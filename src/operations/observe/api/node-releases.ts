@@ -4,7 +4,7 @@ import { NODE_ANNOTATIONS } from "../../../cluster/processes/index.js";
 import type { Node } from "../../../kube/api/index.js";
 import { httpsTransport, RestClient } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
-import { apiUrlOf, readAdmin } from "./index.js";
+import { apiUrlOf, readAdmin } from "./admin.js";
 
 /** null: unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
 export interface NodeReleases {

@@ -1,0 +1,37 @@
+import { clusterKindOf } from "../cluster/directory/index.js";
+import { hasQuorum } from "../cluster/members/index.js";
+import { advise } from "../cluster/settings/index.js";
+import type { Report } from "../operations/base/index.js";
+import type { StartEvent } from "../operations/lifecycle/index.js";
+import { inDirectory } from "./hints.js";
+import type { Out } from "./out.js";
+import { quorumLines } from "./printers.js";
+import { ok, warn } from "./style.js";
+
+/** Prints the events of every operation that starts masters or nodes. */
+export const printLifeEvents =
+  (dataDir: string, out: Out): Report<StartEvent> =>
+  (event) => {
+    switch (event.kind) {
+      case "warning":
+        return out.complain(warn(out.errorStyle, event.text));
+      case "alreadyRunning":
+        return out.print(ok(out.style, `${event.name} is running already`));
+      case "masterStarted":
+        return out.print(ok(out.style, `${event.name} started   ${Math.round(event.tookMs)} ms`));
+      case "nodeStarted":
+        return out.print(ok(out.style, `${event.name} started`));
+      case "nodeRestarted":
+        return out.print(ok(out.style, `${event.name} restarted; its pods went on`));
+      case "connecting":
+        return out.print("    the masters are still connecting");
+      case "componentReady":
+        return out.print(ok(out.style, event.text));
+      case "startsDone": {
+        const { view } = event;
+        for (const line of quorumLines(out.style, view)) out.print(line);
+        const next = view.members.some((m) => m.state === "down") ? advise("mastersDown", clusterKindOf(dataDir)) : "trimast status";
+        if (!hasQuorum(view.quorum)) out.print(inDirectory(`    next: ${next}`, dataDir));
+      }
+    }
+  };

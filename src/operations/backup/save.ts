@@ -1,0 +1,47 @@
+import { readClusterFile } from "../../cluster/directory/index.js";
+import { isSpecialFile } from "../../lib/host/folders/index.js";
+import { clusterBackupOf, clusterBackupPath, SnapshotDamaged, writeBackup } from "../../master/backups/index.js";
+import type { EtcdApi } from "../../store/etcd/api/index.js";
+import { OperationError } from "../base/index.js";
+import { hasPushedImages, type SavedVolumes, saveVolumes } from "./volumes.js";
+
+export interface SaveOptions {
+  readonly store: Pick<EtcdApi, "snapshot">;
+  readonly file: string;
+  /** The data directory of the store's cluster. Without it, only the snapshot is saved. */
+  readonly dataDir: string | undefined;
+  readonly withVolumes: boolean;
+}
+
+export interface SavedBackup {
+  readonly bytes: number;
+  /** The time for the snapshot, without the volumes. */
+  readonly tookMs: number;
+  /** The file with the cluster's settings, nodes and keys. */
+  readonly clusterFile: string | undefined;
+  readonly volumes: SavedVolumes;
+  /** The cluster's registry has image layers, which no backup contains. */
+  readonly hasPushedImages: boolean;
+}
+
+/** Saves the store's snapshot, and beside it what the store does not hold. */
+export async function saveBackup({ store, file, dataDir, withVolumes }: SaveOptions): Promise<SavedBackup> {
+  const special = [file, clusterBackupPath(file)].find(isSpecialFile);
+  if (special !== undefined)
+    throw new OperationError("wrongValue", `${special} is no regular file`, {
+      fix: "name a file: a snapshot is read back before it gets its name",
+    });
+  if (withVolumes && dataDir === undefined)
+    throw new OperationError("volumesFailed", "volumes lie in the cluster's data directory, and these endpoints are of another cluster", {
+      fix: "--data-dir DIR, on the machine that has the volumes",
+    });
+  const beganMs = performance.now();
+  const own = dataDir === undefined ? undefined : readClusterFile(dataDir);
+  const cluster = dataDir === undefined || own === undefined ? undefined : clusterBackupOf(dataDir, own);
+  const bytes = await writeBackup({ path: file, chunks: store.snapshot({}), cluster }).catch((error: unknown) => {
+    throw error instanceof SnapshotDamaged ? new OperationError("snapshotUnreadable", error.message) : error;
+  });
+  const saved = { bytes, tookMs: performance.now() - beganMs, clusterFile: cluster && clusterBackupPath(file) };
+  if (dataDir === undefined) return { ...saved, volumes: { kind: "none" }, hasPushedImages: false };
+  return { ...saved, volumes: await saveVolumes(file, dataDir, withVolumes), hasPushedImages: hasPushedImages(dataDir) };
+}

@@ -1,0 +1,47 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { replaceFile } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { kubeconfigPath, makeMachineFolders, storeClient } from "../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+
+export interface IssueOptions {
+  readonly spec: ClusterSpec;
+  /** Gets one folder for each master, and the files for clients. */
+  readonly folder: string;
+  /** The CAs come from this directory if `folder` has none yet. */
+  readonly dataDir: string;
+}
+
+export interface Issued {
+  /** The directory that the CAs come from. Undefined if they are new. */
+  readonly source: string | undefined;
+  /** Masters that got their first certificates from existing CAs. The cluster may be running without them. */
+  readonly added: readonly string[];
+  readonly kubeconfig: string | undefined;
+  readonly storeClient: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
+}
+
+/** Writes the certificates that each machine's master needs. A repeat with the same folder keeps the CAs and adds what is missing. */
+export function issueCertificates({ spec, folder, dataDir }: IssueOptions): Issued {
+  mkdirSync(folder, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
+  const earlier = readdirSync(folder);
+  const source = makeMachineFolders(spec, { out: folder, from: [...earlier.map((name) => join(folder, name)), dataDir] });
+  const names = spec.masters.map(({ name }) => name);
+  const first = join(folder, names[0] ?? "");
+  const write = (name: string, text: string): string => {
+    replaceFile(join(folder, name), text);
+    return join(folder, name);
+  };
+  const client = storeClient(first);
+  return {
+    source,
+    added: source === undefined ? [] : names.filter((name) => !earlier.includes(name)),
+    kubeconfig: existsSync(kubeconfigPath(first)) ? write("kubeconfig", readFileSync(kubeconfigPath(first), "utf8")) : undefined,
+    storeClient: client && {
+      ca: write("etcd-ca.crt", client.caPem),
+      cert: write("etcd-client.crt", client.certPem),
+      key: write("etcd-client.key", client.keyPem),
+    },
+  };
+}

@@ -1,0 +1,53 @@
+import { type ClusterFile, livingMasters, livingSupervisor } from "../../cluster/directory/index.js";
+import type { ContainerNode } from "../../cluster/processes/index.js";
+import { containerNodes, viewOfNode } from "../../cluster/processes/index.js";
+import { fixFor } from "../../cluster/settings/index.js";
+import { restartNode, startNode } from "../../node/lifecycle/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { clusterIn } from "../observe/index.js";
+
+/** Divides names into nodes that run containers and masters. A name that no node has counts as a master's. */
+export function splitNames(
+  dataDir: string,
+  { spec }: ClusterFile,
+  names: readonly string[],
+): { readonly nodes: readonly ContainerNode[]; readonly masters: readonly string[] } {
+  const all = names.flatMap((part) => part.split(",")).filter((name) => name !== "");
+  const masters = new Set(spec.masters.map(({ name }) => name));
+  const nodes = containerNodes(dataDir, spec).filter(({ name }) => all.includes(name) && !masters.has(name));
+  return { nodes, masters: all.filter((name) => !nodes.some((node) => node.name === name)) };
+}
+
+export type NodeEvent = { readonly kind: "alreadyRunning" | "nodeStarted" | "nodeRestarted"; readonly name: string };
+
+/** Starts the nodes that are down. Resolves with the process names of all. */
+export async function startNodes(dataDir: string, nodes: readonly ContainerNode[], report: Report<NodeEvent>): Promise<readonly string[]> {
+  const file = clusterIn(dataDir);
+  if (nodes.length > 0 && livingMasters(file).length === 0)
+    throw new OperationError("wrongMasterState", "a node needs the API, and no master runs", { fix: fixFor("mastersDown") });
+  const start = async (node: ContainerNode): Promise<void> => {
+    if (viewOfNode(file, node).state === "running") return report({ kind: "alreadyRunning", name: node.name });
+    await explainNodeFailure(node, startNode(dataDir, file, node));
+    report({ kind: "nodeStarted", name: node.name });
+  };
+  await Promise.all(nodes.map(start));
+  return nodes.map(({ processName }) => processName);
+}
+
+/** Resolves with the names of the processes that it has started. There are none under `up --restart`, which starts them a moment later. */
+export async function restartNodes(
+  dataDir: string,
+  nodes: readonly ContainerNode[],
+  report: Report<NodeEvent>,
+): Promise<readonly string[]> {
+  for (const node of nodes) {
+    await explainNodeFailure(node, restartNode(dataDir, clusterIn(dataDir), node));
+    report({ kind: "nodeRestarted", name: node.name });
+  }
+  return livingSupervisor(clusterIn(dataDir))?.restart === true ? [] : nodes.map(({ processName }) => processName);
+}
+
+export const explainNodeFailure = (node: ContainerNode, work: Promise<void>): Promise<void> =>
+  work.catch(({ message }: Error) => {
+    throw new OperationError("startFailed", `${node.name}: ${message}`, { fix: `see the log ${node.processName}.log in logs` });
+  });

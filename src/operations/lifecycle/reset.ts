@@ -1,0 +1,99 @@
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import {
+  ClusterFileBroken,
+  clusterFolder,
+  controlSocketPath,
+  findMasters,
+  foreignFiles,
+  type LocalVolume,
+  localVolumes,
+  readClusterFile,
+  readMark,
+  releaseName,
+  removeOwned,
+} from "../../cluster/directory/index.js";
+import { pause } from "../../cluster/members/index.js";
+import { OperationError } from "../base/index.js";
+import { discardVolumes } from "../restore/index.js";
+import { stopAll } from "./stop.js";
+
+export interface DeleteOptions {
+  readonly dataDir: string;
+  /** The masters whose folders are in the directory. */
+  readonly names: readonly string[];
+  /** This file is deleted last, so that a repeat still recognizes the directory. */
+  readonly last: string;
+  /** Removes the cluster's context from the user's kubeconfig files, which only the caller knows. */
+  readonly removeContext: () => Promise<void>;
+}
+
+export interface ResetOptions extends Pick<DeleteOptions, "dataDir" | "removeContext"> {
+  readonly confirm: (volumes: readonly LocalVolume[]) => Promise<boolean>;
+}
+
+export type ResetResult =
+  | { readonly kind: "noCluster" }
+  | { readonly kind: "declined" }
+  | { readonly kind: "deleted"; readonly stopped: number; readonly volumes: readonly LocalVolume[]; readonly kept: readonly string[] };
+
+/** Stops the cluster and deletes its data, logs, keys and settings. */
+export async function resetCluster({ dataDir, confirm, removeContext }: ResetOptions): Promise<ResetResult> {
+  const names = mastersIn(dataDir) ?? mastersOfRestore(dataDir);
+  if (names === undefined) return { kind: "noCluster" };
+  const volumes = localVolumes(dataDir);
+  if (!(await confirm(volumes))) return { kind: "declined" };
+  const stopped = await stopAll(dataDir).catch((error: unknown) => {
+    if (error instanceof ClusterFileBroken) return 0;
+    throw error;
+  });
+  return { kind: "deleted", stopped, volumes, kept: await deleteClusterFiles({ dataDir, names, last: "cluster.json", removeContext }) };
+}
+
+/** Call this after all processes of the directory have ended. Resolves with the files that stay because Trimast did not write them. */
+export async function deleteClusterFiles({ dataDir, names, last, removeContext }: DeleteOptions): Promise<readonly string[]> {
+  await removeNode(dataDir);
+  await discardVolumes(dataDir, {});
+  await removeContext();
+  releaseName(dataDir);
+  // A socket whose path would be too long is outside the directory.
+  for (const name of [...names, "run"]) rmSync(controlSocketPath(dataDir, name), { force: true });
+  const folder = clusterFolder(names);
+  const left = removeOwned(dataDir, folder, last);
+  const foreign = foreignFiles(dataDir, folder);
+  return left.length > 0 && foreign.length > 0 ? foreign : left;
+}
+
+/** Removes the node that ran containers beside the masters. It needs a moment after them to end its pods. */
+async function removeNode(dataDir: string): Promise<void> {
+  const root = join(dataDir, "node");
+  if (!existsSync(root)) return;
+  const { removeNodes } = await import("../../node/containers/index.js");
+  for (const deadline = performance.now() + NODE_ENDED_MS_MAX; !(await removeNodes(root)); await pause(NODE_POLL_MS))
+    if (performance.now() > deadline)
+      throw new OperationError("noResponse", `containers still use ${root}: nothing was deleted`, {
+        fix: "trimast reset --yes, when they have ended",
+      });
+}
+const NODE_ENDED_MS_MAX = 30_000;
+const NODE_POLL_MS = 200;
+
+/** Returns the names of the directory's masters, or undefined if it has no cluster. */
+function mastersIn(dataDir: string): readonly string[] | undefined {
+  try {
+    return readClusterFile(dataDir)?.spec.masters.map((m) => m.name);
+  } catch (error) {
+    if (!(error instanceof ClusterFileBroken)) throw error;
+  }
+  const masters = findMasters(dataDir);
+  const living = masters.find((m) => m.process !== undefined);
+  if (living)
+    throw new OperationError("clusterRunning", `${living.name} runs in ${dataDir}`, { fix: `kill ${living.process?.pid}, then again` });
+  return masters.length === 0 ? undefined : masters.map((m) => m.name);
+}
+
+/** An interrupted restore has no cluster.json yet. */
+function mastersOfRestore(dataDir: string): readonly string[] | undefined {
+  const mark = readMark(dataDir);
+  return typeof mark === "object" && !mark.members.includes(".") ? mark.members : undefined;
+}

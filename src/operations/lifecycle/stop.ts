@@ -1,0 +1,50 @@
+import { controlPost } from "../../cluster/control/index.js";
+import {
+  type ClusterFile,
+  isDoubtful,
+  livingMasters,
+  livingSupervisor,
+  processState,
+  readClusterFile,
+  signal,
+  updateIfRoom,
+  withoutSupervisor,
+} from "../../cluster/directory/index.js";
+import { EXIT_TIMEOUT_MS, endMasters, pollUntil } from "../../cluster/members/index.js";
+import { stopProcesses } from "../../node/lifecycle/index.js";
+import type { Report, Warning } from "../base/index.js";
+import { explainMasterFailure } from "./master-errors.js";
+
+/** Stops everything that runs in the directory, and keeps the data. Resolves with the number of masters that were running. */
+export function stopCluster(dataDir: string, report: Report<Warning>): Promise<number> {
+  for (const text of doubtfulProcesses(readClusterFile(dataDir))) report({ kind: "warning", text });
+  return stopAll(dataDir);
+}
+
+/** After a crash, other programs may have the PIDs of the cluster's processes. If the system cannot tell, they are left alone. */
+function doubtfulProcesses(file: ClusterFile | undefined): readonly string[] {
+  if (file === undefined) return [];
+  const up = file.supervisor === undefined ? [] : [{ ...file.supervisor, name: "up" }];
+  const end = process.platform === "win32" ? "taskkill /F /PID" : "kill";
+  return [...file.masters, ...(file.nodes ?? []), ...up]
+    .filter((entry) => isDoubtful(entry))
+    .map(({ name, pid }) => `process ${pid} may be ${name} or another program: left alone. If it is Trimast's: ${end} ${pid}`);
+}
+
+export async function stopAll(dataDir: string): Promise<number> {
+  const file = readClusterFile(dataDir);
+  if (!file) return 0;
+  const masters = livingMasters(file);
+  const supervisor = livingSupervisor(file);
+  const processesEnded = stopProcesses(dataDir);
+  if (supervisor) {
+    const accepted = await controlPost(supervisor.socket, "/stop", {}).catch(() => undefined);
+    const gone = accepted && (await pollUntil(EXIT_TIMEOUT_MS, () => (processState(supervisor) === "gone" ? true : undefined)));
+    if (!gone) signal(supervisor, "SIGKILL");
+  }
+  const left = masters.filter((m) => processState(m) !== "gone");
+  await explainMasterFailure(dataDir, endMasters(dataDir, left, { transfer: false }));
+  await processesEnded;
+  updateIfRoom(dataDir, (f) => f && { ...withoutSupervisor(f), masters: [] });
+  return masters.length;
+}

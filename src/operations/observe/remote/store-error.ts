@@ -1,0 +1,16 @@
+import { EtcdError, RemoteError } from "../../../store/etcd/api/index.js";
+import { OperationError } from "../../base/index.js";
+
+const UNSERVED_CODES: ReadonlySet<string> = new Set(["noLeader", "timeout", "timeoutLeaderFail", "timeoutConnectionLost"]);
+const UNAVAILABLE = 14;
+const DEADLINE_EXCEEDED = 4;
+
+/** Turns the failure of a call to the store into an OperationError. Any other error is returned unchanged. */
+export function explainStoreError(error: unknown, endpoints: readonly string[], timeoutMs: number): unknown {
+  if (error instanceof EtcdError && UNSERVED_CODES.has(error.code)) return new OperationError("notServed", error.message, { cause: error });
+  if (!(error instanceof RemoteError)) return error;
+  if (error.code === UNAVAILABLE) return new OperationError("noEndpoint", `no answer from ${endpoints.join(", ")}`, { cause: error });
+  if (error.code === DEADLINE_EXCEEDED)
+    return new OperationError("notServed", `no answer within ${timeoutMs} ms from ${endpoints.join(", ")}`, { cause: error });
+  return new OperationError("storeRefused", error.message, { cause: error });
+}

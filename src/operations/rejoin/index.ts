@@ -1,0 +1,1 @@
+export { type RejoinEvent, type RejoinOptions, rejoinMaster } from "./rejoin.js";

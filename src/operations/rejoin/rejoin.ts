@@ -1,0 +1,209 @@
+import {
+  type ClusterFile,
+  clusterKindOf,
+  DirectoryLocked,
+  holdsOurLog,
+  isRemovedMaster,
+  isSpread,
+  livingMasters,
+  MasterFailed,
+  masterDirectory,
+  readClusterFile,
+  refuseUnfinishedRestore,
+} from "../../cluster/directory/index.js";
+import { MasterStuck, startMasters } from "../../cluster/members/index.js";
+import { answersAt, isOwnAddress } from "../../cluster/processes/index.js";
+import { advise, type ClusterSpec, type MasterSpec, quoted } from "../../cluster/settings/index.js";
+import { filled, hexId, present } from "../../lib/base/index.js";
+import { AdmissionRefused, untilAccepted } from "../../master/machine/index.js";
+import { type Credentials, EtcdError } from "../../store/etcd/api/index.js";
+import { RemoteEtcd, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { type StartEvent, startCluster } from "../lifecycle/index.js";
+import type { Rejoined } from "../member-data/index.js";
+import { clusterIn, masterName, refuseBesideOriginal, Started } from "../observe/index.js";
+import { explainStoreError, isQuorumLost } from "../observe/remote/index.js";
+import { checkNewSettings, keepSchedulerConfig } from "../start/index.js";
+import { type TlsFlags, tlsFor } from "../store-tls/index.js";
+
+export type RejoinEvent =
+  | StartEvent
+  | { readonly kind: "otherStarted"; readonly name: string }
+  | ({ readonly kind: "rejoined" } & Rejoined);
+
+export interface RejoinOptions {
+  readonly dataDir: string;
+  readonly name: string;
+  /** The settings from the user's file, resolved against those of the directory. Default: the directory's. */
+  readonly configured: ClusterSpec | undefined;
+  /** Default: the other masters in the settings. */
+  readonly endpoints: readonly string[] | undefined;
+  readonly tls: TlsFlags;
+  readonly user: Credentials | undefined;
+  /** The timeout of each request. */
+  readonly timeoutMs: number;
+  readonly report: Report<RejoinEvent>;
+}
+
+interface Target {
+  readonly dataDir: string;
+  readonly spec: ClusterSpec;
+  readonly master: MasterSpec;
+  /** All masters are this directory's, as with `up`: this command starts them. */
+  readonly isLocal: boolean;
+  readonly timeoutMs: number;
+}
+
+/** Makes a stopped master a new member of the cluster that the others have. A master that was not started is left to its service. */
+export async function rejoinMaster(options: RejoinOptions): Promise<{ readonly isStarted: boolean }> {
+  const { dataDir, name, timeoutMs, report } = options;
+  const target = await checkTarget(options);
+  const { master, isLocal } = target;
+  const started = new Started(dataDir);
+  if (isLocal) await startOthers(target, started, report);
+  const { rejoinMember } = await import("../member-data/index.js");
+  const clients = clientsOf(target, options);
+  try {
+    const { api, endpoint } = await chooseMember(target, clients);
+    const done = await rejoinMember({ api, master, dataDir: masterDirectory(dataDir, name), timeoutMs }).catch(async (error: unknown) => {
+      throw await explain(target, clients, explainStoreError(error, [endpoint], timeoutMs));
+    });
+    report({ kind: "rejoined", ...done });
+    if (!isLocal) return { isStarted: false };
+    await startCluster({ dataDir, names: [name], all: false, report });
+    started.check();
+    await promote(api, done.id, report);
+    return { isStarted: true };
+  } finally {
+    for (const { api } of clients) api.close();
+  }
+}
+
+/** A master promotes itself, but an attached `up` may have started it from an earlier release, which does not. */
+async function promote(api: RemoteEtcd, id: string, report: Report<RejoinEvent>): Promise<void> {
+  await untilAccepted(async (context) => {
+    const learner = (await api.memberList(context, { linearizable: true })).members.find((m) => m.isLearner && hexId(m.id) === id);
+    if (learner !== undefined) await api.memberPromote(context, learner.id);
+  }).catch((error: Error) => {
+    if (error instanceof EtcdError && error.code === "notLearner") return;
+    report({ kind: "warning", text: `it has no vote yet: ${error.message}   fix: if that lasts, etcdctl member promote ${id}` });
+  });
+}
+
+async function checkTarget({ dataDir, name, configured, timeoutMs }: RejoinOptions): Promise<Target> {
+  refuseUnfinishedRestore(dataDir);
+  refuseBesideOriginal(dataDir);
+  const spec = configured ?? clusterIn(dataDir).spec;
+  masterName(spec, name);
+  const master = present(
+    spec.masters.find((m) => m.name === name),
+    "a master that was found by name",
+  );
+  if (spec.masters.length === 1)
+    throw new OperationError("wrongMasterState", `${name} is the only master: there is no other one to copy the data from`, {
+      fix: `move ${quoted(masterDirectory(dataDir, name))} away, then: trimast snapshot restore FILE --data-dir ${quoted(dataDir)}`,
+    });
+  const isLocal = configured === undefined && !isSpread(spec, master);
+  const file = readClusterFile(dataDir);
+  if (file !== undefined && livingMasters(file).some((m) => m.name === name))
+    throw new OperationError("wrongMasterState", `${name} is running`, {
+      fix: isLocal ? `trimast kill ${name}, then again` : "stop its service, then again",
+    });
+  await refuseOtherMachine(master);
+  // The old member must not be removed for a master that then cannot start.
+  if (isLocal) await checkNewSettings({ ...spec, masters: [master] }, undefined);
+  return { dataDir, spec, master, isLocal, timeoutMs };
+}
+
+/** On the wrong machine, a rejoin would remove a member that works. */
+async function refuseOtherMachine(master: MasterSpec): Promise<void> {
+  const { name, peerUrls, advertisePeerUrls } = master;
+  const isOwn = await Promise.all(peerUrls.map(isOwnAddress));
+  if (isOwn.includes(false))
+    throw new OperationError("wrongMasterState", `${name} runs on another machine`, { fix: "repeat the command there" });
+  const answering = await Promise.all(advertisePeerUrls.map(answersAt));
+  const url = advertisePeerUrls[answering.indexOf(true)];
+  if (url !== undefined)
+    throw new OperationError("wrongMasterState", `${name} is running, or another program listens at ${url}`, {
+      fix: "stop it, then repeat the command on its machine",
+    });
+}
+
+/** `up` does not start a cluster while one master is refused, so the others are started here: one at a time, because another may fail too. */
+async function startOthers({ dataDir, spec, master }: Target, started: Started, report: Report<RejoinEvent>): Promise<void> {
+  for (const { name } of spec.masters) {
+    const file = clusterIn(dataDir);
+    const isDown = !livingMasters(file).some((m) => m.name === name);
+    if (name === master.name || !isDown || isRemovedMaster(dataDir, name) || !holdsOurLog(masterDirectory(dataDir, name))) continue;
+    started.add(name);
+    try {
+      await startMasters(dataDir, { file, spec: await keepSchedulerConfig(dataDir, file.spec) }, [name]);
+      report({ kind: "otherStarted", name });
+    } catch (error) {
+      if (!(error instanceof MasterFailed || error instanceof MasterStuck)) throw error;
+      report({ kind: "warning", text: error.message });
+      if (error instanceof MasterFailed) started.addFailed(name);
+    }
+  }
+}
+
+interface Client {
+  readonly endpoint: string;
+  readonly api: RemoteEtcd;
+  readonly options: Omit<RemoteOptions, "endpoints">;
+}
+
+function clientsOf({ dataDir, spec, master }: Target, { endpoints: named, tls, user }: RejoinOptions): readonly Client[] {
+  const endpoints = named ?? spec.masters.flatMap((m) => (m === master ? [] : m.advertiseClientUrls.slice(0, 1)));
+  const file: ClusterFile = { formatVersion: 1, spec, origin: "", masters: [] };
+  const options = filled({ tls: tlsFor(tls, endpoints, { dataDir, file }), user, ignoreProxy: named === undefined });
+  return endpoints.map((endpoint) => ({ endpoint, options, api: new RemoteEtcd({ endpoints: [endpoint], ...options }) }));
+}
+
+/** Asks each endpoint separately, because after a mistake they may belong to different clusters. Members with a quorum are preferred. */
+async function chooseMember(target: Target, clients: readonly Client[]): Promise<Client> {
+  let failure: unknown;
+  for (const linearizable of [true, false]) {
+    const context = { deadlineMonotonicMs: performance.now() + target.timeoutMs };
+    const outcomes = await Promise.allSettled(
+      clients.map(async (client) => ({ client, ...(await client.api.memberList(context, { linearizable })) })),
+    );
+    const answers = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
+    const clusters = new Set(answers.map(({ header, members }) => [header.clusterId, ...members.map((m) => m.id)].join()));
+    if (clusters.size > 1) {
+      const which = answers.map(
+        ({ client, header, members }) => `${client.endpoint}: ${hexId(header.clusterId)} with ${members.length} members`,
+      );
+      throw new OperationError("otherCluster", `the other masters are not one cluster (${which.join("; ")})`, {
+        fix: "repeat the command with --endpoints and a master of the cluster that is right",
+      });
+    }
+    if (answers[0] !== undefined) return answers[0].client;
+    failure = outcomes.find((outcome) => outcome.status === "rejected")?.reason;
+  }
+  const endpoints = clients.map(({ endpoint }) => endpoint);
+  throw await explain(target, clients, explainStoreError(failure, endpoints, target.timeoutMs));
+}
+
+async function explain({ dataDir, master, timeoutMs }: Target, clients: readonly Client[], error: unknown): Promise<unknown> {
+  if (error instanceof DirectoryLocked)
+    return new OperationError("locked", error.message, { fix: `stop ${master.name}, then again`, cause: error });
+  if (error instanceof AdmissionRefused)
+    return new OperationError("wrongMasterState", error.message, {
+      fix: "if that one is gone for good: etcdctl member remove ID, then again",
+      cause: error,
+    });
+  if (!(error instanceof OperationError && (error.reason === "notServed" || error.reason === "noEndpoint"))) return error;
+  const endpoints = clients.map(({ endpoint }) => endpoint);
+  // Silence is no reason to force a new cluster: the others may have a quorum behind a broken link.
+  if (!(await isQuorumLost(endpoints, (urls) => ({ ...clients[0]?.options, endpoints: urls }), timeoutMs)))
+    return new OperationError(error.reason, `${error.message}: whether the other masters have a quorum is unknown from here`, {
+      fix: "start them, or run trimast status on their machines; then again",
+      cause: error,
+    });
+  const force = advise("majorityLost", clusterKindOf(dataDir, "master"), { dataDir });
+  return new OperationError("noQuorum", `the other masters have no quorum: ${error.message}`, {
+    fix: `start them. If a majority is lost for good, ${force} for the one with the newest data, then ${advise("memberLost", "master", { name: master.name, dataDir })}`,
+    cause: error,
+  });
+}

@@ -1,0 +1,178 @@
+import { existsSync } from "node:fs";
+import { isHealthy } from "../../cluster/control/index.js";
+import {
+  argumentsPath,
+  clusterKindOf,
+  isMachineDirectory,
+  isOnNetwork,
+  livingSupervisor,
+  refuseUnfinishedRestore,
+} from "../../cluster/directory/index.js";
+import { type ClusterView, type MemberView, restartMasters, STATUS_TIMEOUT_MS } from "../../cluster/members/index.js";
+import { endForSuccessors } from "../../cluster/processes/index.js";
+import { advise, VERSION } from "../../cluster/settings/index.js";
+import { findReady } from "../../kube/client/index.js";
+import { filled, present } from "../../lib/base/index.js";
+import { GRPC } from "../../store/etcd/api/index.js";
+import { RemoteAdmin, RemoteError } from "../../store/etcd/rpc/client/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import {
+  explainMasterFailure,
+  membersAmong,
+  readStartSettings,
+  restartNodes,
+  type StartEvent,
+  splitNames,
+  startWhatIsDown,
+} from "../lifecycle/index.js";
+import { apiUrlOf, readAdmin } from "../observe/api/index.js";
+import { clusterIn, masterName, masterNames, observe, observeEverywhere, refuseBesideOriginal, Started } from "../observe/index.js";
+import { checkNewSettings, storedWarnings } from "../start/index.js";
+import { tlsFor } from "../store-tls/index.js";
+import { type Restartable, type Restarted, restartInTurn } from "./in-turn.js";
+import { findWorkers } from "./workers.js";
+
+export type RestartEvent = StartEvent | Restarted | { readonly kind: "restartsDone"; readonly view: ClusterView };
+
+export interface RestartOptions {
+  readonly dataDir: string;
+  /** The names of masters and nodes. Without any, all of this directory are restarted, and with `rolling` all of the cluster. */
+  readonly names: readonly string[];
+  /** Restarts one master at a time, and only while the others have a quorum. */
+  readonly rolling: boolean;
+  readonly report: Report<RestartEvent>;
+}
+
+/** Restarts masters and nodes. They run the installed release afterwards, so a rolling restart of all upgrades the cluster. */
+export async function restartCluster({ dataDir, names, rolling, report }: RestartOptions): Promise<void> {
+  refuseUnfinishedRestore(dataDir);
+  const view = await observeEverywhere(dataDir);
+  const { file } = view;
+  const { nodes, masters } = splitNames(dataDir, file, names);
+  const named = names.length > 0;
+  const chosen = named ? masters.map((name) => findMaster(view, name)) : view.members.filter((m) => m.state !== "removed");
+  if (rolling || isRunByServices(dataDir, view)) chosen.sort((a, b) => rank(a) - rank(b));
+  const started = new Started(dataDir);
+  const run = { dataDir, started, report };
+  if (isRunByServices(dataDir, view)) {
+    const wanted = chosen.filter((m) => rolling || named || file.masters.some((own) => own.name === m.name));
+    await restartInTurn(
+      wanted.map((m) => asRestartable(dataDir, m, byService(dataDir, m))),
+      { ...run, keepsQuorum: rolling || wanted.length > 1 },
+    );
+  } else {
+    const own = chosen.map((m) => m.name).filter((name) => named || file.spec.masters.some((m) => m.name === name));
+    const wanted = membersAmong(dataDir, file, masterNames(file.spec, own), { named });
+    const { spec } = await readStartSettings(dataDir, file);
+    // A running master has read its files already. If one is missing or broken now, the master would stay down.
+    if (wanted.length > 0) await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => wanted.includes(m.name)) }, undefined);
+    for (const text of await storedWarnings({ ...file, spec })) report({ kind: "warning", text });
+    const each = wanted.map((name) => asRestartable(dataDir, findMaster(view, name), () => restartHere(dataDir, [name], started)));
+    const together = { name: wanted.join(","), restart: () => restartHere(dataDir, wanted, started) };
+    if (wanted.length > 0) await restartInTurn(rolling ? each : [together], { ...run, keepsQuorum: rolling });
+    started.add(...(await restartNodes(dataDir, nodes, report)));
+    if (!named) await restartProcesses(dataDir, started, report);
+  }
+  if (rolling && !named) await restartInTurn(await findWorkers(dataDir, view, report), { ...run, keepsQuorum: false });
+  report({ kind: "restartsDone", view: await observeEverywhere(dataDir) });
+  started.check();
+}
+
+function findMaster({ members }: ClusterView, name: string): MemberView {
+  const member = present(
+    members.find((m) => m.name === masterName({ masters: members }, name)),
+    "a master that was found by name",
+  );
+  if (member.state === "removed") throw new OperationError("wrongMasterState", `${name} was removed from the cluster`);
+  return member;
+}
+
+/** Unreachable and unhealthy masters go first, as that may strengthen the quorum. The leader goes last, so that there is only one election. */
+function rank({ status }: MemberView): number {
+  if (status === undefined) return -2;
+  return isHealthy(status) ? ["learner", "follower", "leader"].indexOf(status.role) : -1;
+}
+
+/** If services run the masters, a master that this command started would run beside the service's own. */
+function isRunByServices(dataDir: string, { file, members }: ClusterView): boolean {
+  // Releases before 0.4.0 do not report what runs them, but only masters that a command has started have a file of arguments.
+  const isOfService = ({ name, state, status }: MemberView): boolean =>
+    state === "running" && (status?.service !== undefined || !existsSync(argumentsPath(dataDir, name)));
+  return isMachineDirectory(dataDir) || (isOnNetwork(file.spec) && members.some(isOfService));
+}
+
+/** A master is back when it is healthy and serves the API. Without a quorum it cannot become healthy, so responding is enough. */
+function asRestartable(dataDir: string, before: MemberView, restart: () => Promise<void>): Restartable {
+  const { name } = before;
+  const progress: Restartable["progress"] = async (beganMs) => {
+    const { file, members } = await observeEverywhere(dataDir);
+    const needsOthers = !isHealthy(before.status) && !members.some((m) => isHealthy(m.status));
+    const status = members.find((m) => m.name === name)?.status;
+    if (status === undefined || status.upMs >= performance.now() - beganMs) return "silent";
+    const api = apiUrlOf(file.spec, before);
+    const serves = async (): Promise<boolean> => api === undefined || (await findReady([api], readAdmin(dataDir))).ready !== undefined;
+    return needsOthers || (isHealthy(status) && (await serves())) ? { release: status.version ?? null } : "starting";
+  };
+  return { name, restart, progress };
+}
+
+const FORMER_UNIT = "; with the unit from the manual of 0.3.0: systemctl restart trimast";
+
+/** The master ends itself, and its service starts what is installed there. Throws now if it could not, before any other is stopped. */
+function byService(dataDir: string, { name, status, clientUrl }: MemberView): () => Promise<void> {
+  if (status === undefined)
+    throw new OperationError("wrongMasterState", `${name} does not answer: nothing was restarted`, {
+      fix: `${advise("mastersDown", clusterKindOf(dataDir))}; for one that is gone for good, trimast status shows what to do`,
+    });
+  if (status.service === undefined)
+    throw new OperationError("wrongMasterState", `${name} runs an earlier release, or not under a service: nothing was restarted`, {
+      fix: `${advise("needsRestart", isMachineDirectory(dataDir) ? "init" : "master")}, on one machine after the other${isMachineDirectory(dataDir) ? "" : FORMER_UNIT}`,
+    });
+  return async () => {
+    const tls = tlsFor({}, [clientUrl], { dataDir, file: clusterIn(dataDir) });
+    const admin = new RemoteAdmin({ endpoints: [clientUrl], ignoreProxy: true, ...filled({ tls }) });
+    await admin
+      .restart({ deadlineMonotonicMs: performance.now() + 5 * STATUS_TIMEOUT_MS })
+      .catch((error: Error) => Promise.reject(toRestartError(name, error)))
+      .finally(() => admin.close());
+  };
+}
+
+/** A master refuses with FAILED_PRECONDITION if its next start would fail, and keeps running. */
+function toRestartError(name: string, error: Error): OperationError {
+  if (!(error instanceof RemoteError && error.code === GRPC.failedPrecondition))
+    return new OperationError("noResponse", `${name} did not take the restart: ${error.message}`);
+  return new OperationError("startFailed", `${name} was not restarted: ${error.message}`, {
+    fix: `correct that on the machine of ${name}, then repeat the command`,
+    cause: error,
+  });
+}
+
+async function restartHere(dataDir: string, names: readonly string[], started: Started): Promise<void> {
+  refuseBesideOriginal(dataDir);
+  await explainMasterFailure(dataDir, restartMasters(dataDir, await readStartSettings(dataDir, clusterIn(dataDir)), names));
+  started.add(...names);
+  const supervisor = livingSupervisor(clusterIn(dataDir));
+  if (supervisor !== undefined) await refuseOtherRelease(dataDir, names, supervisor.pid);
+}
+
+/** `up` starts masters from the package that it was started from, which is not always the one of this command. */
+async function refuseOtherRelease(dataDir: string, names: readonly string[], up: number): Promise<void> {
+  const { members } = await observe(dataDir);
+  const other = members.find(({ name, status }) => names.includes(name) && status !== undefined && status.version !== VERSION);
+  if (other === undefined) return;
+  const version = other.status?.version;
+  const release = version === undefined ? "an older release" : `release ${version}`;
+  throw new OperationError(
+    "otherRelease",
+    `${other.name} runs ${release} again: trimast up (pid ${up}) started it. This is release ${VERSION}`,
+  );
+}
+
+/** Restarts the processes of nodes, whose containers keep running. An attached `up` manages its processes itself. */
+async function restartProcesses(dataDir: string, started: Started, report: Report<RestartEvent>): Promise<void> {
+  const file = clusterIn(dataDir);
+  if (livingSupervisor(file) !== undefined) return;
+  await endForSuccessors(file);
+  await startWhatIsDown(dataDir, started, report);
+}

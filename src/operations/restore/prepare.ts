@@ -1,0 +1,113 @@
+import { join } from "node:path";
+import {
+  type ClusterFile,
+  clusterKindOf,
+  isElsewhere,
+  isMachineDirectory,
+  livingMasters,
+  readClusterFile,
+  readMark,
+} from "../../cluster/directory/index.js";
+import { withFreePorts } from "../../cluster/processes/index.js";
+import { advise, type ClusterSpec, type Provenance, provenanceOf, quoted } from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
+import {
+  type ClusterBackup,
+  ClusterBackupUnreadable,
+  clusterBackupFrom,
+  clusterBackupPath,
+  hasOtherKeys,
+  readClusterBackup,
+} from "../../master/backups/index.js";
+import { OperationError } from "../base/index.js";
+import { masterName } from "../observe/index.js";
+import { checkNewSettings, refuseForeignFiles } from "../start/index.js";
+import { planRestore, type WantedCluster } from "./plan.js";
+
+/** Where the data goes, and as which cluster. */
+export interface Destination {
+  readonly dataDir: string;
+  /** A `.cluster` file or a data directory that replaces the file beside the snapshot. */
+  readonly from?: string | undefined;
+  readonly cluster?: WantedCluster | undefined;
+  /** Restores only this member. The others are on other machines. */
+  readonly member?: string | undefined;
+  readonly wantsAuto: boolean;
+  /** Starts advise this command while the restore is unfinished. */
+  readonly command: string;
+}
+
+/** The file or directory that has the cluster's keys and settings, which a snapshot lacks. */
+export interface Source {
+  readonly path: string;
+  readonly backup: ClusterBackup;
+}
+
+export interface Prepared {
+  readonly spec: ClusterSpec;
+  readonly origin: string;
+  readonly provenance: Provenance;
+  readonly warnings: readonly string[];
+  /** The members that are written here. */
+  readonly names: readonly string[];
+  readonly source: Source | undefined;
+  /** The cluster that the directory has, if the restore is in place. */
+  readonly before: ClusterFile | undefined;
+}
+
+/** Reads the backup's and the directory's settings, and makes every check that needs no write. */
+export async function prepareRestore(file: string, destination: Destination): Promise<Prepared> {
+  const { dataDir, cluster, member, wantsAuto } = destination;
+  if (isMachineDirectory(dataDir))
+    throw new OperationError("wrongMachineState", `${dataDir} belongs to the service of trimast init or join`, {
+      fix: `${advise("allDataLost", clusterKindOf(dataDir))}; for a second cluster, name another --data-dir`,
+    });
+  const source = readSource(file, destination);
+  const before = readClusterFile(dataDir);
+  if (before && livingMasters(before).length > 0) throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
+  const backup = source && { ...source.backup, origin: source.path };
+  const isOneMember = member !== undefined;
+  const plan = planRestore({ directory: before, backup, cluster, isOneMember, wantsAuto });
+  const spec = wantsAuto && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
+  const names = isOneMember ? [masterName(spec, member)] : spec.masters.map(({ name }) => name);
+  const provenance = provenanceOf(spec, { ...plan, ...(wantsAuto && { ports: "auto" }) });
+  const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, names, source, before };
+  refuseTarget(dataDir, prepared);
+  // A single member's settings are not recorded, and its certificates are copied after the restore.
+  if (!isOneMember)
+    await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => !isElsewhere(dataDir, m)) }, (before ?? backup)?.spec);
+  return prepared;
+}
+
+function readSource(file: string, { from, dataDir }: Destination): Source | undefined {
+  try {
+    if (from !== undefined) return { path: from, backup: clusterBackupFrom(from) };
+    const beside = readClusterBackup(file);
+    if (beside !== undefined) return { path: clusterBackupPath(file), backup: beside };
+    // A directory whose members were moved away still has the cluster's keys.
+    if (readClusterFile(dataDir) !== undefined) return { path: dataDir, backup: clusterBackupFrom(dataDir) };
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof ClusterBackupUnreadable)) throw error;
+    throw new OperationError("clusterBackupUnreadable", error.message, { cause: error });
+  }
+}
+
+function refuseTarget(dataDir: string, { spec, names, source }: Prepared): void {
+  const mark = readMark(dataDir);
+  if (typeof mark !== "object") refuseForeignFiles(dataDir, spec);
+  else {
+    // Finishing this restore would remove the mark, and that master would then start empty.
+    const unfinished = spec.masters.find(({ name }) => mark.members.includes(name) && !names.includes(name));
+    if (unfinished !== undefined)
+      throw new OperationError(
+        "unfinishedRestore",
+        `the restore of ${unfinished.name} into ${dataDir} did not finish`,
+        filled({ fix: mark.command }),
+      );
+  }
+  if (source && hasOtherKeys(dataDir, source.backup))
+    throw new OperationError("directoryNotEmpty", `${join(dataDir, "pki")} holds other keys than ${source.path}`, {
+      fix: `choose another --data-dir, or move ${quoted(join(dataDir, "pki"))} away; --from ${quoted(dataDir)} keeps what is there`,
+    });
+}

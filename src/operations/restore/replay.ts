@@ -1,0 +1,63 @@
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { isIgnoredFile, readClusterFile, readMark, updateClusterFile, writeStartRecord } from "../../cluster/directory/index.js";
+import { withFreePorts } from "../../cluster/processes/index.js";
+import { type ClusterSpec, shippedCluster } from "../../cluster/settings/index.js";
+import { SILENT } from "../../lib/host/index.js";
+import { BackupUnreadable } from "../../master/backups/index.js";
+import { OperationError } from "../base/index.js";
+import type { Replayed } from "../member-data/index.js";
+import { restoreInto } from "./target.js";
+
+export interface ReplayOptions {
+  readonly file: string;
+  readonly dataDir: string;
+  /** Default: the last revision that was recorded. */
+  readonly toRevision: number | undefined;
+  /** Starts advise this command while the replay is unfinished. */
+  readonly command: string;
+}
+
+/** The API keeps history for twice this time. Node's timers allow at most 24 days. */
+const HISTORY_MS = 7 * 86_400_000;
+
+/** Writes a new cluster with a recording's history. It never replaces a cluster, so there are no earlier protections to keep. */
+export async function restoreRecording({ file, dataDir, toRevision, command }: ReplayOptions): Promise<Replayed> {
+  if (!existsSync(file))
+    throw new OperationError("recordingUnreadable", `there is no file ${file}`, { fix: "trimast record FILE makes one" });
+  if (!isUnused(dataDir))
+    throw new OperationError("directoryNotEmpty", `${dataDir} exists, and a recording is replayed into a new directory`);
+  const spec = await passiveCluster();
+  const [master] = spec.masters;
+  const name = master?.name ?? "";
+  return restoreInto(dataDir, { command, members: [name] }, async (restoration) => {
+    const { replayRecording } = await import("../member-data/index.js");
+    const member = { cluster: spec, name, dataDir: join(dataDir, name), log: SILENT, stageOnly: true };
+    const replayed = await replayRecording({ ...member, file, toRevision }).catch(throwReplayError);
+    restoration.publish();
+    writeStartRecord(member.dataDir, { id: replayed.memberId, clusterId: replayed.clusterId });
+    updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, origin: file, recording: resolve(file), masters: [], addedNodes: [] }));
+    return replayed;
+  });
+}
+
+/** A directory is unused if it is missing, empty, or left by an interrupted replay. */
+function isUnused(dataDir: string): boolean {
+  if (!existsSync(dataDir)) return true;
+  if (!statSync(dataDir).isDirectory()) return false;
+  if (typeof readMark(dataDir) !== "object") return readdirSync(dataDir).every(isIgnoredFile);
+  // The mark may be that of a restore into a real cluster's directory.
+  const file = readClusterFile(dataDir);
+  return file === undefined || file.recording !== undefined;
+}
+
+function throwReplayError(error: unknown): never {
+  if (!(error instanceof BackupUnreadable)) throw error;
+  throw new OperationError("recordingUnreadable", error.message, { cause: error });
+}
+
+/** Returns one master on free ports. Without controllers, scheduler and nodes, nothing acts on what was recorded. */
+async function passiveCluster(): Promise<ClusterSpec> {
+  const spec = await withFreePorts(shippedCluster(1));
+  return { ...spec, loops: [], nodes: 0, historyMs: HISTORY_MS };
+}

@@ -1,0 +1,136 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import {
+  isSpread,
+  type NodeGroup,
+  pkiDirectory,
+  readStartRecord,
+  schedulerCopyPath,
+  updateClusterFile,
+  writeStartRecord,
+} from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { withoutApi } from "../../cluster/processes/index.js";
+import type { ClusterSpec } from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
+import { SILENT } from "../../lib/host/index.js";
+import { BackupUnreadable, placeKeys } from "../../master/backups/index.js";
+import { OperationError } from "../base/index.js";
+import type { Imported, NewMember, Restored } from "../member-data/index.js";
+import { placeSchedulerConfig } from "../start/index.js";
+import { type Destination, type Prepared, prepareRestore } from "./prepare.js";
+import { NO_VOLUMES, type RestoredVolumes, type StagedVolumes, stageVolumes } from "./staged-volumes.js";
+import { restoreInto } from "./target.js";
+
+export interface RestoredCluster<Member extends Restored = Restored> {
+  readonly members: ReadonlyMap<string, Member>;
+  readonly spec: ClusterSpec;
+  readonly hollowNodes: number;
+  /** The file or directory that the keys come from. Undefined if there was only a snapshot. */
+  readonly sourcePath: string | undefined;
+  /** Without the earlier keys, the first start creates new ones, and earlier credentials stop working. */
+  readonly hasKeys: boolean;
+  readonly volumes: RestoredVolumes;
+  readonly warnings: readonly string[];
+}
+
+export interface SnapshotOptions extends Destination {
+  readonly file: string;
+  /** Default: KUBERNETES_BUMP if the snapshot has Kubernetes objects, otherwise 0. */
+  readonly bumpRevision?: number | undefined;
+}
+
+export async function restoreSnapshot(options: SnapshotOptions): Promise<RestoredCluster & { readonly bumpRevision: number }> {
+  const { file, dataDir, member } = options;
+  const prepared = await prepareRestore(file, options);
+  const { holdsKubernetes, restoreBackup } = await import("../member-data/index.js");
+  let { bumpRevision } = options;
+  const restored = await writeCluster(options, prepared, {
+    // Volumes belong to the machine that they were saved on, which a single member's machine may not be.
+    stageVolumes: async () => (member === undefined ? stageVolumes(file, dataDir, prepared.source?.backup.volumes ?? []) : NO_VOLUMES),
+    stageMember: async (newMember) => {
+      // Kubelets and controllers that kept running would wait for revisions that they have seen already, and miss every change until then.
+      bumpRevision ??= (await holdsKubernetes(file)) ? CLUSTER_LIMITS.KUBERNETES_BUMP : 0;
+      return restoreBackup({ ...newMember, bumpRevision, file });
+    },
+  });
+  return { ...restored, bumpRevision: bumpRevision ?? 0 };
+}
+
+export interface EtcdOptions extends Destination {
+  readonly etcdDirectory: string;
+  readonly etcdWalDirectory?: string | undefined;
+}
+
+/** Imports the data directory of a stopped etcd. Unless recorded settings say otherwise, the new cluster is only a store, as that etcd was. */
+export async function importEtcdDirectory(options: EtcdOptions): Promise<RestoredCluster<Imported>> {
+  const { etcdDirectory, etcdWalDirectory } = options;
+  const prepared = await prepareRestore(etcdDirectory, options);
+  const spec = prepared.source === undefined ? { ...withoutApi(prepared.spec), nodes: 0 } : prepared.spec;
+  const { importEtcd } = await import("../member-data/index.js");
+  const stages: Stages<Imported> = {
+    stageVolumes: async () => NO_VOLUMES,
+    stageMember: (member) => importEtcd({ ...member, bumpRevision: 0, etcdDirectory, etcdWalDirectory }).catch(throwImportError),
+  };
+  return writeCluster(options, { ...prepared, spec }, stages);
+}
+
+function throwImportError(error: unknown): never {
+  if (!(error instanceof BackupUnreadable)) throw error;
+  const fix = "stop that etcd and try again; or, while it runs, etcdctl snapshot save FILE and trimast snapshot restore FILE";
+  throw new OperationError("snapshotUnreadable", error.message, { fix, cause: error });
+}
+
+interface Stages<Member> {
+  stageVolumes(): Promise<StagedVolumes>;
+  stageMember(member: Omit<NewMember, "bumpRevision">): Promise<Member>;
+}
+
+/** This is the crash protocol. All writes happen under the mark `restoring`, and nothing is published before everything is staged. */
+function writeCluster<Member extends Restored>(
+  destination: Destination,
+  prepared: Prepared,
+  stages: Stages<Member>,
+): Promise<RestoredCluster<Member>> {
+  const { dataDir, command } = destination;
+  const { spec, names, source, warnings } = prepared;
+  return restoreInto(dataDir, { command, members: names }, async (restoration) => {
+    const stagedVolumes = await stages.stageVolumes();
+    const common = { cluster: spec, log: SILENT, stageOnly: true, ...filled({ replaces: replacedClusterId(spec, destination) }) };
+    const members = new Map<string, Member>();
+    for (const name of names) members.set(name, await stages.stageMember({ ...common, name, dataDir: join(dataDir, name) }));
+    restoration.publish();
+    const volumes = await stagedVolumes.publish(restoration);
+    if (source) placeKeys(dataDir, source.backup);
+    // With a cluster.json beside a single member, `up` would create empty members in place of those on other machines.
+    if (destination.member === undefined) recordSettings(dataDir, prepared);
+    for (const [name, { memberId, clusterId }] of members) writeStartRecord(join(dataDir, name), { id: memberId, clusterId });
+    const hollowNodes = addedNodesOf(prepared).reduce((sum, { count }) => sum + count, spec.nodes ?? 0);
+    return { members, spec, hollowNodes, sourcePath: source?.path, hasKeys: hasKeys(dataDir), volumes, warnings };
+  });
+}
+
+/** The old ID counts only if all members are written here. Other machines may not know it, and must derive the same new ID. */
+function replacedClusterId(spec: ClusterSpec, { dataDir, member }: Destination): string | undefined {
+  if (member !== undefined || spec.masters.some((m) => isSpread(spec, m))) return undefined;
+  return spec.masters.map((m) => readStartRecord(join(dataDir, m.name))?.clusterId).find((id) => id !== undefined);
+}
+
+const addedNodesOf = ({ before, source }: Prepared): readonly NodeGroup[] => (before ?? source?.backup)?.addedNodes ?? [];
+
+const hasKeys = (dataDir: string): boolean => ["ca.crt", "ca.key", "sa.key"].every((name) => existsSync(join(pkiDirectory(dataDir), name)));
+
+function recordSettings(dataDir: string, prepared: Prepared): void {
+  const { origin, provenance, before } = prepared;
+  const spec = withSchedulerConfig(dataDir, prepared);
+  const facts = { origin, provenance, addedNodes: addedNodesOf(prepared), ...filled({ startedBy: before?.startedBy }) };
+  updateClusterFile(dataDir, () => ({ formatVersion: 1, spec, ...facts, masters: [] }));
+}
+
+/** If the scheduler's configuration file is gone, the backup's copy replaces it, unless the directory has a copy of its own. */
+function withSchedulerConfig(dataDir: string, { spec, source, before }: Prepared): ClusterSpec {
+  const text = source?.backup.schedulerConfig;
+  if (spec.schedulerConfig === undefined || text === undefined || existsSync(spec.schedulerConfig)) return spec;
+  if (before !== undefined && existsSync(schedulerCopyPath(dataDir))) return spec;
+  return { ...spec, schedulerConfig: placeSchedulerConfig(dataDir, text) };
+}

@@ -1,0 +1,100 @@
+import { EtcdError, GRPC, isUnavailable } from "../../store/etcd/api/index.js";
+import { RemoteAdmin, RemoteError, type RemoteOptions } from "../../store/etcd/rpc/client/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
+import { explainStoreError } from "../observe/remote/index.js";
+
+const REQUEST_TIMEOUT_MS = 5_000;
+/** Before the version is raised, every member hashes its whole store. */
+const RAISE_TIMEOUT_MS = 60_000;
+/** Saving a backup reads the store twice. */
+const BACKUP_TIMEOUT_MS = 15 * 60_000;
+
+export type Versions = Awaited<ReturnType<RemoteAdmin["finishUpgrade"]>>;
+export type UpgradeEvent = Warning | { readonly kind: "backupSaved"; readonly name: string; readonly path: string };
+
+export interface UpgradeOptions {
+  /** Each entry connects to one member. */
+  readonly members: readonly RemoteOptions[];
+  /** Replaces the default timeout of each step. */
+  readonly timeoutMs: number | undefined;
+  /** Called only if the version can be raised, which cannot be undone. */
+  readonly confirm: () => Promise<boolean>;
+  readonly report: Report<UpgradeEvent>;
+}
+
+/** Raises the cluster's version after the members have saved backups. Repeating it changes nothing. */
+export async function raiseClusterVersion({ members, timeoutMs, confirm, report }: UpgradeOptions): Promise<Versions | "declined"> {
+  const { member, versions } = await findMember(members, timeoutMs ?? REQUEST_TIMEOUT_MS);
+  if (versions.clusterVersion >= versions.newestVersion) return versions;
+  if (versions.blockers.length > 0) throw refused(`not running this release, or not reachable: ${versions.blockers.join(", ")}`);
+  if (!(await confirm())) return "declined";
+  const backups = await backUpAll(members, { required: member, timeoutMs: timeoutMs ?? BACKUP_TIMEOUT_MS }, report);
+  for (const { name, path } of backups) report({ kind: "backupSaved", name, path });
+  const raiseMs = timeoutMs ?? RAISE_TIMEOUT_MS;
+  return callFinishUpgrade(member, { dryRun: false, timeoutMs: raiseMs }).catch((error: unknown) => {
+    if (error instanceof RemoteError && error.code === GRPC.failedPrecondition) throw refused(error.message);
+    throw explainStoreError(error, member.endpoints, raiseMs);
+  });
+}
+
+async function callFinishUpgrade(
+  member: RemoteOptions,
+  { dryRun, timeoutMs }: { readonly dryRun: boolean; readonly timeoutMs: number },
+): Promise<Versions> {
+  const admin = new RemoteAdmin(member);
+  try {
+    return await admin.finishUpgrade({ deadlineMonotonicMs: performance.now() + timeoutMs }, { dryRun });
+  } finally {
+    admin.close();
+  }
+}
+
+/** Each member that keeps backups saves one. The client ports of some may not be reachable from here, but that of `required` was. */
+async function backUpAll(
+  members: readonly RemoteOptions[],
+  { required, timeoutMs }: { readonly required: RemoteOptions; readonly timeoutMs: number },
+  report: Report<UpgradeEvent>,
+): Promise<readonly { readonly name: string; readonly path: string }[]> {
+  const backUp = async (member: RemoteOptions) => {
+    const admin = new RemoteAdmin(member);
+    const within = (ms: number) => ({ deadlineMonotonicMs: performance.now() + ms });
+    try {
+      // A backup may take minutes; an endpoint that is silent must not.
+      await admin.status(within(Math.min(timeoutMs, REQUEST_TIMEOUT_MS)));
+      return [await admin.backUpForUpgrade(within(timeoutMs))];
+    } catch (error) {
+      if (member === required) throw explainStoreError(error, member.endpoints, timeoutMs);
+      report({ kind: "warning", text: `no backup at ${member.endpoints.join()}: ${(error as Error).message}` });
+      return [];
+    } finally {
+      admin.close();
+    }
+  };
+  const answers = (await Promise.all(members.map(backUp))).flat();
+  const failed = answers.find(({ why }) => why !== "");
+  if (failed !== undefined)
+    throw new OperationError("upgradeBlocked", `${failed.name} cannot save a backup first: ${failed.why}`, { fix: failed.fix });
+  return answers.filter(({ path }) => path !== "");
+}
+
+/** Returns the first member that responds. Others may be down, or run an earlier release. */
+async function findMember(
+  members: readonly RemoteOptions[],
+  timeoutMs: number,
+): Promise<{ readonly member: RemoteOptions; readonly versions: Versions }> {
+  const attempts = members.map(async (member) => ({ member, versions: await callFinishUpgrade(member, { dryRun: true, timeoutMs }) }));
+  try {
+    return await Promise.any(attempts);
+  } catch (failure) {
+    const errors: readonly unknown[] = (failure as AggregateError).errors;
+    const endpoints = members.flatMap((member) => member.endpoints);
+    const isEarlier = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unimplemented;
+    const earlier = endpoints.filter((_, at) => isEarlier(errors[at]));
+    const refusal = errors.find((error) => error instanceof EtcdError && !isUnavailable(error));
+    if (refusal === undefined && earlier.length > 0) throw refused(`not running this release: ${earlier.join(", ")}`);
+    const isAway = (error: unknown): boolean => error instanceof RemoteError && error.code === GRPC.unavailable;
+    throw explainStoreError(refusal ?? errors.find((error) => !isAway(error)) ?? errors[0], endpoints, timeoutMs);
+  }
+}
+
+const refused = (why: string): OperationError => new OperationError("upgradeBlocked", why);

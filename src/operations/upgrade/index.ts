@@ -1,0 +1,1 @@
+export { raiseClusterVersion, type UpgradeEvent, type UpgradeOptions, type Versions } from "./finish.js";

@@ -1,0 +1,18 @@
+import { existsSync } from "node:fs";
+import { hasQuorum } from "../../cluster/members/index.js";
+import { fixFor } from "../../cluster/settings/index.js";
+import { OperationError } from "../../operations/base/index.js";
+import { observe } from "../../operations/observe/index.js";
+
+export function refuseExistingFile(path: string): void {
+  if (existsSync(path)) throw new OperationError("wrongValue", `${path} exists`, { fix: "name another file" });
+}
+
+/** Throws if a recording cannot begin. One that follows the cluster can wait for a quorum, but one of the past alone cannot. */
+export async function checkRecordable(dataDir: string, file: string, { needsQuorum }: { readonly needsQuorum: boolean }): Promise<void> {
+  const { quorum } = await observe(dataDir);
+  if (!needsQuorum && quorum.up === 0)
+    throw new OperationError("notRunning", `no master runs in ${dataDir}`, { fix: fixFor("mastersDown") });
+  refuseExistingFile(file);
+  if (needsQuorum && !hasQuorum(quorum)) throw new OperationError("noQuorum", "the cluster has no quorum");
+}

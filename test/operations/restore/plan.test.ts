@@ -1,0 +1,77 @@
+import { describe, expect, test } from "vitest";
+import { type ClusterSpec, provenanceOf, resolveSpec, shippedCluster } from "../../../src/cluster/settings/index.js";
+import { parseClusterConfig } from "../../../src/cluster/settings/parse.js";
+import { type PlanInput, planRestore } from "../../../src/operations/restore/plan.js";
+
+const MASTERS = [{ name: "m1", client: "127.0.0.1:2379", peer: "127.0.0.1:2380", apiserver: "127.0.0.1:16443" }];
+function file(keys: object) {
+  const text = JSON.stringify({
+    apiVersion: "trimast.dev/v1alpha1",
+    kind: "Cluster",
+    metadata: { name: "c" },
+    spec: { masters: MASTERS, ...keys },
+  });
+  return { wanted: parseClusterConfig(text, "/c.yaml"), isFile: true, origin: "c.yaml" };
+}
+function recorded(keys: object) {
+  const resolved = resolveSpec({ way: "up", ...file(keys) });
+  return { spec: resolved.spec, provenance: provenanceOf(resolved.spec, resolved), origin: "c.yaml" };
+}
+const THREE = { wanted: shippedCluster(3), isFile: false, origin: "three-masters.yaml" };
+const FILES = { encryptionConfig: "/enc.yaml", admissionConfig: "/admission.yaml", auditPolicy: "/audit.yaml" };
+const TLS = { tls: { cluster: true } };
+const OPEN = recorded({ allowedUsers: "*" });
+const PROTECTED = recorded({ ...FILES, ...TLS });
+const ENCRYPTED = recorded({ encryptionConfig: "/old.yaml" });
+
+/** Lists the settings of these tests that a cluster has. */
+const traitsOf = (spec: ClusterSpec): string =>
+  Object.entries({
+    encryption: spec.encryptionConfig,
+    admission: spec.admissionConfig,
+    audit: spec.auditPolicy,
+    tls: spec.masters.every((m) => m.tls && [...m.clientUrls, ...m.advertisePeerUrls].every((url) => url.startsWith("https:"))),
+    open: spec.masters[0]?.serving?.allowedUsers,
+    dualStack: spec.dualStack,
+  })
+    .flatMap(([name, value]) => (value ? [name] : []))
+    .join(" ");
+const ALL = "encryption admission audit tls";
+
+describe("the settings of a restored cluster", () => {
+  test.each<[string, PlanInput, string]>([
+    ["in place", { directory: PROTECTED, backup: OPEN }, ALL],
+    ["in place, on other masters", { directory: PROTECTED, backup: OPEN, cluster: THREE }, ALL],
+    ["in place, with a file", { directory: PROTECTED, backup: OPEN, cluster: file(TLS) }, ALL],
+    ["in place, one member", { directory: PROTECTED, backup: OPEN, isOneMember: true }, ALL],
+    ["in place, from an encrypted backup", { directory: OPEN, backup: PROTECTED }, "encryption open"],
+    ["in place, from a dual-stack backup", { directory: OPEN, backup: recorded({ dualStack: true }) }, "open dualStack"],
+    ["in place, with a file that chooses the keys", { directory: PROTECTED, backup: ENCRYPTED, cluster: file({ ...FILES, ...TLS }) }, ALL],
+    ["elsewhere", { backup: PROTECTED }, ALL],
+    ["elsewhere, on other masters", { backup: PROTECTED, cluster: THREE }, ALL],
+    ["elsewhere, with a file that adds TLS", { backup: OPEN, cluster: file(TLS) }, "tls"],
+    ["elsewhere, with a file that removes TLS", { backup: PROTECTED, cluster: file({ unset: ["tls"] }) }, "encryption admission audit"],
+    ["elsewhere, with a file that removes encryption", { backup: ENCRYPTED, cluster: file({ unset: ["encryptionConfig"] }) }, ""],
+    ["from a snapshot alone", {}, ""],
+  ])("%s", (_, input, traits) => expect(traitsOf(planRestore(input).spec)).toBe(traits));
+
+  test.each<[string, PlanInput, string]>([
+    ["a file without the directory's TLS", { directory: PROTECTED, backup: OPEN, cluster: file({}) }, "the cluster has tls"],
+    ["a file without the backup's TLS", { backup: PROTECTED, cluster: file({}) }, "the cluster has tls"],
+    [
+      "other masters for the user's certificates",
+      { backup: recorded({ tls: { client: { certFile: "/c", keyFile: "/k" } } }), cluster: THREE },
+      "tls",
+    ],
+    ["two different encryption files", { directory: PROTECTED, backup: ENCRYPTED }, "may lack its keys"],
+    ["one member whose file lacks encryption", { backup: ENCRYPTED, cluster: file({}), isOneMember: true }, "has encryptionConfig"],
+    ["one member without a file", { backup: recorded({ auditPolicy: "/a" }), isOneMember: true }, "auditPolicy"],
+    ["one encrypted member in a plain directory", { directory: OPEN, backup: ENCRYPTED, isOneMember: true }, "encryptionConfig"],
+  ])("refuses %s", (_, input, message) => expect(() => planRestore(input)).toThrow(message));
+
+  test.each<[string, PlanInput, readonly string[]]>([
+    ["nothing", { directory: PROTECTED, backup: OPEN }, []],
+    ["a wider grant", { directory: recorded({}), backup: OPEN, cluster: file({ allowedUsers: "*" }) }, ["less restricted"]],
+    ["the backup's encryption", { directory: OPEN, backup: ENCRYPTED }, ["/old.yaml"]],
+  ])("warns of %s", (_, input, parts) => expect(planRestore(input).warnings).toEqual(parts.map((part) => expect.stringContaining(part))));
+});
