@@ -142,7 +142,7 @@ function byService(dataDir: string, { name, status, clientUrl }: MemberView): ()
 function toRestartError(name: string, error: Error): OperationError {
   if (!(error instanceof RemoteError && error.code === GRPC.failedPrecondition))
     return new OperationError("noResponse", `${name} did not take the restart: ${error.message}`);
-  return new OperationError("startFailed", `${name} was not restarted: ${error.message}`, {
+  return new OperationError("startFailed", error.message, {
     fix: `correct that on the machine of ${name}, then repeat the command`,
     cause: error,
   });
