@@ -4,10 +4,11 @@ import { clientEnvironment } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
 import { clusterIn } from "../../operations/observe/index.js";
 import { CommandNotStarted, startCommand } from "../../testing/keeper/index.js";
+import { refuseExistingFile } from "../../testing/recorder/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { quoted } from "../hints.js";
 import type { Out } from "../out.js";
-import { recordingName, recordPast, refuseExisting } from "../restore/record.js";
+import { recordingName, recordPast } from "../restore/record.js";
 import { bad, ok, warn } from "../style.js";
 import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
@@ -29,7 +30,7 @@ export async function run(
   checkFlags(flags);
   if (strict && seed === undefined)
     throw new CliError("TE0001", "--strict judges the command under --chaos", { fix: "trimast run --chaos --strict -- ./e2e.sh" });
-  if (typeof recording === "string") refuseExisting(recording);
+  if (typeof recording === "string") refuseExistingFile(recording);
   const chaos = seed === undefined ? undefined : new (await import("./chaos.js")).ChaosRun(seed, out);
   const cleanup = await startCleanup(out);
   try {

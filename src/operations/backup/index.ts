@@ -1,0 +1,2 @@
+export { type SavedBackup, type SaveOptions, saveBackup } from "./save.js";
+export { throwVolumesError, volumePath } from "./volumes.js";

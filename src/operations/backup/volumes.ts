@@ -1,0 +1,53 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { claimsFolder, type LocalVolume, localVolumes, masterDirectory, readClusterFile } from "../../cluster/directory/index.js";
+import { ProgramError } from "../../lib/host/programs/index.js";
+import { checksumOf, volumesBackupPath } from "../../master/backups/index.js";
+import { OperationError } from "../base/index.js";
+
+/** What became of the volumes in the data directory, which the store does not hold. */
+export type SavedVolumes =
+  | { readonly kind: "none" }
+  | { readonly kind: "leftOut"; readonly volumes: readonly LocalVolume[] }
+  | {
+      readonly kind: "saved";
+      readonly volumes: readonly LocalVolume[];
+      readonly file: string;
+      readonly bytes: number;
+      /** Files changed while they were copied. */
+      readonly isChanged: boolean;
+    };
+
+/** Archives the volumes beside the snapshot if they are wanted, and otherwise lists them. */
+export async function saveVolumes(snapshot: string, dataDir: string, isWanted: boolean): Promise<SavedVolumes> {
+  const volumes = localVolumes(dataDir);
+  if (volumes.length === 0) return { kind: "none" };
+  if (!isWanted) return { kind: "leftOut", volumes };
+  const file = volumesBackupPath(snapshot);
+  const { archiveVolumes } = await import("../../node/containers/index.js");
+  const { bytes, isChanged } = await archiveVolumes(file, foldersOf(dataDir, volumes), checksumOf(snapshot)).catch(throwVolumesError);
+  return { kind: "saved", volumes, file, bytes, isChanged };
+}
+
+/** The path is relative to the data directory. */
+export const volumePath = ({ node, name }: LocalVolume): string => join(claimsFolder(node), name);
+/** Each volume has a JSON file beside it that names its PVC. */
+const foldersOf = (dataDir: string, volumes: readonly LocalVolume[]) => ({
+  base: dataDir,
+  paths: volumes.map(volumePath).flatMap((path) => [path, ...[`${path}.json`].filter((file) => existsSync(join(dataDir, file)))]),
+});
+
+export function hasPushedImages(dataDir: string): boolean {
+  const masters = readClusterFile(dataDir)?.spec.masters ?? [];
+  return masters.some(({ name }) => {
+    const blobs = join(masterDirectory(dataDir, name), "images/blobs/sha256");
+    return existsSync(blobs) && readdirSync(blobs).length > 0;
+  });
+}
+
+export async function throwVolumesError(error: unknown): Promise<never> {
+  const { VolumesUnreadable } = await import("../../node/containers/index.js");
+  if (error instanceof VolumesUnreadable || error instanceof ProgramError)
+    throw new OperationError("volumesFailed", error.message, { cause: error });
+  throw error;
+}

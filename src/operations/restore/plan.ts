@@ -1,0 +1,127 @@
+import {
+  type ClusterSpec,
+  changedKeys,
+  componentSettings,
+  guardProtections,
+  type Layer,
+  type Provenance,
+  protectingSettings,
+  type Resolution,
+  resolveSpec,
+  rolesIn,
+  SettingsRefused,
+  shippedCluster,
+  shippedPath,
+} from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
+
+/** The settings that a data directory or a backup records. */
+export interface RecordedSettings {
+  readonly spec: ClusterSpec;
+  readonly provenance?: Provenance | undefined;
+  /** The file that they come from, for messages. */
+  readonly origin: string;
+}
+
+/** A cluster that the user asked for: their own file, or a shipped one with a number of masters. */
+export interface WantedCluster {
+  readonly wanted: ClusterSpec;
+  readonly isFile: boolean;
+  readonly origin: string;
+}
+
+export interface PlanInput {
+  /** The cluster that the target directory has. With it, the restore is in place. */
+  readonly directory?: RecordedSettings | undefined;
+  readonly backup?: RecordedSettings | undefined;
+  readonly cluster?: WantedCluster | undefined;
+  /** Only one member is restored. `trimast master` will start it, which follows its file alone and inherits nothing. */
+  readonly isOneMember?: boolean;
+  readonly wantsAuto?: boolean;
+}
+
+export interface RestorePlan extends Resolution {
+  readonly origin: string;
+}
+
+const MASTERS_BY_DEFAULT = 3;
+
+/** Decides the settings of the restored cluster. Pure; throws SettingsRefused if a protection would be lost. */
+export function planRestore(input: PlanInput): RestorePlan {
+  const { directory, backup, cluster } = input;
+  const last = directory === undefined ? backup : withNeedsOfData(directory, input);
+  const plan = resolveSettings(input, last);
+  if (last === undefined) return { ...plan, warnings: [] };
+  const weakened = guardProtections({ last: last.spec, next: plan.spec, file: cluster?.isFile ? cluster.wanted : undefined });
+  const lost = changedKeys(last.spec, plan.spec).flatMap(({ key, isDefault }) => (isDefault ? [key] : []));
+  const whose = directory === undefined ? "backup" : "directory";
+  const gainsEncryption =
+    directory !== undefined && directory.spec.encryptionConfig !== last.spec.encryptionConfig && plan.spec.encryptionConfig !== undefined;
+  const warnings = [
+    ...(lost.length === 0 ? [] : [`settings of the ${whose}'s cluster that the new one lacks: ${lost.join(", ")}`]),
+    ...weakened.filter((key) => !lost.includes(key)).map((key) => `the file changes ${key}: the cluster is less restricted than before`),
+    ...(gainsEncryption ? [`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${plan.spec.encryptionConfig}`] : []),
+  ];
+  return { ...plan, warnings };
+}
+
+/** Adds what the backup's data depends on: its Secrets may be encrypted, and its Services may have IPv6 addresses. */
+function withNeedsOfData(directory: RecordedSettings, { backup, cluster }: PlanInput): RecordedSettings {
+  const own = directory.spec.encryptionConfig;
+  const needed = backup?.spec.encryptionConfig;
+  const isDecided = cluster?.wanted.encryptionConfig !== undefined || cluster?.wanted.unset?.includes("encryptionConfig") === true;
+  if (own !== undefined && needed !== undefined && own !== needed && !isDecided)
+    throw new SettingsRefused(
+      "file",
+      `the backup was encrypted with ${needed}, and the directory's cluster uses ${own}, which may lack its keys`,
+      "add --config FILE, with an encryptionConfig that has the backup's keys",
+    );
+  const needs = filled({ encryptionConfig: own ?? needed, dualStack: backup?.spec.dualStack || undefined });
+  return { ...directory, spec: { ...directory.spec, ...needs } };
+}
+
+function resolveSettings(
+  { directory, cluster, isOneMember, wantsAuto = false }: PlanInput,
+  last: RecordedSettings | undefined,
+): RestorePlan {
+  const shipped = { wanted: shippedCluster(MASTERS_BY_DEFAULT), isFile: false, origin: shippedPath(MASTERS_BY_DEFAULT) };
+  const { wanted, isFile, origin } = cluster ?? shipped;
+  if (isOneMember) {
+    const stored = cluster === undefined ? directory : undefined;
+    if (stored !== undefined)
+      return { ...resolveSpec({ way: "master", wanted: stored.spec, isFile: false, stored }), origin: stored.origin };
+    return { ...resolveSpec({ way: "master", wanted, isFile: true }), origin };
+  }
+  if (last === undefined) return { ...resolveSpec({ way: "up", wanted, isFile, wantsAuto, inherited: {} }), origin };
+  if (cluster === undefined)
+    return { ...resolveSpec({ way: "up", wanted: last.spec, isFile: false, wantsAuto, stored: last }), origin: last.origin };
+  // `stored` is not passed, because a restore may change what a start must not: the masters, their addresses and their TLS.
+  const masters = isFile ? wanted : withTlsOf(last.spec, wanted);
+  return { ...resolveSpec({ way: "up", wanted: masters, isFile, wantsAuto, inherited: inheritedFrom(last.spec) }), origin };
+}
+
+/** Returns the settings that a cluster keeps on other masters, unless the user's file sets them or lists them in `unset`. */
+const inheritedFrom = (spec: ClusterSpec): Layer => ({
+  roles: rolesIn(spec),
+  nodes: 0,
+  ...componentSettings(spec),
+  ...protectingSettings(spec),
+  ...filled({ dualStack: spec.dualStack }),
+});
+
+/** Gives shipped masters the TLS that Trimast issues itself. A user's certificates may not fit other masters, so the guard refuses those. */
+function withTlsOf(last: ClusterSpec, shipped: ClusterSpec): ClusterSpec {
+  const tls = last.masters[0]?.tls;
+  if (tls === undefined || tls.client?.kind === "files" || tls.peer?.kind === "files") return shipped;
+  const secure = (urls: readonly string[], side: "client" | "peer"): readonly string[] =>
+    tls[side] === undefined ? urls : urls.map((url) => url.replace(/^http:/, "https:"));
+  const masters = shipped.masters.map((master) => ({
+    ...master,
+    tls,
+    clientUrls: secure(master.clientUrls, "client"),
+    advertiseClientUrls: secure(master.advertiseClientUrls, "client"),
+    peerUrls: secure(master.peerUrls, "peer"),
+    advertisePeerUrls: secure(master.advertisePeerUrls, "peer"),
+  }));
+  return { ...shipped, masters };
+}
