@@ -6,9 +6,9 @@ import type { ClusterFile } from "../../cluster/directory/index.js";
 import { prepareCertificates } from "../../cluster/pki/index.js";
 import { type ClusterBackup, placeKeys } from "../../master/backups/index.js";
 import { askForMembers, refuseRecovery } from "../../master/machine/index.js";
-import { askMemberOf } from "../../operations/observe/remote/index.js";
-import { CliError } from "../errors.js";
-import type { OwnMaster } from "./place.js";
+import { askMemberOf } from "../observe/remote/index.js";
+import { CliError } from "../../cli/errors.js";
+import type { OwnMaster } from "../machine/index.js";
 
 interface Survey {
   readonly dataDir: string;

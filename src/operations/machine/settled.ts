@@ -1,8 +1,8 @@
 import { type ClusterView, clusterMembers, pollUntil } from "../../cluster/members/index.js";
 import { mayChange } from "../../master/machine/index.js";
-import { observeEverywhere } from "../../operations/observe/index.js";
-import type { Out } from "../out.js";
-import { quorumLines } from "../printers.js";
+import { observeEverywhere } from "../observe/index.js";
+import type { Out } from "../../cli/out.js";
+import { quorumLines } from "../../cli/printers.js";
 
 /** Masters take and give up votes within seconds, if they can. */
 const SETTLE_MS_MAX = 20_000;

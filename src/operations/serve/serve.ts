@@ -17,11 +17,11 @@ import type { Log } from "../../lib/host/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { refOf } from "../../lib/host/process/index.js";
 import { MACHINE_LIMITS, MembershipKeeper, specOf } from "../../master/machine/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
-import { isDiskFull, keepNode, nodeArguments, recordProcess, serviceProcesses, waitForRoom } from "../../operations/service/index.js";
-import { CliError, type ErrorCode, EXIT, type ExitCode } from "../errors.js";
-import { startError } from "../verbs/master.js";
-import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "./place.js";
+import { clusterIn } from "../observe/index.js";
+import { isDiskFull, keepNode, nodeArguments, recordProcess, serviceProcesses, waitForRoom } from "../service/index.js";
+import { CliError, type ErrorCode, EXIT, type ExitCode } from "../../cli/errors.js";
+import { startError } from "../../cli/verbs/master.js";
+import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "../machine/index.js";
 
 /** Another start would end the same way, so systemd does not try it. */
 const FOR_AN_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
@@ -57,7 +57,7 @@ export async function serve(flags: { readonly dataDir?: string }): Promise<ExitC
 async function isMasterNeeded(dataDir: string, machine: MachineFile): Promise<boolean> {
   if (machine.role !== "master") return false;
   const { spec } = await ownMaster(dataDir, machine);
-  const { askMemberOf } = await import("../../operations/observe/remote/index.js");
+  const { askMemberOf } = await import("../observe/remote/index.js");
   const ask = askMemberOf(dataDir, { formatVersion: 1, spec, origin: "", masters: [] });
   const urls = spec.masters.flatMap(({ name, advertiseClientUrls }) => (name === machine.name ? [] : advertiseClientUrls.slice(0, 1)));
   const answers = await Promise.all(urls.map((url) => ask(url)));
@@ -115,7 +115,7 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
   const { spec, master, settings } = own;
   const { name } = master;
   const { runMaster } = await import("../../master/process/index.js");
-  const { storedIds } = await import("../../operations/member-data/index.js");
+  const { storedIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
   refuseOutsider(dataDir, own);
   if (!holdsMemberData(directory) && (await storedIds(directory)) === undefined) throw lostDataRefusal(dataDir, spec, name);
@@ -135,7 +135,7 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
     controlled,
   );
   // Loaded now: after an upgrade of the package, the files of this release are gone.
-  const { askMemberOf } = await import("../../operations/observe/remote/index.js");
+  const { askMemberOf } = await import("../observe/remote/index.js");
   new MembershipKeeper({
     member,
     ask: (url) => askMemberOf(dataDir, clusterIn(dataDir))(url),

@@ -12,15 +12,15 @@ import {
   writeMachineFile,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
-import { observeEverywhere } from "../../operations/observe/index.js";
-import { nodeRoot, removeUnit, stopService, UNIT } from "../../operations/service/index.js";
-import { confirmOrRefuse } from "../confirm.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { megabytes } from "../printers.js";
-import { ok, warn } from "../style.js";
-import { deleteCluster } from "../verbs/lifecycle.js";
-import { machineDirOf } from "./place.js";
+import { observeEverywhere } from "../observe/index.js";
+import { nodeRoot, removeUnit, stopService, UNIT } from "../service/index.js";
+import { confirmOrRefuse } from "../../cli/confirm.js";
+import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
+import type { Out } from "../../cli/out.js";
+import { megabytes } from "../../cli/printers.js";
+import { ok, warn } from "../../cli/style.js";
+import { deleteCluster } from "../../cli/verbs/lifecycle.js";
+import { machineDirOf } from "../machine/index.js";
 
 export interface UninstallFlags {
   readonly dataDir?: string;

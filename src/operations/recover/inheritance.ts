@@ -2,12 +2,12 @@ import type { RecoveryFacts } from "../../cluster/directory/index.js";
 import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { listBackups } from "../../master/backups/index.js";
 import { asOldMasters, inheritRecoveries } from "../../master/machine/index.js";
-import { type BackupOrigin, readOrigin } from "../../operations/member-data/index.js";
-import { CliError } from "../errors.js";
-import { wholeNumber } from "../kv/values.js";
-import type { Out } from "../out.js";
-import { warn } from "../style.js";
-import type { OwnMaster } from "./place.js";
+import { type BackupOrigin, readOrigin } from "../member-data/index.js";
+import { CliError } from "../../cli/errors.js";
+import { wholeNumber } from "../../cli/kv/values.js";
+import type { Out } from "../../cli/out.js";
+import { warn } from "../../cli/style.js";
+import type { OwnMaster } from "../machine/index.js";
 
 /** Revisions must stay exact as numbers, also after many recoveries. */
 const BUMP_MAX = 1e13;

@@ -10,17 +10,17 @@ import { releaseLeases } from "../../master/loops/index.js";
 import { forgetOldMaster, freeName, hostOf, isNameBound, untilAccepted } from "../../master/machine/index.js";
 import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
-import { adminOf } from "../../operations/observe/api/index.js";
-import { observeEverywhere } from "../../operations/observe/index.js";
-import { tlsFor } from "../../operations/store-tls/index.js";
+import { adminOf } from "../observe/api/index.js";
+import { observeEverywhere } from "../observe/index.js";
+import { tlsFor } from "../store-tls/index.js";
 import type { CallContext, Member } from "../../store/etcd/api/index.js";
 import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { dataDirOf } from "../resolve.js";
-import { ok, warn } from "../style.js";
-import { isNodeReady } from "./launch.js";
-import { printSettled } from "./settled.js";
+import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
+import type { Out } from "../../cli/out.js";
+import { dataDirOf } from "../../cli/resolve.js";
+import { ok, warn } from "../../cli/style.js";
+import { isNodeReady } from "../machine/index.js";
+import { printSettled } from "../machine/index.js";
 
 export interface RemoveFlags {
   readonly dataDir?: string;

@@ -16,29 +16,17 @@ import { filled, hexId } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
 import { type ClusterBackup, hasOtherKeys, listBackups, placeKeys, readClusterBackup, saveBackup } from "../../master/backups/index.js";
 import { asOldMasters, hostOf, listedIn, settingsOf, settingsPath } from "../../master/machine/index.js";
-import { readOrigin, recoverMember, snapshotAlone, storedIds } from "../../operations/member-data/index.js";
-import { stopService, unitOf } from "../../operations/service/index.js";
-import { confirmOrRefuse } from "../confirm.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { quoted } from "../hints.js";
-import type { Out } from "../out.js";
-import { ok, warn } from "../style.js";
+import { readOrigin, recoverMember, snapshotAlone, storedIds } from "../member-data/index.js";
+import { stopService, unitOf } from "../service/index.js";
+import { confirmOrRefuse } from "../../cli/confirm.js";
+import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
+import { quoted } from "../../cli/hints.js";
+import type { Out } from "../../cli/out.js";
+import { ok, warn } from "../../cli/style.js";
 import { bumpOf, inherit } from "./inheritance.js";
-import { frontOf } from "./init.js";
-import { finishFounding, launch, printInvitations } from "./launch.js";
-import {
-  atPresentAddress,
-  machineDirOf,
-  type OwnMaster,
-  ownMaster,
-  type PlaceFlags,
-  placeOf,
-  refuseOtherPlace,
-  refuseSettings,
-  refuseUnfitMachine,
-  refuseUninstalled,
-  rememberSpec,
-} from "./place.js";
+import { frontOf } from "../init/index.js";
+import { finishFounding, launch, printInvitations } from "../machine/index.js";
+import { atPresentAddress, machineDirOf, type OwnMaster, ownMaster, type PlaceFlags, placeOf, refuseOtherPlace, refuseSettings, refuseUnfitMachine, refuseUninstalled, rememberSpec } from "../machine/index.js";
 import { refuseSurvivors } from "./survivors.js";
 
 export interface RecoverFlags extends PlaceFlags {

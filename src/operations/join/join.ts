@@ -25,29 +25,17 @@ import {
   type WorkerAnswer,
 } from "../../master/machine/index.js";
 import { enrollNode, isSavedCertificateRefused, pinOf } from "../../node/process/index.js";
-import { joinKubeconfigPath, nodeRoot, serviceProcesses, stopService } from "../../operations/service/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import type { Out } from "../out.js";
-import { secretOf } from "../secrets.js";
-import { ok, warn } from "../style.js";
+import { joinKubeconfigPath, nodeRoot, serviceProcesses, stopService } from "../service/index.js";
+import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
+import type { Out } from "../../cli/out.js";
+import { secretOf } from "../../cli/secrets.js";
+import { ok, warn } from "../../cli/style.js";
 import { askToJoin, type Inviter, reachInviter, serverOf } from "./inviter.js";
-import { launch } from "./launch.js";
-import {
-  alreadySetUp,
-  machineDirOf,
-  ownMaster,
-  type PlaceFlags,
-  placeOf,
-  refuseOtherPlace,
-  refuseSettings,
-  refuseTakenPorts,
-  refuseUnfitMachine,
-  refuseUninstalled,
-  rememberSpec,
-} from "./place.js";
+import { launch } from "../machine/index.js";
+import { alreadySetUp, machineDirOf, ownMaster, type PlaceFlags, placeOf, refuseOtherPlace, refuseSettings, refuseTakenPorts, refuseUnfitMachine, refuseUninstalled, rememberSpec } from "../machine/index.js";
 import { reconnect } from "./reconnect.js";
-import { printSettled } from "./settled.js";
-import { deleteToken } from "./token.js";
+import { printSettled } from "../machine/index.js";
+import { deleteToken } from "../tokens/index.js";
 
 export interface JoinFlags extends PlaceFlags {
   readonly master: string;
@@ -180,7 +168,7 @@ const enroll = (dataDir: string, { name }: MachineFile): Promise<HttpsOptions> =
 
 async function enterAsMaster({ dataDir, machine, token, inviter }: Joining, out: Out): Promise<MachineFile> {
   const { name, address } = machine;
-  const { becomeMember, storedIds } = await import("../../operations/member-data/index.js");
+  const { becomeMember, storedIds } = await import("../member-data/index.js");
   const directory = masterDirectory(dataDir, name);
   const ids = await storedIds(directory);
   // A member that has run and lost its log must not come back under its id.

@@ -13,14 +13,14 @@ import {
   tokenField,
 } from "../../master/machine/index.js";
 import { createBootstrapToken, kubeconfigText, pinOf, withClient } from "../../node/process/index.js";
-import { adminOf, readAdmin } from "../../operations/observe/api/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
-import type { Out } from "../out.js";
-import { age } from "../printers.js";
-import { dataDirOf } from "../resolve.js";
-import { ok, table } from "../style.js";
+import { adminOf, readAdmin } from "../observe/api/index.js";
+import { clusterIn } from "../observe/index.js";
+import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
+import { inDirectory } from "../../cli/hints.js";
+import type { Out } from "../../cli/out.js";
+import { age } from "../../cli/printers.js";
+import { dataDirOf } from "../../cli/resolve.js";
+import { ok, table } from "../../cli/style.js";
 
 export interface TokenFlags {
   readonly dataDir?: string;

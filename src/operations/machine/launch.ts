@@ -14,16 +14,16 @@ import { hexId } from "../../lib/base/index.js";
 import { SILENT } from "../../lib/host/index.js";
 import { changeRecovery, untilAccepted } from "../../master/machine/index.js";
 import { withClient } from "../../node/process/index.js";
-import { hasSystemd, installUnit, serviceProcesses, UNIT, unitWarnings } from "../../operations/service/index.js";
-import { CliError, EXIT } from "../errors.js";
-import { asTyped, quoted } from "../hints.js";
-import { isReady } from "../nodes/node-releases.js";
-import type { Out } from "../out.js";
-import { useKubeconfig } from "../platform.js";
-import { ok, warn } from "../style.js";
-import { startError } from "../verbs/master.js";
+import { hasSystemd, installUnit, serviceProcesses, UNIT, unitWarnings } from "../service/index.js";
+import { CliError, EXIT } from "../../cli/errors.js";
+import { asTyped, quoted } from "../../cli/hints.js";
+import { isReady } from "../../cli/nodes/node-releases.js";
+import type { Out } from "../../cli/out.js";
+import { useKubeconfig } from "../../cli/platform.js";
+import { ok, warn } from "../../cli/style.js";
+import { startError } from "../../cli/verbs/master.js";
 import { installedProgram, ownMaster, rememberSpec } from "./place.js";
-import { type Invitation, invite } from "./token.js";
+import { type Invitation, invite } from "../tokens/index.js";
 
 /** A joiner first receives the whole store. */
 const READY_MS_MAX = 10 * 60_000;

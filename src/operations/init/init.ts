@@ -14,23 +14,13 @@ import {
 import { DEFAULT_STORE, LOOPS, readSettingsFile } from "../../cluster/settings/index.js";
 import { readText } from "../../lib/host/text/index.js";
 import { MACHINE_LIMITS, masterAt, settingsPath, urlAt, withSettingsFile } from "../../master/machine/index.js";
-import { CliError, EXIT, type ExitCode } from "../errors.js";
-import { inDirectory } from "../hints.js";
-import type { Out } from "../out.js";
-import { flagLayer } from "../settings.js";
-import { ok } from "../style.js";
-import { finishFounding, launch, printInvitations } from "./launch.js";
-import {
-  alreadySetUp,
-  machineDirOf,
-  type PlaceFlags,
-  placeOf,
-  refuseOtherPlace,
-  refuseSettings,
-  refuseTakenPorts,
-  refuseUnfitMachine,
-  refuseUninstalled,
-} from "./place.js";
+import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
+import { inDirectory } from "../../cli/hints.js";
+import type { Out } from "../../cli/out.js";
+import { flagLayer } from "../../cli/settings.js";
+import { ok } from "../../cli/style.js";
+import { finishFounding, launch, printInvitations } from "../machine/index.js";
+import { alreadySetUp, machineDirOf, type PlaceFlags, placeOf, refuseOtherPlace, refuseSettings, refuseTakenPorts, refuseUnfitMachine, refuseUninstalled } from "../machine/index.js";
 
 export interface InitFlags extends PlaceFlags {
   readonly config?: string;

@@ -30,10 +30,10 @@ import {
   usualAddress,
   withSettingsFile,
 } from "../../master/machine/index.js";
-import { hasSystemd, UNIT_PATH, unitOf } from "../../operations/service/index.js";
-import { checkNewSettings, refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../../operations/start/index.js";
-import { CliError } from "../errors.js";
-import { flagLayer } from "../settings.js";
+import { hasSystemd, UNIT_PATH, unitOf } from "../service/index.js";
+import { checkNewSettings, refuseForeignFiles, refuseFullDisk, rememberedCluster } from "../start/index.js";
+import { CliError } from "../../cli/errors.js";
+import { flagLayer } from "../../cli/settings.js";
 
 export interface PlaceFlags {
   readonly dataDir?: string;

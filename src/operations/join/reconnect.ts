@@ -5,12 +5,12 @@ import { pollUntil, statusOf } from "../../cluster/members/index.js";
 import { StatusError } from "../../kube/client/index.js";
 import { hostOf, urlAt } from "../../master/machine/index.js";
 import { moveToServer } from "../../node/process/index.js";
-import { clusterIn } from "../../operations/observe/index.js";
-import { askMemberOf } from "../../operations/observe/remote/index.js";
-import { joinKubeconfigPath, nodeRoot, serviceProcesses, UNIT } from "../../operations/service/index.js";
-import { CliError } from "../errors.js";
-import type { Out } from "../out.js";
-import { ok, warn } from "../style.js";
+import { clusterIn } from "../observe/index.js";
+import { askMemberOf } from "../observe/remote/index.js";
+import { joinKubeconfigPath, nodeRoot, serviceProcesses, UNIT } from "../service/index.js";
+import { CliError } from "../../cli/errors.js";
+import type { Out } from "../../cli/out.js";
+import { ok, warn } from "../../cli/style.js";
 
 /** For each step: both services may be restarting with their new addresses. */
 const STEP_MS_MAX = 20_000;

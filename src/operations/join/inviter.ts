@@ -7,7 +7,7 @@ import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/clien
 import { placeOfUrl } from "../../lib/base/index.js";
 import { type JoinRequest, type JoinToken, MACHINE_LIMITS, urlAt } from "../../master/machine/index.js";
 import { kubeconfigFor, withClient } from "../../node/process/index.js";
-import { CliError } from "../errors.js";
+import { CliError } from "../../cli/errors.js";
 
 /** The master that a machine joins at, after it has shown the CA that the token names. */
 export interface Inviter {

@@ -1,0 +1,1 @@
+export { frontOf } from "./init.js";

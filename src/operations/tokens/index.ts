@@ -1,0 +1,1 @@
+export { deleteToken, type Invitation, invite } from "./tokens.js";
