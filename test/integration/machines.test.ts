@@ -174,6 +174,9 @@ describe.skipIf(lacks(missingForMachines() ?? missingUnless(has("perl", ["-v"]),
       return text.includes("waiting for a, b   fix: start a, b") && text;
     });
     expect(status).not.toContain("trimast remove");
+    await until("status names recover", async () =>
+      (await fleet.exec("c", fleet.command("status"))).text.includes("gone for good: trimast recover"),
+    );
     expect(await fleet.refusal("c", "recover")).toMatch(/are lost[\s\S]*TE0205/);
     lines = joinLines(await fleet.trimast("c", "recover", "--yes"));
     fleet.powerOn("c");

@@ -23,33 +23,33 @@ export function addMachines(program: Command, out: Out, done: Done): void {
     .option("--front <ip>", "a free address of the masters' subnet, which one healthy master at a time holds for clients")
     .option("--tls-san <names...>", "more host names and IP addresses of the API")
     .option("--config <file>", "a cluster configuration without masters; machines that join get a copy")
-    .action(async (flags) => done(await (await import("../../operations/init/init.js")).init(flags, out)));
+    .action(async (flags) => done(await (await import("../machines/init.js")).init(flags, out)));
   describesMachine(program.command("join <address> [token]"), "the one from which it reaches the master")
     .option("--token-file <file>", "read the token from a file; - is standard input")
     .option("--worker", "join as a node alone, without a master")
     .action(async (address, token, flags) =>
-      done(await (await import("../../operations/join/join.js")).join({ ...flags, master: address, token }, out)),
+      done(await (await import("../machines/join.js")).join({ ...flags, master: address, token }, out)),
     );
-  inMachine(program.command("serve")).action(async (flags) => done(await (await import("../../operations/serve/serve.js")).serve(flags)));
+  inMachine(program.command("serve")).action(async (flags) => done(await (await import("../machines/serve.js")).serve(flags)));
   addTokens(program.command("token"), out, done);
   choosesCluster(program.command("remove <machine>"))
     .option("--force", "also if its pods or volumes cannot be moved elsewhere")
-    .action(async (name, flags) => done(await (await import("../../operations/remove/remove.js")).remove(name, flags, out)));
+    .action(async (name, flags) => done(await (await import("../machines/remove.js")).remove(name, flags, out)));
   describesMachine(program.command("recover"), "that of the default route")
     .option("--from <backup>", "go on from this backup, not from this master's data")
     .option("--front <ip>", "another shared address, such as for a new site")
     .option("--no-front", "go on without a shared address")
     .option("--bump-revision <n>", "go so far above the highest revision that this machine knows (default: 1000000000)")
     .option("-y, --yes", "do not ask")
-    .action(async (flags) => done(await (await import("../../operations/recover/recover.js")).recover(flags, out)));
+    .action(async (flags) => done(await (await import("../machines/recover.js")).recover(flags, out)));
   inMachine(program.command("uninstall"))
     .option("--keep-data", "remove only the service and the pods")
     .option("-y, --yes", "do not ask")
-    .action(async (flags) => done(await (await import("../../operations/uninstall/uninstall.js")).uninstall(flags, out)));
+    .action(async (flags) => done(await (await import("../machines/uninstall.js")).uninstall(flags, out)));
 }
 
 function addTokens(token: Command, out: Out, done: Done): void {
-  const verbs = () => import("../../operations/tokens/tokens.js");
+  const verbs = () => import("../machines/token.js");
   const output = (): Option => new Option("-o, --output <format>", "text or json").choices(["text", "json"]);
   choosesCluster(token.command("create"))
     .option("--worker", "for any number of workers, instead of one master")

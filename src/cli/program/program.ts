@@ -198,7 +198,7 @@ function addNodes(program: Command, out: Out, done: Done): void {
   choosesCluster(node.command("token"))
     .option("--ttl <duration>", "how long machines may join with it", "24h")
     .option("--command", "the command for a machine without a kubelet, instead of a file")
-    .action(async (flags) => done(await (await import("../../operations/tokens/tokens.js")).nodeToken(flags, out)));
+    .action(async (flags) => done(await (await import("../machines/token.js")).nodeToken(flags, out)));
   addRuntime(node, out, done);
 }
 

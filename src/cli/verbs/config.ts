@@ -1,5 +1,5 @@
-import { givenName, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
-import { effectiveKeys, effectiveText, nameInFile, pick, SettingsRefused } from "../../cluster/settings/index.js";
+import { givenName, type MasterSettings, readClusterFile, readMachineFile } from "../../cluster/directory/index.js";
+import { type ClusterSpec, effectiveKeys, effectiveText, nameInFile, pick, SettingsRefused } from "../../cluster/settings/index.js";
 import { resolveMachine, settingsPath } from "../../master/machine/index.js";
 import { EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
@@ -48,11 +48,7 @@ export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCod
 async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> {
   const stored = readClusterFile(dataDir);
   const founded = readMachineFile(dataDir)?.settings;
-  if (stored && founded && !namesCluster(flags))
-    return {
-      ...(await resolveMachine(founded, settingsPath(dataDir), { masters: stored.spec.masters, last: stored.spec })),
-      origin: settingsPath(dataDir),
-    };
+  if (stored && founded && !namesCluster(flags)) return nextStartOfMachine(settingsPath(dataDir), founded, stored.spec);
   const typed = givenName(dataDir) === undefined ? flags : { ...flags, ports: "auto" };
   try {
     return await (stored?.startedBy === "master" && namesCluster(flags) ? settingsOfMaster : settingsOfUp)(
@@ -63,5 +59,17 @@ async function nextStart(dataDir: string, flags: ConfigFlags): Promise<Settled> 
     if (!(error instanceof SettingsRefused)) throw error;
     const alone = await settingsOfUp(typed, undefined);
     return { ...alone, warnings: [`shown for a new cluster; ${dataDir} would refuse this: ${error.message}`] };
+  }
+}
+
+async function nextStartOfMachine(file: string, founded: MasterSettings, last: ClusterSpec): Promise<Settled> {
+  const { masters } = last;
+  try {
+    return { ...(await resolveMachine(founded, file, { masters, last })), origin: file };
+  } catch (error) {
+    if (!(error instanceof SettingsRefused)) throw error;
+    const refusal = `the next start would be refused: ${error.message}${error.fix === undefined ? "" : `   fix: ${error.fix}`}`;
+    const unguarded = await resolveMachine(founded, file, { masters });
+    return { ...unguarded, origin: file, warnings: [refusal, ...unguarded.warnings] };
   }
 }

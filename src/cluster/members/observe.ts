@@ -21,7 +21,7 @@ import { clockFaults } from "./clock-faults.js";
 import { deadlockFaults } from "./deadlock.js";
 import { FREE_DISK_BYTES_MIN, STATUS_TIMEOUT_MS } from "./limits.js";
 import { linkFaults, linkTroubles } from "./links.js";
-import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
+import { clusterMembers, hasQuorum, isSame, isUnknown, quorumOf } from "./quorum.js";
 import { rivalFaults } from "./rival-faults.js";
 import { storeFaults } from "./store-faults.js";
 import type { Broken, ClusterView, MemberView } from "./view.js";
@@ -116,6 +116,13 @@ function rotationFaults({ members }: ClusterView): readonly Broken[] {
   return [{ what, fix: `unless that command still runs: trimast rotate ${kind}` }];
 }
 
+/** Returns the end of the advice for an unreachable machine of `init`. A member can be removed only while there is a leader. */
+function adviseIfGone({ quorum, untimelyUrls }: ClusterView, { name, clientUrl }: MemberView): string {
+  if (untimelyUrls?.includes(clientUrl)) return "";
+  if (quorum.leader !== null) return `; if it is gone for good: trimast remove ${name}`;
+  return hasQuorum(quorum) ? "" : `; if a majority is gone for good: ${advise("majorityLost", "init")}`;
+}
+
 const MEGABYTE = 1024 * 1024;
 /** Every fault, each with its fix. */
 export function brokenNow(view: ClusterView): readonly { readonly what: string; readonly fix: string }[] {
@@ -131,8 +138,6 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
   const unfinished = isService ? findUnfinishedSetup(dataDir) : undefined;
   if (unfinished !== undefined) broken.push(unfinished);
   broken.push(...rotationFaults(view), ...clockFaults(view), ...deadlockFaults(view, kind));
-  // Without a leader in sight, the fault may be this machine's, and no member can be removed.
-  const mayRemove = (m: MemberView): boolean => isService && view.quorum.leader !== null && !view.untimelyUrls?.includes(m.clientUrl);
   for (const m of view.members) {
     if (m.state === "down" && unfinished === undefined) broken.push(downMaster(view, kind, m.name));
     // After --force-new-cluster its directory may have the only copy of some writes.
@@ -145,7 +150,7 @@ export function brokenNow(view: ClusterView): readonly { readonly what: string; 
     if (isUnknown(m))
       broken.push({
         what: `no connection to ${m.name} at ${m.peerUrl}: its state is unknown from here`,
-        fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${mayRemove(m) ? `; if it is gone for good: trimast remove ${m.name}` : ""}`,
+        fix: `see the log of its machine${isService ? "; if it has a new address: trimast join ADDRESS" : ""}${isService ? adviseIfGone(view, m) : ""}`,
       });
     else if (m.state === "unreachable") broken.push({ what: `${m.name} does not answer`, fix: advise("needsRestart", kind, m) });
     broken.push(...storeFaults(m, { view, isFull }), ...backupFaults(m), ...rivalFaults(m, view.members));

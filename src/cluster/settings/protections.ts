@@ -63,12 +63,18 @@ export interface SettingsChange {
   readonly file?: Pick<ClusterSpec, "unset"> | undefined;
 }
 
+const weakenedProtections = ({ last, next, file }: SettingsChange): readonly (readonly [string, Protection])[] =>
+  Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(last, next) && !file?.unset?.includes(key));
+
+/** Returns the keys that the guard would refuse or warn of, for a caller that refuses them with advice of its own. */
+export const findWeakened = (change: SettingsChange): readonly string[] => weakenedProtections(change).map(([key]) => key);
+
 /**
  * Every start and operation passes its settings through this before it changes anything. Only the user's own file can weaken a protection.
  * Returns the keys that the file weakens without listing them in `spec.unset`, and throws SettingsRefused for any other loss.
  */
 export function guardProtections({ last, next, file }: SettingsChange): readonly string[] {
-  const weakened = Object.entries(PROTECTIONS).filter(([key, { isWeakened }]) => isWeakened(last, next) && !file?.unset?.includes(key));
+  const weakened = weakenedProtections({ last, next, file });
   for (const [key, { harm, needsUnset }] of weakened) {
     if (file === undefined)
       throw new SettingsRefused(

@@ -25,6 +25,7 @@ export {
   type ListedMaster,
   listedIn,
   masterAt,
+  readUnset,
   resolveMachine,
   settingsOf,
   settingsPath,

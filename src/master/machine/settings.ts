@@ -36,6 +36,11 @@ export async function resolveMachine(founded: MasterSettings, file: string, sour
   });
 }
 
+/** Reads the keys that a settings file gives up on purpose. A file that does not exist gives up none. */
+export async function readUnset(file: string): Promise<Pick<ClusterSpec, "unset">> {
+  return existsSync(file) ? filled({ unset: (await readSettingsFile(file)).cluster.unset }) : {};
+}
+
 export async function withSettingsFile(founded: MasterSettings, file: string): Promise<MasterSettings> {
   const { masters, ...cluster } = (await resolveMachine(founded, file)).spec;
   return { ...founded, cluster, ...filled({ serving: masters[0]?.serving }) };

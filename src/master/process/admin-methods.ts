@@ -9,13 +9,29 @@ export interface AdminParts {
   readonly status: () => MasterStatus;
   /** Undefined if nothing would start the master again. */
   readonly restart: (() => void) | undefined;
+  /** Rejects if the master could not start again with its present settings. */
+  readonly checkNextStart?: (() => Promise<void>) | undefined;
   readonly backups: BackupKeeper | undefined;
 }
 /** The response has left by then. */
 const RESTART_AFTER_MS = 50;
 
+/**
+ * An upgrade deletes the modules that this process has not loaded yet, such as those that parse the API's files. That must not block the
+ * upgrade's restart, so the check covers only what the process can still read.
+ */
+const isReleaseReplaced = (error: unknown): boolean =>
+  error instanceof Error && ((error as NodeJS.ErrnoException).code === "ERR_MODULE_NOT_FOUND" || isReleaseReplaced(error.cause));
+
+/** The advice is part of the message, because callers of every release show only that. */
+function restartRefusal(name: string, { message, fix }: Error & { readonly fix?: unknown }): RpcError {
+  const advice = typeof fix === "string" ? `   fix: on ${name}, ${fix}` : "";
+  return new RpcError(GRPC.failedPrecondition, `${name} keeps running, because its next start would fail: ${message}${advice}`);
+}
+
 /** Trimast's own methods on the client port. Reflection does not list them: its answer stays that of etcd's services. */
-export function adminMethods(member: StoreMember, api: MemberApi, { status, restart, backups }: AdminParts): readonly RpcMethod[] {
+export function adminMethods(member: StoreMember, api: MemberApi, parts: AdminParts): readonly RpcMethod[] {
+  const { status, restart, checkNextStart, backups } = parts;
   const raise = (context: CallContext): Promise<boolean> =>
     api.finishUpgrade(context).catch((error: unknown) => {
       throw error instanceof UpgradeRefused ? new RpcError(GRPC.failedPrecondition, error.message) : error;
@@ -28,6 +44,9 @@ export function adminMethods(member: StoreMember, api: MemberApi, { status, rest
     unary(AdminService.restart, async (context) => {
       await member.gate.admin(context);
       if (restart === undefined) throw new RpcError(GRPC.failedPrecondition, "no service would start this master again");
+      await checkNextStart?.().catch((error: Error) => {
+        if (!isReleaseReplaced(error)) throw restartRefusal(status().name, error);
+      });
       setTimeout(restart, RESTART_AFTER_MS);
       return {};
     }),

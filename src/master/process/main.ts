@@ -11,14 +11,16 @@ import { BackendTooNew } from "../../store/backend/index.js";
 import { CannotRecover, WrongDirectory } from "../../store/etcd/member/index.js";
 import { WalCorrupt, WalTooNew } from "../../store/wal/index.js";
 import { nameOf, openControl, type WatchedMember } from "./control.js";
-import { type RunningMaster, startMaster } from "./master.js";
+import { type MasterOptions, type RunningMaster, startMaster } from "./master.js";
 import { startOthers } from "./start-others.js";
 
 export type { MasterArguments } from "../../cluster/settings/index.js";
 
+type ProcessArguments = MasterArguments & Pick<MasterOptions, "checkNextStart">;
+
 /** The body of a master process: a specification in, signals honoured, one exit. Resolves when it serves; rejects when it cannot start. */
 export async function runMaster(
-  args: MasterArguments,
+  args: ProcessArguments,
   log: Log = createNodeLog(logOptions(args)),
   /** Called when the control socket answers, which may be long before the master serves. */
   controlled: () => void = () => {},
@@ -26,7 +28,7 @@ export async function runMaster(
   return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
 }
 
-async function startProcess(args: MasterArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
+async function startProcess(args: ProcessArguments, log: Log, controlled: () => void, disposers: Disposers): Promise<RunningMaster> {
   const running: { master?: RunningMaster; control?: ControlServer; watched?: WatchedMember } = {};
   const stop = stopper(running);
   for (const event of ["SIGTERM", "SIGINT", ...(args.attached ? ["disconnect"] : [])]) {

@@ -76,6 +76,8 @@ export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "
   readonly waiting?: (member: StoreMember) => Promise<void>;
   /** An operator has asked for a restart; the process should stop the master and end. */
   readonly restart?: () => void;
+  /** Runs before `restart`. If it rejects, the master keeps running, and the operator gets the reason. */
+  readonly checkNextStart?: () => Promise<void>;
   /** The member cannot go on; the process must end. */
   readonly fatal: (error: unknown) => void;
   /** The member was removed from its cluster; the process should stop it and end. */
@@ -199,7 +201,12 @@ async function run(options: StartOptions, spec: MasterSpec, at: Opened): Promise
   const links = disposers.use(new LinkWatch(member));
   const watched = { name: spec.name, member, guard: oldMasters, metrics, backups, front, faults, links, service };
   options.opened?.(watched);
-  const admin = adminMethods(member, api, { status: () => statusOf(watched), restart: service && options.restart, backups });
+  const admin = adminMethods(member, api, {
+    status: () => statusOf(watched),
+    restart: service && options.restart,
+    checkNextStart: options.checkNextStart,
+    backups,
+  });
   const serving = clientServing(spec, { member, api, metrics, faults, admin });
   void oldMasters.keepNotifying();
   await guard.admit();

@@ -1,1 +1,1 @@
-export { frontOf } from "./init.js";
+export { type InitEvent, initMachine } from "./init.js";

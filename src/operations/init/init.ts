@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from "node:fs";
-import { isIP } from "node:net";
 import { isDeepStrictEqual } from "node:util";
 import {
   holdsMemberData,
@@ -11,22 +10,41 @@ import {
   replaceFile,
   writeMachineFile,
 } from "../../cluster/directory/index.js";
-import { DEFAULT_STORE, LOOPS, readSettingsFile } from "../../cluster/settings/index.js";
+import { type ClusterSpec, DEFAULT_STORE, LOOPS, readSettingsFile } from "../../cluster/settings/index.js";
+import { filled } from "../../lib/base/index.js";
 import { readText } from "../../lib/host/text/index.js";
-import { MACHINE_LIMITS, masterAt, settingsPath, urlAt, withSettingsFile } from "../../master/machine/index.js";
-import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
-import { inDirectory } from "../../cli/hints.js";
-import type { Out } from "../../cli/out.js";
-import { flagLayer } from "../../cli/settings.js";
-import { ok } from "../../cli/style.js";
-import { finishFounding, launch, printInvitations } from "../machine/index.js";
-import { alreadySetUp, machineDirOf, type PlaceFlags, placeOf, refuseOtherPlace, refuseSettings, refuseTakenPorts, refuseUnfitMachine, refuseUninstalled } from "../machine/index.js";
+import { MACHINE_LIMITS, masterAt, settingsPath, withSettingsFile } from "../../master/machine/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
+import {
+  alreadySetUp,
+  checkSettings,
+  choosePlace,
+  finishFounding,
+  frontSettings,
+  type LaunchEvent,
+  launch,
+  type PlaceOptions,
+  refuseOtherPlace,
+  refuseSettings,
+  refuseTakenPorts,
+  refuseUnfitMachine,
+  refuseUninstalled,
+} from "../machine/index.js";
+import { checkNewSettings } from "../start/index.js";
+import type { Invitation } from "../tokens/index.js";
 
-export interface InitFlags extends PlaceFlags {
-  readonly config?: string;
-  readonly front?: string;
-  readonly tlsSan?: readonly string[];
+export interface InitOptions extends PlaceOptions {
+  /** A cluster file, which becomes the machine's settings.yaml. */
+  readonly config?: string | undefined;
+  /** A virtual IP that the masters hold. */
+  readonly front?: string | undefined;
+  /** More names of the API. It is an error if the cluster file, or an earlier `init`, has others. */
+  readonly tlsSan?: ClusterSpec["tlsSan"] | undefined;
+  /** Names of the API that apply if neither `tlsSan` nor the cluster file has any. */
+  readonly defaultTlsSan?: ClusterSpec["tlsSan"] | undefined;
 }
+
+export type InitEvent = Warning | LaunchEvent | { readonly kind: "founded" | "foundedEarlier"; readonly machine: MachineFile };
 
 const NEW_CLUSTER: MasterSettings = {
   cluster: { name: "trimast", loops: LOOPS, seccompDefault: true, store: DEFAULT_STORE },
@@ -34,39 +52,38 @@ const NEW_CLUSTER: MasterSettings = {
   tls: { client: { kind: "cluster" }, peer: { kind: "cluster" } },
 };
 
-/** Founds a cluster of one master. Repeated, it finishes what was interrupted, and never founds a second one. */
-export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
-  const dataDir = machineDirOf(flags);
+/**
+ * Founds a cluster of one master, and returns the tokens for the next masters. A repeat finishes an interrupted run; it never founds a
+ * second cluster, and returns undefined if the cluster was complete.
+ */
+export async function initMachine(options: InitOptions, report: Report<InitEvent>): Promise<readonly Invitation[] | undefined> {
+  const { dataDir, unit } = options;
   const existing = readMachineFile(dataDir);
   const isBegun =
     existing !== undefined && (existing.phase.kind !== "founding" || holdsMemberData(masterDirectory(dataDir, existing.name)));
-  const machine = isBegun ? await resume(dataDir, existing, flags) : await begin(dataDir, flags);
+  const machine = isBegun ? await resume(existing, options, report) : await begin(options);
   const invitations = machine.phase.kind === "founding" ? await finishFounding(dataDir, machine) : undefined;
-  out.print(
-    ok(
-      out.style,
-      `${machine.name} at ${machine.address} ${invitations ? "has founded a cluster" : "is a master already"}   data ${dataDir}`,
-    ),
-  );
-  await launch({ dataDir, machine, wantsUnit: flags.service }, out);
-  if (invitations === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
-  else printInvitations(dataDir, invitations, out);
-  return EXIT.done;
+  report({ kind: invitations ? "founded" : "foundedEarlier", machine });
+  await launch({ dataDir, machine, unit }, report);
+  return invitations;
 }
 
-async function begin(dataDir: string, flags: InitFlags): Promise<MachineFile> {
-  const place = placeOf(flags);
-  const settings = { ...NEW_CLUSTER, cluster: { ...NEW_CLUSTER.cluster, ...frontOf(flags), ...flagLayer(flags, ["tlsSan"]) } };
-  const text = flags.config === undefined ? undefined : await settingsFileText(flags.config, dataDir);
-  const effective = await withSettingsFile(settings, flags.config ?? settingsPath(dataDir));
-  if (flags.front !== undefined && (effective.cluster.front !== settings.cluster.front || !effective.cluster.holdFront))
-    throw new CliError("TE0002", `--front and ${flags.config} both set the shared address`, { fix: "leave one of them out" });
-  if (flags.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
-    throw new CliError("TE0002", `--tls-san and ${flags.config} both set tlsSan`, { fix: "leave one of them out" });
+async function begin(options: InitOptions): Promise<MachineFile> {
+  const { dataDir, front, tlsSan = options.defaultTlsSan } = options;
+  const place = choosePlace(options);
+  const cluster = { ...NEW_CLUSTER.cluster, ...(front !== undefined && frontSettings(front, NEW_CLUSTER.ports)), ...filled({ tlsSan }) };
+  const settings = { ...NEW_CLUSTER, cluster };
+  const text = options.config === undefined ? undefined : await settingsFileText(options.config, dataDir);
+  const effective = await withSettingsFile(settings, options.config ?? settingsPath(dataDir));
+  if (options.front !== undefined && (effective.cluster.front !== settings.cluster.front || !effective.cluster.holdFront))
+    throw new OperationError("wrongValue", `--front and ${options.config} both set the shared address`, { fix: "leave one of them out" });
+  if (options.tlsSan !== undefined && !isDeepStrictEqual(effective.cluster.tlsSan, settings.cluster.tlsSan))
+    throw new OperationError("wrongValue", `--tls-san and ${options.config} both set tlsSan`, { fix: "leave one of them out" });
   const master = masterAt(effective, place.name, place.address);
   refuseSettings({ ...effective.cluster, masters: [master] });
-  await refuseUnfitMachine(dataDir, place, flags);
+  await refuseUnfitMachine(dataDir, place, options.unit);
   await refuseTakenPorts(master);
+  await checkNewSettings({ ...effective.cluster, masters: [master] }, undefined);
   const machine = writeMachineFile(dataDir, {
     formatVersion: MACHINE_FORMAT,
     phase: { kind: "founding" },
@@ -78,39 +95,35 @@ async function begin(dataDir: string, flags: InitFlags): Promise<MachineFile> {
   return machine;
 }
 
-export function frontOf(
-  { front }: Pick<InitFlags, "front">,
-  ports = NEW_CLUSTER.ports,
-): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
-  if (front === undefined) return {};
-  if (isIP(front) === 0)
-    throw new CliError("TE0002", `--front ${front}: it is an IP address`, {
-      fix: "for a name or a load balancer: spec.front in the settings (--config of init)",
-    });
-  return { front: urlAt(front, ports.api), holdFront: true };
-}
-
 /** The text is copied into each master's data directory, where it must mean the same. */
 async function settingsFileText(file: string, dataDir: string): Promise<string> {
   const [here, copied] = [await readSettingsFile(file), await readSettingsFile(file, settingsPath(dataDir))];
   if (isDeepStrictEqual(here, copied)) return readText(file);
-  throw new CliError("TE0101", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
+  throw new OperationError("wrongSettings", `${file} has relative paths, and is copied to each master`, { fix: "write absolute paths" });
 }
 
-async function resume(dataDir: string, machine: MachineFile, flags: InitFlags): Promise<MachineFile> {
+async function resume(machine: MachineFile, options: InitOptions, report: Report<Warning>): Promise<MachineFile> {
+  const { dataDir } = options;
   const { phase, role, name, token } = machine;
-  if (phase.kind === "recovering") throw new CliError("TE1001", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
+  if (phase.kind === "recovering")
+    throw new OperationError("wrongMachineState", `the recovery of ${name} has not finished`, { fix: "trimast recover" });
   refuseUninstalled(machine);
   if (token !== undefined && token.id !== "" && phase.kind !== "founding")
-    throw new CliError("TE1001", `this machine ${phase.kind === "ready" ? "has joined" : "is joining"} a cluster as the ${role} ${name}`);
-  refuseOtherPlace(flags, machine);
-  if (flags.front !== undefined && frontOf(flags).front !== machine.settings?.cluster.front) throw alreadySetUp(machine, "--front");
+    throw new OperationError(
+      "wrongMachineState",
+      `this machine ${phase.kind === "ready" ? "has joined" : "is joining"} a cluster as the ${role} ${name}`,
+    );
+  refuseOtherPlace(options, machine);
+  if (options.front !== undefined && frontSettings(options.front, NEW_CLUSTER.ports).front !== machine.settings?.cluster.front)
+    throw alreadySetUp(machine, "--front");
   const kept = existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
-  const hasOtherNames = flags.tlsSan && !isDeepStrictEqual(flagLayer(flags, ["tlsSan"]).tlsSan, machine.settings?.cluster.tlsSan);
-  if (hasOtherNames || (flags.config !== undefined && (await settingsFileText(flags.config, dataDir)) !== kept))
-    throw new CliError("TE1001", alreadySetUp(machine, hasOtherNames ? "--tls-san" : "--config").message, {
+  const hasOtherNames = options.tlsSan && !isDeepStrictEqual(options.tlsSan, machine.settings?.cluster.tlsSan);
+  if (hasOtherNames || (options.config !== undefined && (await settingsFileText(options.config, dataDir)) !== kept))
+    throw new OperationError("wrongMachineState", alreadySetUp(machine, hasOtherNames ? "--tls-san" : "--config").message, {
       fix: `edit ${settingsPath(dataDir)} on each master, then: trimast restart --rolling`,
     });
-  await refuseUnfitMachine(dataDir, machine, flags);
+  await refuseUnfitMachine(dataDir, machine, options.unit);
+  // The first run may have stored objects already, and settings.yaml may have been edited since.
+  if (phase.kind === "founding") for (const text of await checkSettings(dataDir, machine)) report({ kind: "warning", text });
   return machine;
 }

@@ -1,17 +1,16 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { connect, isIP } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { JOIN_PATH } from "../../cluster/directory/index.js";
 import { fromKubeconfig, type HttpsOptions, StatusError } from "../../kube/client/index.js";
 import { placeOfUrl } from "../../lib/base/index.js";
 import { type JoinRequest, type JoinToken, MACHINE_LIMITS, urlAt } from "../../master/machine/index.js";
 import { kubeconfigFor, withClient } from "../../node/process/index.js";
-import { CliError } from "../../cli/errors.js";
+import { OperationError } from "../base/index.js";
+import { inTemporaryDirectory } from "../machine/index.js";
 
 /** The master that a machine joins at, after it has shown the CA that the token names. */
 export interface Inviter {
-  /** With the bootstrap token. */
+  /** Requests are authenticated with the bootstrap token. */
   readonly access: HttpsOptions;
   readonly kubeconfig: string;
   /** The address from which this machine reaches it. */
@@ -20,13 +19,13 @@ export interface Inviter {
 
 const CONNECT_MS_MAX = 10_000;
 
-/** An IP address or a host name, with a port unless it is the usual one; or a URL. */
-export function serverOf(address: string): string {
+/** Returns the API's URL for an IP address, a host name or a URL, each with or without a port. */
+export function parseServer(address: string): string {
   const { api } = MACHINE_LIMITS.PORTS;
   const url = isIP(address) !== 0 ? urlAt(address, api) : `https://${address.replace("https://", "")}`;
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   if (parsed?.pathname !== "/" || parsed.username !== "")
-    throw new CliError("TE0002", "the first argument is a master's address, such as 10.0.0.1 or 10.0.0.1:6443", {
+    throw new OperationError("wrongValue", "the first argument is a master's address, such as 10.0.0.1 or 10.0.0.1:6443", {
       fix: "trimast join ADDRESS TOKEN",
     });
   return parsed.port === "" && !url.endsWith(":443") ? `https://${parsed.hostname}:${api}` : parsed.origin;
@@ -35,18 +34,17 @@ export function serverOf(address: string): string {
 export async function reachInviter(server: string, token: JoinToken): Promise<Inviter> {
   const ownAddress = await addressTowards(server).catch((error: Error) => {
     const fix = `start that master's service, and open its port ${placeOfUrl(server).port} to this machine`;
-    throw new CliError("TE1002", `${server} cannot be reached: ${error.message}`, { fix });
+    throw new OperationError("cannotJoin", `${server} cannot be reached: ${error.message}`, { fix });
   });
   // The data directory is not touched before the cluster has admitted the machine.
-  const root = mkdtempSync(join(tmpdir(), "trimast-join-"));
-  try {
-    const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.forNode, root }), "utf8");
-    return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, ownAddress };
-  } catch (error) {
-    throw new CliError("TE1002", (error as Error).message, { cause: error });
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+  return inTemporaryDirectory("trimast-join-", async (root) => {
+    try {
+      const kubeconfig = readFileSync(await kubeconfigFor({ server, token: token.forNode, root }), "utf8");
+      return { access: fromKubeconfig(kubeconfig, { directory: root }), kubeconfig, ownAddress };
+    } catch (error) {
+      throw new OperationError("cannotJoin", (error as Error).message, { cause: error });
+    }
+  });
 }
 
 function addressTowards(server: string): Promise<string> {
@@ -68,10 +66,11 @@ export function askToJoin<Answer>({ access }: Inviter, request: JoinRequest): Pr
   );
 }
 
-function refusalOf(server: string, error: unknown): CliError {
+function refusalOf(server: string, error: unknown): OperationError {
   const { message } = error as Error;
   const code = error instanceof StatusError ? error.status.code : undefined;
-  const refuse = (what: string, fix?: string): CliError => new CliError("TE1002", what, { cause: error, ...(fix && { fix }) });
+  const refuse = (what: string, fix?: string): OperationError =>
+    new OperationError("cannotJoin", what, { cause: error, ...(fix && { fix }) });
   if (code === 401) return refuse("the token has expired, was used or was removed");
   if (code === 404) return refuse(`the master at ${server} runs a release without trimast join`, "upgrade the masters first");
   if (code === 403) return refuse(message);

@@ -1,3 +1,26 @@
-export { type OwnMaster, alreadySetUp, machineDirOf, type PlaceFlags, placeOf, refuseOtherPlace, refuseSettings, refuseTakenPorts, refuseUnfitMachine, refuseUninstalled, ownMaster, rememberSpec, atPresentAddress, checkSettings } from "./place.js";
-export { finishFounding, launch, printInvitations, isNodeReady } from "./launch.js";
-export { printSettled } from "./settled.js";
+export { finishFounding, MasterNotStarted } from "./founding.js";
+export { isNodeReady, type LaunchEvent, launch } from "./launch.js";
+export {
+  alreadySetUp,
+  atPresentAddress,
+  choosePlace,
+  type PlaceOptions,
+  refuseOtherPlace,
+  refuseTakenPorts,
+  refuseUnfitMachine,
+  refuseUninstalled,
+  type UnitCommand,
+} from "./place.js";
+export {
+  checkNextStart,
+  checkSettings,
+  frontSettings,
+  guardSettings,
+  lastSpec,
+  type OwnMaster,
+  ownMaster,
+  refuseSettings,
+  rememberSpec,
+} from "./settings.js";
+export { waitForVoters } from "./settled.js";
+export { inTemporaryDirectory } from "./temporary.js";

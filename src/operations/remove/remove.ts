@@ -10,26 +10,42 @@ import { releaseLeases } from "../../master/loops/index.js";
 import { forgetOldMaster, freeName, hostOf, isNameBound, untilAccepted } from "../../master/machine/index.js";
 import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
 import { Catalog } from "../../node/registry/catalog/index.js";
+import type { CallContext, Member } from "../../store/etcd/api/index.js";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
+import { isNodeReady, waitForVoters } from "../machine/index.js";
 import { adminOf } from "../observe/api/index.js";
 import { observeEverywhere } from "../observe/index.js";
 import { tlsFor } from "../store-tls/index.js";
-import type { CallContext, Member } from "../../store/etcd/api/index.js";
-import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
-import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
-import type { Out } from "../../cli/out.js";
-import { dataDirOf } from "../../cli/resolve.js";
-import { ok, warn } from "../../cli/style.js";
-import { isNodeReady } from "../machine/index.js";
-import { printSettled } from "../machine/index.js";
 
-export interface RemoveFlags {
-  readonly dataDir?: string;
-  readonly force?: boolean;
+export interface RemoveOptions {
+  readonly dataDir: string;
+  /** The machine's name, or the address of a master that never started. */
+  readonly name: string;
+  /** Removes the machine even if its pods or volumes cannot be moved. */
+  readonly force: boolean;
+}
+
+export type RemoveEvent =
+  | Warning
+  | { readonly kind: "oldMasterForgotten" | "drained" | "memberRemoved" | "nodeDeleted"; readonly name: string }
+  | { readonly kind: "votersSettled"; readonly view: ClusterView };
+
+/** `thisMachine`: the caller has removed its own machine. `oldMaster`: only a recovery's record still named the machine. */
+export type Removed = "thisMachine" | "otherMachine" | "oldMaster";
+
+interface Removal extends RemoveOptions {
+  readonly view: ClusterView;
+  readonly master: MemberView | undefined;
+  readonly admin: HttpsOptions;
+  readonly hasNode: boolean;
+  /** A worker's certificate is bound to the name. */
+  readonly isBound: boolean;
 }
 
 /** Takes a master or a worker out of the cluster. It deletes nothing on that machine, and can be repeated. */
-export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
-  const dataDir = dataDirOf(flags.dataDir, process.env);
+export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<Removed> {
+  const { dataDir, name } = options;
   const view = await observeEverywhere(dataDir);
   refuseCluster(dataDir, view, name);
   // A member that never started has no name, and is shown with its address.
@@ -45,33 +61,39 @@ export async function remove(name: string, flags: RemoveFlags, out: Out): Promis
   const nodes = items.map(({ metadata }) => metadata.name);
   const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
   const wasOld = master === undefined && (await endNotices(dataDir, view, name));
-  if (wasOld) out.print(ok(out.style, `the old master ${name} is no longer told of the recovery: make sure that it never starts again`));
+  if (wasOld) report({ kind: "oldMasterForgotten", name });
   if (master === undefined && !nodes.includes(name) && !isBound) {
-    if (wasOld) return EXIT.done;
+    if (wasOld) return "oldMaster";
     throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
   }
   const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
-  refuseStranding(name, findStrandedClaims(name, items, volumes.items), flags, out);
-  const isRunning = master?.status !== undefined || (master === undefined && (await isNodeReady(admin, name)));
-  if (isRunning && nodes.includes(name)) await drain(admin, name, flags, out);
+  refuseStranding(options, findStrandedClaims(name, items, volumes.items), report);
+  await takeOut({ ...options, view, master, admin, hasNode: nodes.includes(name), isBound }, report);
+  if (readMachineFile(dataDir)?.name === name) return "thisMachine";
+  if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
+  return "otherMachine";
+}
+
+/** The crash protocol of a removal. Each step can be repeated, and the Node goes last, so that a repeat still finds the machine. */
+async function takeOut(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
+  const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
+  const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
+  if (isRunning && hasNode) await drain(removal, report);
   await withStoreOf(dataDir, view, async (clientOf) => {
     const others = clientOf(view.members.filter((m) => m !== master));
-    if (master !== undefined) await removeMember(view, master, clientOf);
-    if (master !== undefined) out.print(ok(out.style, `${master.name} is no master any more`));
+    if (master !== undefined) {
+      await removeMember(view, master, clientOf);
+      report({ kind: "memberRemoved", name: master.name });
+    }
     await untilAccepted(() => new Catalog(others, createNodeClock()).forget(name));
   });
-  // A removed master can no longer give up the scheduler and controllers itself.
+  // A removed master can no longer release the leases of its scheduler and controllers itself.
   if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
-  // First, or a running node would register again.
+  // The certificate is revoked before the Node is deleted, or a running node would register again.
   await withClient(admin, "trimast", (client) => freeName(client, name));
-  if (nodes.includes(name) || isBound) await deleteNode(admin, name, out);
-  const isOwn = readMachineFile(dataDir)?.name === name;
-  if (master !== undefined && !isOwn) await printSettled(dataDir, out);
-  const next = isOwn ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
-  out.print(
-    `    next: ${next}. If that machine is not to be trusted: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
-  );
-  return EXIT.done;
+  if (!hasNode && !isBound) return;
+  await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
+  report({ kind: "nodeDeleted", name });
 }
 
 const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
@@ -81,13 +103,17 @@ const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly 
 
 function refuseCluster(dataDir: string, view: ClusterView, name: string): void {
   if (!isOnNetwork(view.file.spec) && startedByUp(dataDir, view).includes(name))
-    throw new CliError("TE1001", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
+    throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
       fix: "for a node: kubectl delete node NAME",
     });
   if (!hasQuorum(view.quorum))
-    throw new CliError("TE0401", `a removal needs a quorum: ${view.quorum.up} of ${view.quorum.members} masters are known to be up`, {
-      fix: "start the others; if a majority is lost for good: trimast recover",
-    });
+    throw new OperationError(
+      "noQuorum",
+      `a removal needs a quorum: ${view.quorum.up} of ${view.quorum.members} masters are known to be up`,
+      {
+        fix: "start the others; if a majority is lost for good: trimast recover",
+      },
+    );
 }
 
 const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
@@ -96,32 +122,37 @@ function refuseLoss({ members, quorum }: ClusterView, leaving: MemberView): void
   if (!isVoter(leaving)) return;
   const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
   if (quorum.members === 1 && healthy.length === 0)
-    throw new CliError("TE1003", `${leaving.name} is the only master that could go on`, { fix: "to end the cluster: trimast uninstall" });
+    throw new OperationError("machineNeeded", `${leaving.name} is the only master that could go on`, {
+      fix: "to end the cluster: trimast uninstall",
+    });
   if (quorum.members === 1 || healthy.filter(isVoter).length >= majority(quorum.members - 1)) return;
   const down = members.filter((m) => m.state !== "removed" && !isHealthy(m.status)).map((m) => m.name);
-  throw new CliError("TE1003", `without ${leaving.name} there would be no quorum: ${down.join(", ")} not healthy`, {
+  throw new OperationError("machineNeeded", `without ${leaving.name} there would be no quorum: ${down.join(", ")} not healthy`, {
     fix: `start that first, or remove it first: trimast remove ${down[0] ?? "NAME"}`,
   });
 }
 
-function refuseStranding(name: string, claims: readonly string[], { force }: RemoveFlags, out: Out): void {
+function refuseStranding({ name, force }: RemoveOptions, claims: readonly string[], report: Report<Warning>): void {
   if (claims.length === 0) return;
   const what = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
   if (!force)
-    throw new CliError("TE1003", what, { fix: "copy the data and delete the PVCs, or add --force: the data stays on that machine" });
-  out.complain(warn(out.errorStyle, what));
+    throw new OperationError("machineNeeded", what, {
+      fix: "copy the data and delete the PVCs, or add --force: the data stays on that machine",
+    });
+  report({ kind: "warning", text: what });
 }
 
-function unknownMachine(name: string, known: readonly string[]): CliError {
+function unknownMachine(name: string, known: readonly string[]): OperationError {
   const near = nearest(name, known);
-  return new CliError("TE0202", `no master or node is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
+  return new OperationError("noSuchMaster", `no master or node is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
 }
 
-async function drain(admin: HttpsOptions, name: string, { force }: RemoveFlags, out: Out): Promise<void> {
+async function drain({ admin, name, force }: Removal, report: Report<RemoveEvent>): Promise<void> {
   const why = await drainNode(admin, name);
-  if (why === undefined) return out.print(ok(out.style, `${name} is drained`));
-  if (!force) throw new CliError("TE1003", `${name} cannot be drained: ${why}`, { fix: "delete or move that pod, or add --force" });
-  out.complain(warn(out.errorStyle, `${name} is not drained: ${why}`));
+  if (why === undefined) return report({ kind: "drained", name });
+  if (!force)
+    throw new OperationError("machineNeeded", `${name} cannot be drained: ${why}`, { fix: "delete or move that pod, or add --force" });
+  report({ kind: "warning", text: `${name} is not drained: ${why}` });
 }
 
 type ClientOf = (members: readonly MemberView[]) => RemoteEtcd;
@@ -144,7 +175,7 @@ async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (cli
   });
 }
 
-/** The only voter first gives a learner a vote. A leader that is removed hands over by itself. */
+/** Before the only voter is removed, a learner is promoted. A leader that is removed transfers its leadership by itself. */
 async function removeMember({ members, quorum }: ClusterView, master: MemberView, clientOf: ClientOf): Promise<void> {
   const others = clientOf(members.filter((m) => m !== master));
   const heir = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;
@@ -157,9 +188,4 @@ async function removeMember({ members, quorum }: ClusterView, master: MemberView
     const member = await entryOf(context, others, master);
     if (member !== undefined) await others.memberRemove(context, member.id);
   });
-}
-
-async function deleteNode(admin: HttpsOptions, name: string, out: Out): Promise<void> {
-  await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
-  out.print(ok(out.style, `node ${name} is deleted`));
 }

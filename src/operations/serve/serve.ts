@@ -13,41 +13,47 @@ import {
 } from "../../cluster/directory/index.js";
 import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { advise } from "../../cluster/settings/index.js";
+import { writeFailureOf } from "../../lib/host/folders/index.js";
 import type { Log } from "../../lib/host/index.js";
-import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
 import { refOf } from "../../lib/host/process/index.js";
 import { MACHINE_LIMITS, MembershipKeeper, specOf } from "../../master/machine/index.js";
+import { OperationError } from "../base/index.js";
+import {
+  atPresentAddress,
+  checkNextStart,
+  checkSettings,
+  MasterNotStarted,
+  type OwnMaster,
+  ownMaster,
+  rememberSpec,
+} from "../machine/index.js";
 import { clusterIn } from "../observe/index.js";
 import { isDiskFull, keepNode, nodeArguments, recordProcess, serviceProcesses, waitForRoom } from "../service/index.js";
-import { CliError, type ErrorCode, EXIT, type ExitCode } from "../../cli/errors.js";
-import { startError } from "../../cli/verbs/master.js";
-import { atPresentAddress, checkSettings, machineDirOf, type OwnMaster, ownMaster, rememberSpec } from "../machine/index.js";
 
-/** Another start would end the same way, so systemd does not try it. */
-const FOR_AN_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
-
-/** What the service runs: this machine's master in this process, and its node in a child. It founds nothing, and adds no member. */
-export async function serve(flags: { readonly dataDir?: string }): Promise<ExitCode> {
-  const dataDir = machineDirOf(flags);
+/**
+ * Turns this process into the machine's service: the master runs in it, and the node in a child. It never founds a cluster or adds a member.
+ * It rejects if the service cannot start, and otherwise runs until the process exits.
+ */
+export async function serveMachine(dataDir: string, log: Log): Promise<never> {
   const { service } = serviceProcesses(dataDir);
-  if (service !== undefined) throw new CliError("TE0301", `process ${service.pid} serves ${dataDir}`, { fix: "systemctl status trimast" });
+  if (service !== undefined)
+    throw new OperationError("locked", `process ${service.pid} serves ${dataDir}`, { fix: "systemctl status trimast" });
   const machine = readyMachine(dataDir);
   recordProcess(dataDir, "service", process.pid);
-  const log = createNodeLog({});
   if (machine.node !== undefined && isDiskFull(dataDir) && !(await isMasterNeeded(dataDir, machine)))
     await outlastFullDisk(dataDir, machine, log, 0);
   if (machine.role === "master")
     await serveMaster(dataDir, machine, log).catch(async (error: unknown) => {
-      const { code, message, fix, exit } = await startError(machine.name, error);
-      if (code === "TE0115") {
-        log.error("the master cannot start", { why: message });
+      if (error instanceof OperationError ? error.reason === "diskFull" : writeFailureOf(error) === "noRoom") {
+        log.error("the master cannot start", { why: (error as Error).message });
         await outlastFullDisk(dataDir, machine, log, MACHINE_LIMITS.FULL_DISK_RETRY_MS);
       }
-      throw new CliError(code, message, { fix, cause: error, exit: FOR_AN_OPERATOR.includes(code) ? EXIT.stayDown : exit });
+      throw new MasterNotStarted(machine.name, error);
     });
   else {
     const moved = followAddress(dataDir, machine, log);
-    for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(EXIT.done));
+    for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
     await keepNode(dataDir, () => nodeArguments(dataDir, moved), log);
   }
   return new Promise(() => {});
@@ -75,11 +81,11 @@ async function outlastFullDisk(dataDir: string, stored: MachineFile, log: Log, a
     dataDir,
     fix: "delete the pod and the PVC that filled it, or other files",
   });
-  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(EXIT.done));
+  for (const name of ["SIGTERM", "SIGINT"]) process.on(name, () => process.exit(0));
   void keepNode(dataDir, () => nodeArguments(dataDir, atPresentAddress(stored, spec?.front), spec), log);
   await waitForRoom(dataDir, atLeastMs);
   log.info("the disk has room: ending for a restart", { dataDir });
-  process.exit(EXIT.done);
+  process.exit(0);
 }
 
 function readyMachine(dataDir: string): MachineFile {
@@ -89,10 +95,10 @@ function readyMachine(dataDir: string): MachineFile {
     what: `${dataDir} is not the data directory of trimast init or join`,
     fix: `trimast init, or ${advise("memberLost", "init")}`,
   };
-  throw new CliError("TE1001", what, { fix, exit: EXIT.stayDown });
+  throw new OperationError("wrongMachineState", what, { fix });
 }
 
-/** The machine at its present address. If that changes later, the process ends, and its next start has the new one. */
+/** Records and returns the machine's current address. If it changes later, the process exits, and its next start uses the new one. */
 function followAddress(dataDir: string, stored: MachineFile, log: Log, front?: string): MachineFile {
   const machine = atPresentAddress(stored, front);
   if (machine !== stored) {
@@ -130,11 +136,19 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
   };
   const where = { dataDir: directory, clusterDir: dataDir, controlSocket: socket };
   const { member } = await runMaster(
-    { cluster: spec, name, ...where, initialState: "existing", dataDecides: true, service: "serve" },
+    {
+      cluster: spec,
+      name,
+      ...where,
+      initialState: "existing",
+      dataDecides: true,
+      service: "serve",
+      checkNextStart: () => checkNextStart(dataDir, machine),
+    },
     log,
     controlled,
   );
-  // Loaded now: after an upgrade of the package, the files of this release are gone.
+  // This is loaded now, because an upgrade of the package deletes this release's files.
   const { askMemberOf } = await import("../observe/remote/index.js");
   new MembershipKeeper({
     member,
@@ -145,11 +159,13 @@ async function serveMaster(dataDir: string, stored: MachineFile, log: Log): Prom
 
 function refuseOutsider(dataDir: string, { master }: OwnMaster): void {
   if (isRemovedMaster(dataDir, master.name))
-    throw new CliError("TE1001", `${master.name} was removed from its cluster`, {
+    throw new OperationError("wrongMachineState", `${master.name} was removed from its cluster`, {
       fix: `trimast uninstall; or, to bring it back: ${advise("memberLost", "init")}`,
     });
-  // Without them the start would make CAs of its own.
+  // Without the shared files the start would create CAs that the other masters reject.
   const missing = missingShared(dataDir, master);
   if (missing !== undefined)
-    throw new CliError("TE0114", `${master.name} needs ${missing}, which all masters share`, { fix: advise("memberLost", "init") });
+    throw new OperationError("certificatesMissing", `${master.name} needs ${missing}, which all masters share`, {
+      fix: advise("memberLost", "init"),
+    });
 }

@@ -1,1 +1,1 @@
-export { deleteToken, type Invitation, invite } from "./tokens.js";
+export { createNodeToken, createToken, deleteToken, type Invitation, invite, listTokens, removeTokens } from "./tokens.js";

@@ -2,7 +2,7 @@ import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { isHealthy } from "../../cluster/control/index.js";
 import {
-  listVolumes,
+  type LocalVolume,
   localVolumes,
   type MachineFile,
   masterDirectory,
@@ -12,50 +12,61 @@ import {
   writeMachineFile,
 } from "../../cluster/directory/index.js";
 import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
+import { OperationError, type Report } from "../base/index.js";
 import { observeEverywhere } from "../observe/index.js";
-import { nodeRoot, removeUnit, stopService, UNIT } from "../service/index.js";
-import { confirmOrRefuse } from "../../cli/confirm.js";
-import { CliError, EXIT, type ExitCode } from "../../cli/errors.js";
-import type { Out } from "../../cli/out.js";
-import { megabytes } from "../../cli/printers.js";
-import { ok, warn } from "../../cli/style.js";
-import { deleteCluster } from "../../cli/verbs/lifecycle.js";
-import { machineDirOf } from "../machine/index.js";
+import { nodeRoot, removeUnit, stopService } from "../service/index.js";
 
-export interface UninstallFlags {
-  readonly dataDir?: string;
-  readonly keepData?: boolean;
-  readonly yes?: boolean;
+export interface UninstallOptions {
+  readonly dataDir: string;
+  /** Removes only the service and the pods. */
+  readonly keepData: boolean;
+  readonly confirm: (plan: UninstallPlan) => Promise<boolean>;
+  /** Deletes the directory's files as `reset` does. `last` is deleted after all others. */
+  readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly last: string }) => Promise<void>;
 }
 
-/** Takes away what `init` or `join` made on this machine. Files that Trimast did not write stay. */
-export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCode> {
-  const dataDir = machineDirOf(flags);
+export type StoredData =
+  | { readonly kind: "store" | "backups" | "keys"; readonly path: string; readonly bytes: number }
+  | { readonly kind: "node"; readonly path: string }
+  | { readonly kind: "volumes"; readonly volumes: readonly LocalVolume[] };
+
+export interface UninstallPlan {
+  readonly machine: MachineFile;
+  /** The data that would be deleted. */
+  readonly data: readonly StoredData[];
+}
+
+export type UninstallEvent = { readonly kind: "unitRemoved" };
+
+export type Uninstalled =
+  | { readonly kind: "declined" }
+  | { readonly kind: "noMachine"; readonly hadUnit: boolean }
+  | { readonly kind: "dataKept"; readonly name: string }
+  /** `mayBeListed`: the cluster may still count the machine as a member or a node. */
+  | { readonly kind: "deleted"; readonly name: string; readonly mayBeListed: boolean };
+
+/** Removes what `init` or `join` set up on this machine. Files that Trimast did not write stay. */
+export async function uninstallMachine(options: UninstallOptions, report: Report<UninstallEvent>): Promise<Uninstalled> {
+  const { dataDir, keepData } = options;
   const machine = readMachineFile(dataDir);
-  if (machine === undefined) {
-    out.print(
-      ok(out.style, (await removeUnit(dataDir)) ? `removed ${UNIT}; ${dataDir} holds no data of it` : `nothing is installed in ${dataDir}`),
-    );
-    return EXIT.done;
-  }
+  if (machine === undefined) return { kind: "noMachine", hadUnit: await removeUnit(dataDir) };
+  const { name } = machine;
   const view = readClusterFile(dataDir) && (await observeEverywhere(dataDir));
   if (view !== undefined) refuseLoss(view, machine);
-  const data = flags.keepData ? [] : dataOf(dataDir, machine);
-  out.print(warn(out.style, `this ends ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and deletes:" : ""}`));
-  for (const line of data) out.print(`      ${line}`);
-  if (!(await confirmOrRefuse(flags, "uninstall", out))) return EXIT.failed;
+  if (!(await options.confirm({ machine, data: keepData ? [] : listData(dataDir, machine) }))) return { kind: "declined" };
+
+  // From here on the service does not start, and only a repeat of this operation is accepted.
   writeMachineFile(dataDir, { ...machine, phase: { kind: "uninstalling" } });
-  if (await removeUnit(dataDir)) out.print(ok(out.style, `removed ${UNIT}`));
+  if (await removeUnit(dataDir)) report({ kind: "unitRemoved" });
   await stopService(dataDir);
   await removePods(dataDir);
-  if (flags.keepData) {
+  if (keepData) {
     writeMachineFile(dataDir, machine);
-    out.print(ok(out.style, `${machine.name} is stopped, data kept in ${dataDir}. The command that set it up starts it again`));
-    return EXIT.done;
+    return { kind: "dataKept", name };
   }
-  await deleteCluster(dataDir, { names: [machine.name], last: "machine.json" }, out);
-  if (isListedElsewhere(view, machine)) out.print(`    next, unless that was done: trimast remove ${machine.name}, on a master`);
-  return EXIT.done;
+  // A repeat recognizes the directory by machine.json, so that file is deleted last.
+  await options.deleteFiles({ names: [name], last: "machine.json" });
+  return { kind: "deleted", name, mayBeListed: isListedElsewhere(view, machine) };
 }
 
 async function removePods(dataDir: string): Promise<void> {
@@ -66,7 +77,9 @@ function refuseLoss({ members, quorum }: ClusterView, { name }: MachineFile): vo
   const own = members.find((m) => m.name === name)?.status;
   const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
   if (isHealthy(own) && own.role !== "learner" && hasOthers && hasQuorum(quorum) && quorum.canLose === 0)
-    throw new CliError("TE1003", `the other masters would have no quorum without ${name}`, { fix: `trimast remove ${name}, then again` });
+    throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
+      fix: `trimast remove ${name}, then again`,
+    });
 }
 
 function isListedElsewhere(view: ClusterView | undefined, { name, role }: MachineFile): boolean {
@@ -74,18 +87,17 @@ function isListedElsewhere(view: ClusterView | undefined, { name, role }: Machin
   return role === "worker" || (listed !== undefined && listed.length > 1 && listed.some((m) => m.name === name));
 }
 
-/** One line for each kind of data that is here. */
-function dataOf(dataDir: string, { name }: MachineFile): readonly string[] {
+function listData(dataDir: string, { name }: MachineFile): readonly StoredData[] {
   const volumes = localVolumes(dataDir);
   const folders = [
-    [masterDirectory(dataDir, name), "this master's copy of the store and of the cluster's images"],
-    [join(dataDir, "backups"), "its backups"],
-    [pkiDirectory(dataDir), "the cluster's keys"],
+    ["store", masterDirectory(dataDir, name)],
+    ["backups", join(dataDir, "backups")],
+    ["keys", pkiDirectory(dataDir)],
   ] as const;
   return [
-    ...folders.flatMap(([path, what]) => (existsSync(path) ? [`${path}: ${what} (${megabytes(Math.max(bytesIn(path), 2 ** 20))})`] : [])),
-    ...(existsSync(nodeRoot(dataDir)) ? [`${nodeRoot(dataDir)}: the node's images, logs and certificate`] : []),
-    ...(volumes.length > 0 ? [`${listVolumes(volumes)}, of which no other machine has a copy`] : []),
+    ...folders.flatMap(([kind, path]) => (existsSync(path) ? [{ kind, path, bytes: bytesIn(path) }] : [])),
+    ...(existsSync(nodeRoot(dataDir)) ? [{ kind: "node", path: nodeRoot(dataDir) } as const] : []),
+    ...(volumes.length > 0 ? [{ kind: "volumes", volumes } as const] : []),
   ];
 }
 

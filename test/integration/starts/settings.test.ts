@@ -164,8 +164,12 @@ prove("a setting that is taken out is gone", {
       await fleet.init("a", "--config", "c.yaml");
       await reach(OWN);
       expect(namesIn(fleet.dataDir("a"))).toContain(SET.tlsSan);
-      await fleet.stop("a");
       writeFileSync(settings, fileOf({}));
+      expect(await fleet.trimast("a", "config", "print")).toMatch(/encryptionConfig +\(unset/);
+      expect((await fleet.exec("a", fleet.command("config", "print"))).text).toContain("the next start would be refused");
+      expect(await fleet.refusal("a", "restart", "--rolling")).toContain("a keeps running, because its next start would fail");
+      await fleet.stop("a");
+      expect(await fleet.refusal("a", "recover", "--yes")).toContain("unset: [encryptionConfig]");
       expect(await fleet.refusal("a", "serve")).toContain("unset: [encryptionConfig]");
       writeFileSync(settings, fileOf({ unset: "encryptionConfig" }));
       fleet.powerOn("a");

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import type { MasterSettings, NodeSettings } from "../../../cluster/directory/index.js";
 import type { SharedKeys } from "../../../cluster/pki/index.js";
+import type { ClusterSpec } from "../../../cluster/settings/index.js";
 import { isRecord } from "../../../lib/base/index.js";
 import type { ListedMaster } from "../settings.js";
 
@@ -30,6 +31,8 @@ export interface MasterAnswer {
   readonly settings: MasterSettings;
   /** Text of the answering master's settings.yaml. */
   readonly settingsFile?: string;
+  /** The settings with which that master runs, which may differ from its edited file. Releases before 0.6.0 do not send them. */
+  readonly specInForce?: ClusterSpec;
   readonly keys: SharedKeys;
 }
 

@@ -37,7 +37,8 @@ export async function answerJoin(parts: JoinParts, user: string, body: Uint8Arra
   const secret = await provenToken(parts, user.slice(BOOTSTRAP_USER.length), request);
   const settings = readMachineFile(parts.dataDir)?.settings ?? configuredSettings(parts.dataDir);
   const entry = await enter(parts, { request, secret, peerUrl: urlAt(request.address, settings.ports.peer) });
-  return { ...entry, settings, ...filled({ settingsFile: settingsText(parts.dataDir) }), keys: sharedKeys(parts.dataDir) };
+  const [settingsFile, specInForce] = [settingsText(parts.dataDir), readClusterFile(parts.dataDir)?.spec];
+  return { ...entry, settings, ...filled({ settingsFile, specInForce }), keys: sharedKeys(parts.dataDir) };
 }
 
 function parseJson(body: Uint8Array): unknown {

@@ -1,0 +1,31 @@
+import { type InitEvent, initMachine } from "../../operations/init/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
+import { inDirectory } from "../hints.js";
+import type { Out } from "../out.js";
+import { flagLayer } from "../settings.js";
+import { ok } from "../style.js";
+import { type PlaceFlags, readPlaceFlags } from "./flags.js";
+import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
+
+export interface InitFlags extends PlaceFlags {
+  readonly config?: string;
+  readonly front?: string;
+  readonly tlsSan?: readonly string[];
+}
+
+export async function init(flags: InitFlags, out: Out): Promise<ExitCode> {
+  const place = readPlaceFlags(flags);
+  const { dataDir } = place;
+  const { tlsSan } = flagLayer(flags, ["tlsSan"]);
+  const options = { ...place, config: flags.config, front: flags.front, ...(flags.tlsSan ? { tlsSan } : { defaultTlsSan: tlsSan }) };
+  const invitations = await initMachine(options, (event) => printEvent(event, dataDir, out)).catch(rethrowStartError);
+  if (invitations === undefined) out.print(inDirectory("    next: trimast status, or trimast token create", dataDir));
+  else printInvitations(dataDir, invitations, out);
+  return EXIT.done;
+}
+
+function printEvent(event: InitEvent, dataDir: string, out: Out): void {
+  if (!("machine" in event)) return printSetupEvent(event, dataDir, out);
+  const what = event.kind === "founded" ? "has founded a cluster" : "is a master already";
+  out.print(ok(out.style, `${event.machine.name} at ${event.machine.address} ${what}   data ${dataDir}`));
+}

@@ -1,0 +1,89 @@
+import { readMachineFile } from "../../cluster/directory/index.js";
+import { type JoinToken, parseJoinToken } from "../../master/machine/index.js";
+import {
+  type JoinEvent,
+  type JoinOptions,
+  joinMachine,
+  parseServer,
+  type Reconnected,
+  reconnectMachine,
+} from "../../operations/join/index.js";
+import { UNIT } from "../../operations/service/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { secretOf } from "../secrets.js";
+import { ok, warn } from "../style.js";
+import { machineDirOf, type PlaceFlags, readPlaceFlags } from "./flags.js";
+import { printSetupEvent, printVoters } from "./print.js";
+
+export interface JoinFlags extends PlaceFlags {
+  readonly master: string;
+  readonly token?: string;
+  readonly tokenFile?: string;
+  readonly worker?: boolean;
+}
+
+/** Adds this machine to a cluster. Without a token, it tells a machine that has joined where its cluster is now. */
+export async function join(flags: JoinFlags, out: Out): Promise<ExitCode> {
+  const member = flags.token === undefined && flags.tokenFile === undefined ? readMachineFile(machineDirOf(flags)) : undefined;
+  if (member?.phase.kind === "ready") {
+    const options = readOptions(flags);
+    printReconnected(await reconnectMachine(options, member), { name: member.name, server: options.server }, out);
+  } else {
+    const options = { token: readToken(flags), ...readOptions(flags) };
+    await joinMachine(options, (event) => printEvent(event, options.dataDir, out));
+  }
+  return EXIT.done;
+}
+
+const readOptions = (flags: JoinFlags): Omit<JoinOptions, "token"> => ({
+  server: parseServer(flags.master),
+  role: flags.worker ? "worker" : "master",
+  ...readPlaceFlags(flags),
+});
+
+function readToken(flags: JoinFlags): JoinToken {
+  if (flags.token !== undefined && flags.tokenFile !== undefined)
+    throw new CliError("TE0002", "the token is given twice", { fix: "leave out the argument, or --token-file" });
+  const text = secretOf("--token", flags.token, flags.tokenFile);
+  const token = parseJoinToken(text ?? "");
+  const fix = "trimast token create, on a master, prints the whole line";
+  if (token === undefined) throw new CliError("TE0002", `the token is ${text === undefined ? "missing" : "not whole"}`, { fix });
+  if (flags.worker && !flags.node) throw new CliError("TE0002", "a worker is a node alone, and --no-node leaves nothing of it");
+  if (!flags.worker && token.proof === undefined)
+    throw new CliError("TE0002", "this token is for workers", { fix: `add --worker; for a master: ${fix}` });
+  return token;
+}
+
+const JOINED_AS = {
+  member: "is a member",
+  learner: "has joined as a learner",
+  replacement: "has replaced the silent master of its name, as a learner",
+};
+
+function printEvent(event: JoinEvent, dataDir: string, out: Out): void {
+  const print = (line: string): void => out.print(ok(out.style, line));
+  switch (event.kind) {
+    case "joinedEarlier":
+      return print(`${event.name} has joined with this token already`);
+    case "workerJoined":
+      return print(`${event.machine.name} at ${event.machine.address} has joined as a worker`);
+    case "masterJoined":
+      print(`${event.machine.name} at ${event.machine.address} ${JOINED_AS[event.as]}   data ${dataDir}`);
+      if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
+      return;
+    case "votersSettled":
+      return printVoters(event.view, out);
+    default:
+      return printSetupEvent(event, dataDir, out);
+  }
+}
+
+function printReconnected(result: Reconnected, { name, server }: { readonly name: string; readonly server: string }, out: Out): void {
+  const print = (line: string): void => out.print(ok(out.style, line));
+  if (result.kind === "ownAddress") return print(`${name} is the master at ${result.host}: run this command on the other machines`);
+  if (result.kind === "master")
+    return print(`${name} is connected to ${result.peer} at ${result.host}, and learns the other masters' addresses from it`);
+  print(`${name} now uses ${server}, and learns the other masters' addresses from it`);
+  if (!result.isServiceRunning) out.print(warn(out.style, `its service does not run   fix: systemctl start ${UNIT}`));
+}

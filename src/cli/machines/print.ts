@@ -1,0 +1,56 @@
+import { MACHINE_DIRECTORY } from "../../cluster/directory/index.js";
+import { type ClusterView, clusterMembers } from "../../cluster/members/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import { quoted } from "../../cluster/settings/index.js";
+import type { Warning } from "../../operations/base/index.js";
+import { type LaunchEvent, MasterNotStarted } from "../../operations/machine/index.js";
+import { UNIT, unitWarnings } from "../../operations/service/index.js";
+import type { Invitation } from "../../operations/tokens/index.js";
+import { asTyped } from "../hints.js";
+import type { Out } from "../out.js";
+import { useKubeconfig } from "../platform.js";
+import { quorumLines } from "../printers.js";
+import { ok, warn } from "../style.js";
+import { startError } from "../verbs/master.js";
+import { warnAll } from "../warnings.js";
+
+const dataDirFlag = (dataDir: string): string => (dataDir === MACHINE_DIRECTORY ? "" : ` --data-dir ${quoted(dataDir)}`);
+
+/** Prints the events that `init`, `join` and `recover` have in common. */
+export function printSetupEvent(event: Warning | LaunchEvent, dataDir: string, out: Out): void {
+  switch (event.kind) {
+    case "warning":
+      return warnAll([event.text], out);
+    case "unitStarted":
+      out.print(ok(out.style, `${UNIT} is started, and starts with the machine`));
+      return warnAll(unitWarnings(process.execPath, process.env), out);
+    case "serviceNeeded":
+      return out.print(
+        warn(
+          out.style,
+          asTyped(`have a service manager run this, and start it again whenever it ends: trimast serve${dataDirFlag(dataDir)}`),
+        ),
+      );
+    case "ready":
+      return out.print(ok(out.style, `${event.part} ${event.name} is ready`));
+  }
+}
+
+export function printInvitations(dataDir: string, invitations: readonly Invitation[], out: Out): void {
+  const more = `trimast token create${dataDirFlag(dataDir)}`;
+  out.print(`\n  Run one line on each further master. A line is good once, for an hour; \`${more}\` prints another, also for --worker.\n`);
+  for (const { command } of invitations) out.print(`    ${command}\n`);
+  out.print(`  For kubectl here: ${useKubeconfig(kubeconfigPath(dataDir))}`);
+}
+
+/** Prints how many masters the cluster can lose, and which ones have no vote. */
+export function printVoters(view: ClusterView, out: Out): void {
+  for (const line of quorumLines(out.style, view)) out.print(line);
+  const learners = (clusterMembers(view.members) ?? []).filter((m) => m.isLearner && m.name !== "").map((m) => m.name);
+  if (learners.length > 0) out.print(`    without a vote, since an even number of voters adds no safety: ${learners.join(", ")}`);
+}
+
+/** Rethrows an operation's error. A master's failed start gets the error code of its cause. */
+export async function rethrowStartError(error: unknown): Promise<never> {
+  throw error instanceof MasterNotStarted ? await startError(error.master, error.cause) : error;
+}

@@ -1,0 +1,82 @@
+import { resolve } from "node:path";
+import { hostOf } from "../../master/machine/index.js";
+import { type RecoverEvent, type Recovered, type RecoveryPlan, recoverMachine } from "../../operations/recover/index.js";
+import { confirmOrRefuse } from "../confirm.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { wholeNumber } from "../kv/values.js";
+import type { Out } from "../out.js";
+import { ok, warn } from "../style.js";
+import { type PlaceFlags, readPlaceFlags } from "./flags.js";
+import { printInvitations, printSetupEvent, rethrowStartError } from "./print.js";
+
+export interface RecoverFlags extends PlaceFlags {
+  readonly from?: string;
+  readonly front?: string | false;
+  readonly bumpRevision?: string;
+  readonly yes?: boolean;
+}
+
+export async function recover(flags: RecoverFlags, out: Out): Promise<ExitCode> {
+  const bump = parseBump(flags.bumpRevision);
+  const options = { ...readPlaceFlags(flags), from: flags.from === undefined ? undefined : resolve(flags.from), front: flags.front, bump };
+  const confirm = (plan: RecoveryPlan): Promise<boolean> => {
+    for (const line of describeLosses(plan)) out.print(warn(out.style, line));
+    return confirmOrRefuse(flags, "recover", out);
+  };
+  const recovered = await recoverMachine(options, confirm, (event) => printEvent(event, options.dataDir, out)).catch(rethrowStartError);
+  if (recovered === undefined) return EXIT.failed;
+  printInvitations(options.dataDir, recovered.invitations, out);
+  printOldMasters(recovered, out);
+  return EXIT.done;
+}
+
+/** Revisions must stay exact as numbers, also after many recoveries. */
+const BUMP_MAX = 1e13;
+
+function parseBump(flag: string | undefined): number | undefined {
+  if (flag === undefined) return undefined;
+  const bump = wholeNumber(flag, "--bump-revision");
+  if (bump >= 1 && bump <= BUMP_MAX) return bump;
+  throw new CliError("TE0002", `--bump-revision ${flag}: a recovery raises the revision by 1 to ${BUMP_MAX}`, {
+    fix: "leave it out, or give more than the number of writes that this machine may have missed",
+  });
+}
+
+function describeLosses({ name, others, backup, bump }: RecoveryPlan): readonly string[] {
+  const without = `, without ${others.join(", ")}. If they can be started, do that instead; if not, make sure that they are stopped, not merely cut off`;
+  return [
+    `${name} becomes the only master of a new cluster${others.length > 0 ? without : ""}`,
+    backup === undefined
+      ? `writes that ${name} has not received are lost: those made while it was down or cut off, and the very last ones`
+      : `all writes after revision ${backup.revision} are lost; the backup was saved at ${backup.savedAt ?? "an unknown time"}`,
+    ...(backup?.hasOtherKeys
+      ? [
+          "the backup has other keys than this machine, which keeps its own: run trimast rotate tokens afterwards, to renew the tokens in Secrets",
+        ]
+      : []),
+    `the revision goes ${bump} above the highest on this machine. What clients saw elsewhere is unknown: after a recovery or restore on another machine, give a larger --bump-revision`,
+  ];
+}
+
+function printEvent(event: RecoverEvent, dataDir: string, out: Out): void {
+  const print = (line: string): void => out.print(ok(out.style, line));
+  if (event.kind === "ownDataSaved") return print(`saved all that ${event.name} has: ${event.path}`);
+  if (event.kind !== "replaced") return printSetupEvent(event, dataDir, out);
+  print(
+    `${event.name} goes on alone as cluster ${event.clusterId}, with all writes up to revision ${event.keptRevision}; later ones are lost`,
+  );
+  if (event.setAside !== undefined) print(`its earlier data is kept in ${event.setAside}`);
+  print(`the revision is raised to ${event.newRevision}; the highest that this machine knew was ${event.highestKnownRevision}`);
+}
+
+function printOldMasters({ oldMasters }: Recovered, out: Out): void {
+  const masters = oldMasters.map(({ name, peerUrl }) => `${name} (${hostOf(peerUrl)})`).join(", ");
+  if (masters === "") return;
+  out.print(`  Old masters are told to stop until they join again: ${masters}. For those that are gone for good: trimast remove NAME`);
+  out.print(
+    warn(
+      out.style,
+      "old masters that this cluster cannot reach, or that never lost their quorum, cannot be stopped: disable their services",
+    ),
+  );
+}

@@ -1,0 +1,36 @@
+import { type RemoveEvent, removeMachine } from "../../operations/remove/index.js";
+import { EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { dataDirOf } from "../resolve.js";
+import { ok } from "../style.js";
+import { warnAll } from "../warnings.js";
+import { printVoters } from "./print.js";
+
+export interface RemoveFlags {
+  readonly dataDir?: string;
+  readonly force?: boolean;
+}
+
+export async function remove(name: string, flags: RemoveFlags, out: Out): Promise<ExitCode> {
+  const options = { dataDir: dataDirOf(flags.dataDir, process.env), name, force: flags.force === true };
+  const removed = await removeMachine(options, (event) => printEvent(event, out));
+  if (removed === "oldMaster") return EXIT.done;
+  const next = removed === "thisMachine" ? "trimast uninstall" : `trimast uninstall on ${name}, which still has its data and credentials`;
+  out.print(
+    `    next: ${next}. If that machine is not to be trusted: trimast token rm for its token, trimast rotate authority, and trimast rotate tokens`,
+  );
+  return EXIT.done;
+}
+
+function printEvent(event: RemoveEvent, out: Out): void {
+  if (event.kind === "warning") return warnAll([event.text], out);
+  if (event.kind === "votersSettled") return printVoters(event.view, out);
+  const { name } = event;
+  const lines = {
+    oldMasterForgotten: `the old master ${name} is no longer told of the recovery: make sure that it never starts again`,
+    drained: `${name} is drained`,
+    memberRemoved: `${name} is no master any more`,
+    nodeDeleted: `node ${name} is deleted`,
+  };
+  out.print(ok(out.style, lines[event.kind]));
+}

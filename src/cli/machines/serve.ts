@@ -1,0 +1,19 @@
+import { createNodeLog } from "../../lib/host/node/index.js";
+import { OperationError } from "../../operations/base/index.js";
+import { MasterNotStarted } from "../../operations/machine/index.js";
+import { serveMachine } from "../../operations/serve/index.js";
+import { CliError, type ErrorCode, EXIT, type ExitCode, toCliError } from "../errors.js";
+import { startError } from "../verbs/master.js";
+import { machineDirOf } from "./flags.js";
+
+/** Another start would fail in the same way, so the exit code tells systemd not to try it. */
+const NEEDS_OPERATOR: readonly ErrorCode[] = ["TE0108", "TE0114", "TE0119", "TE0120", "TE1001"];
+
+export async function serve(flags: { readonly dataDir?: string }): Promise<ExitCode> {
+  return serveMachine(machineDirOf(flags), createNodeLog({})).catch(async (error: unknown) => {
+    if (!(error instanceof MasterNotStarted || error instanceof OperationError)) throw error;
+    const { code, message, fix, exit } =
+      error instanceof MasterNotStarted ? await startError(error.master, error.cause) : toCliError(error);
+    throw new CliError(code, message, { fix, cause: error.cause, exit: NEEDS_OPERATOR.includes(code) ? EXIT.stayDown : exit });
+  });
+}

@@ -1,0 +1,69 @@
+import { clusterKindOf } from "../../cluster/directory/index.js";
+import { advise, isLoopback, parseDuration } from "../../cluster/settings/index.js";
+import { hostOf } from "../../master/machine/index.js";
+import { createNodeToken, createToken, listTokens, removeTokens } from "../../operations/tokens/index.js";
+import { CliError, EXIT, type ExitCode } from "../errors.js";
+import { inDirectory } from "../hints.js";
+import type { Out } from "../out.js";
+import { age } from "../printers.js";
+import { dataDirOf } from "../resolve.js";
+import { ok, table } from "../style.js";
+
+export interface TokenFlags {
+  readonly dataDir?: string;
+  readonly worker?: boolean;
+  readonly ttl?: string;
+  readonly output?: "text" | "json";
+}
+
+/** Only the command goes to standard output, so that a script can run it on the other machine. */
+export async function tokenCreate(flags: TokenFlags, out: Out): Promise<ExitCode> {
+  const options = { ttlMs: parseTtl(flags), dataDir: dataDirOf(flags.dataDir, process.env) };
+  const { invitation, server } = await createToken(options, flags.worker ? "worker" : "master");
+  out.print(flags.output === "json" ? JSON.stringify(invitation) : invitation.command);
+  warnIfLocal(options.dataDir, server, out);
+  return EXIT.done;
+}
+
+/** Prints a worker's token as a kubelet's bootstrap kubeconfig, or as a command. */
+export async function nodeToken(flags: TokenFlags & { readonly command?: boolean }, out: Out): Promise<ExitCode> {
+  const options = { ttlMs: parseTtl(flags), dataDir: dataDirOf(flags.dataDir, process.env) };
+  const { server, token, kubeconfig, seccompDefault } = await createNodeToken(options);
+  const seccomp = seccompDefault ? " --seccomp-default" : "";
+  out.print(flags.command ? `trimast node --server ${server} --token ${token} --runtime containers${seccomp}` : kubeconfig.trimEnd());
+  warnIfLocal(options.dataDir, server, out);
+  return EXIT.done;
+}
+
+function parseTtl({ ttl }: TokenFlags): number | undefined {
+  if (ttl === undefined) return undefined;
+  const ms = parseDuration(ttl);
+  if (ms !== undefined && ms > 0) return ms;
+  throw new CliError("TE0002", `--ttl ${ttl}: it is a duration such as 30m or 24h`, { fix: "repeat the command with --ttl 30m" });
+}
+
+function warnIfLocal(dataDir: string, server: string, out: Out): void {
+  if (isLoopback(hostOf(server)))
+    out.complain(inDirectory(`other machines do not reach this address: ${advise("loopbackOnly", clusterKindOf(dataDir))}`, dataDir));
+}
+
+export async function tokenList(flags: TokenFlags, out: Out): Promise<ExitCode> {
+  const tokens = await listTokens(dataDirOf(flags.dataDir, process.env));
+  const rows = tokens.map(({ id, role, expires, usedBy }) => [id, role, expiryText(expires), usedBy ?? "-"]);
+  if (flags.output === "json") out.print(JSON.stringify(tokens, undefined, 2));
+  else out.print(rows.length === 0 ? ok(out.style, "no tokens") : table([["ID", "FOR", "EXPIRES", "USED BY"], ...rows]));
+  return EXIT.done;
+}
+
+function expiryText(expires: string | null): string {
+  if (expires === null) return "never";
+  const leftMs = Date.parse(expires) - Date.now();
+  return leftMs > 0 ? `in ${age(leftMs)}` : "expired";
+}
+
+/** Each argument is a token's id, or the whole token. */
+export async function tokenRemove(tokens: readonly string[], flags: TokenFlags, out: Out): Promise<ExitCode> {
+  const ids = tokens.map((token) => token.split(".")[0] ?? "");
+  await removeTokens(dataDirOf(flags.dataDir, process.env), ids, ({ id }) => out.print(ok(out.style, `token ${id} has ended`)));
+  return EXIT.done;
+}

@@ -1,0 +1,49 @@
+import { listVolumes } from "../../cluster/directory/index.js";
+import { UNIT } from "../../operations/service/index.js";
+import { type StoredData, type UninstallPlan, uninstallMachine } from "../../operations/uninstall/index.js";
+import { confirmOrRefuse } from "../confirm.js";
+import { EXIT, type ExitCode } from "../errors.js";
+import type { Out } from "../out.js";
+import { megabytes } from "../printers.js";
+import { ok, warn } from "../style.js";
+import { deleteCluster } from "../verbs/lifecycle.js";
+import { machineDirOf } from "./flags.js";
+
+export interface UninstallFlags {
+  readonly dataDir?: string;
+  readonly keepData?: boolean;
+  readonly yes?: boolean;
+}
+
+export async function uninstall(flags: UninstallFlags, out: Out): Promise<ExitCode> {
+  const dataDir = machineDirOf(flags);
+  const print = (line: string): void => out.print(ok(out.style, line));
+  const confirm = ({ machine, data }: UninstallPlan): Promise<boolean> => {
+    out.print(warn(out.style, `this ends ${machine.name}${machine.node ? " and its pods" : ""}${data.length > 0 ? ", and deletes:" : ""}`));
+    for (const item of data) out.print(`      ${describeData(item)}`);
+    return confirmOrRefuse(flags, "uninstall", out);
+  };
+  const result = await uninstallMachine(
+    { dataDir, keepData: flags.keepData === true, confirm, deleteFiles: (deletion) => deleteCluster(dataDir, deletion, out) },
+    () => print(`removed ${UNIT}`),
+  );
+  if (result.kind === "noMachine")
+    print(result.hadUnit ? `removed ${UNIT}; ${dataDir} holds no data of it` : `nothing is installed in ${dataDir}`);
+  if (result.kind === "dataKept") print(`${result.name} is stopped, data kept in ${dataDir}. The command that set it up starts it again`);
+  if (result.kind === "deleted" && result.mayBeListed)
+    out.print(`    next, unless that was done: trimast remove ${result.name}, on a master`);
+  return result.kind === "declined" ? EXIT.failed : EXIT.done;
+}
+
+const FOLDERS = {
+  store: "this master's copy of the store and of the cluster's images",
+  backups: "its backups",
+  keys: "the cluster's keys",
+};
+const MEGABYTE = 2 ** 20;
+
+function describeData(data: StoredData): string {
+  if (data.kind === "volumes") return `${listVolumes(data.volumes)}, of which no other machine has a copy`;
+  if (data.kind === "node") return `${data.path}: the node's images, logs and certificate`;
+  return `${data.path}: ${FOLDERS[data.kind]} (${megabytes(Math.max(data.bytes, MEGABYTE))})`;
+}

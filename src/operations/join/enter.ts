@@ -1,0 +1,118 @@
+import { existsSync } from "node:fs";
+import {
+  holdsOurLog,
+  type MachineFile,
+  masterDirectory,
+  readMachineFile,
+  readStartRecord,
+  replaceFile,
+  writeMachineFile,
+} from "../../cluster/directory/index.js";
+import { placeSharedKeys, prepareCertificates } from "../../cluster/pki/index.js";
+import type { HttpsOptions } from "../../kube/client/index.js";
+import { filled, hexId } from "../../lib/base/index.js";
+import { type JoinToken, type MasterAnswer, settingsPath, type WorkerAnswer } from "../../master/machine/index.js";
+import { enrollNode } from "../../node/process/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
+import { guardSettings, lastSpec, ownMaster, refuseSettings, refuseTakenPorts, rememberSpec } from "../machine/index.js";
+import { joinKubeconfigPath, nodeRoot, stopService } from "../service/index.js";
+import { checkNewSettings } from "../start/index.js";
+import { askToJoin, type Inviter } from "./inviter.js";
+import { guardJoinedSettings } from "./protections.js";
+
+export interface Joining {
+  readonly dataDir: string;
+  /** The next machine.json, still without the settings that the cluster sends. */
+  readonly machine: MachineFile & Required<Pick<MachineFile, "token">>;
+  readonly token: JoinToken;
+  readonly inviter: Inviter;
+}
+
+export type EnterEvent =
+  | Warning
+  | { readonly kind: "workerJoined"; readonly machine: MachineFile }
+  | {
+      readonly kind: "masterJoined";
+      readonly machine: MachineFile;
+      /** `member`: the cluster still listed it. `replacement`: it is a learner in place of an unreachable master of its name. */
+      readonly as: "member" | "learner" | "replacement";
+      /** The directory to which the member's earlier data was moved. */
+      readonly setAside: string | undefined;
+    };
+
+export async function enterAsWorker({ dataDir, machine, inviter }: Joining, report: Report<EnterEvent>): Promise<MachineFile> {
+  const { name, address, node } = machine;
+  const settings = await askToJoin<WorkerAnswer>(inviter, { role: "worker", name, address });
+  if (node?.seccompDefault && !settings.seccompDefault)
+    report({
+      kind: "warning",
+      text: "the cluster does not set seccompDefault, so this node's new containers run without a seccomp profile",
+    });
+  writeMachineFile(dataDir, machine);
+  await stopService(dataDir);
+  replaceFile(joinKubeconfigPath(dataDir), inviter.kubeconfig);
+  await enroll(dataDir, machine);
+  report({ kind: "workerJoined", machine });
+  return writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" }, node: { ...settings, images: node?.images ?? [] } });
+}
+
+export const enroll = (dataDir: string, { name }: MachineFile): Promise<HttpsOptions> =>
+  enrollNode({ kubeconfig: joinKubeconfigPath(dataDir), root: nodeRoot(dataDir), name }).catch((error: Error) => {
+    throw new OperationError("cannotJoin", `${name} gets no certificate: ${error.message}`, { cause: error });
+  });
+
+/** The crash protocol of a master's join. The README says what a repeat does after each write. */
+export async function enterAsMaster({ dataDir, machine, token, inviter }: Joining, report: Report<EnterEvent>): Promise<MachineFile> {
+  const { name, address } = machine;
+  const { becomeMember } = await import("../member-data/index.js");
+  const directory = masterDirectory(dataDir, name);
+  const memberId = await findUsableMemberId(directory);
+  const before = readMachineFile(dataDir);
+  const current = before?.settings && (await guardSettings(dataDir, before));
+
+  // 1. The claim is stored before it is sent. A running master keeps its phase, and so keeps running until the cluster has responded.
+  writeMachineFile(
+    dataDir,
+    before?.settings === undefined ? machine : { ...before, token: { ...machine.token, id: before.token?.id ?? "" } },
+  );
+  const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
+  const answer = await askToJoin<MasterAnswer>(inviter, { ...request, ...filled({ memberId }) });
+  const warnings = [...(current?.warnings ?? []), ...(await guardJoinedSettings(dataDir, answer, current?.spec))];
+  for (const text of warnings) report({ kind: "warning", text });
+
+  // 2. From here on the service does not start, so settings, keys and data can be replaced.
+  const admitted = writeMachineFile(dataDir, { ...machine, settings: answer.settings });
+  await stopService(dataDir);
+  await writeSettingsAndKeys(dataDir, admitted, answer);
+  const setAside = answer.isMember ? undefined : await becomeMember(directory, answer);
+
+  // 3. The machine is complete, and the service may start.
+  const ready = writeMachineFile(dataDir, { ...admitted, phase: { kind: "ready" } });
+  report({
+    kind: "masterJoined",
+    machine: ready,
+    as: answer.isMember ? "member" : answer.hasReplaced ? "replacement" : "learner",
+    setAside,
+  });
+  return ready;
+}
+
+/** A member that has run and lost its log must not come back under its id, because it could vote twice. */
+async function findUsableMemberId(directory: string): Promise<string | undefined> {
+  const ids = await (await import("../member-data/index.js")).storedIds(directory);
+  if (ids === undefined) return undefined;
+  return holdsOurLog(directory) || readStartRecord(directory)?.id !== hexId(ids.id) ? hexId(ids.id) : undefined;
+}
+
+/** Writes the cluster's settings and keys, and certificates for this machine's address. */
+async function writeSettingsAndKeys(dataDir: string, machine: MachineFile, { settingsFile, keys, masters }: MasterAnswer): Promise<void> {
+  // An existing file may have settings that are meant for this machine alone.
+  if (settingsFile !== undefined && !existsSync(settingsPath(dataDir))) replaceFile(settingsPath(dataDir), settingsFile);
+  const { spec, master } = await ownMaster(dataDir, machine, masters);
+  refuseSettings(spec);
+  await refuseTakenPorts(master);
+  await checkNewSettings({ ...spec, masters: [master] }, lastSpec(dataDir));
+  placeSharedKeys(dataDir, keys);
+  prepareCertificates(dataDir, spec, [master]);
+  rememberSpec(dataDir, spec);
+}

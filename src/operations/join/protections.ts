@@ -1,0 +1,41 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { type ClusterSpec, findWeakened } from "../../cluster/settings/index.js";
+import { type MasterAnswer, readUnset, resolveMachine, settingsPath } from "../../master/machine/index.js";
+import { OperationError } from "../base/index.js";
+import { inTemporaryDirectory } from "../machine/index.js";
+
+type OfferedSettings = Pick<MasterAnswer, "settings" | "settingsFile" | "specInForce">;
+
+/** Each machine may grant access to its own users, host names and origins. */
+const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
+
+/**
+ * Throws if the settings that this master would have after joining protect less than the cluster's, or than its `current` ones. A
+ * settings.yaml that the machine kept may be outdated, so only `spec.unset` gives up a protection. Returns warnings, and changes nothing.
+ */
+export function guardJoinedSettings(dataDir: string, offer: OfferedSettings, current: ClusterSpec | undefined): Promise<readonly string[]> {
+  return inTemporaryDirectory("trimast-join-", async (directory) => {
+    const [ownFile, offeredFile] = [settingsPath(dataDir), settingsPath(directory)];
+    if (offer.settingsFile !== undefined) writeFileSync(offeredFile, offer.settingsFile);
+    const hasOwnFile = existsSync(ownFile);
+    const file = hasOwnFile ? ownFile : offeredFile;
+    const next = (await resolveMachine(offer.settings, file)).spec;
+    const { unset = [] } = await readUnset(file);
+    const lostFrom = (last: ClusterSpec): readonly string[] => findWeakened({ last, next, file: { unset } });
+
+    const ofCluster = lostFrom(offer.specInForce ?? (await resolveMachine(offer.settings, offeredFile)).spec);
+    const refused = ofCluster.filter((key) => !(hasOwnFile && PER_MACHINE_KEYS.includes(key)));
+    if (refused.length > 0)
+      throw new OperationError("wrongSettings", `this master would weaken the cluster's ${refused.join(", ")}`, {
+        fix: hasOwnFile
+          ? `update ${ownFile} from that of a master, or delete it to get a copy; then again`
+          : "the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then again",
+      });
+    const ofMachine = current === undefined ? [] : lostFrom(current);
+    if (ofMachine.length > 0)
+      throw new OperationError("wrongSettings", `the cluster's settings would weaken this machine's ${ofMachine.join(", ")}`, {
+        fix: `set that in ${ownFile} on each master; if the loss is meant, add \`unset: [${ofMachine.join(", ")}]\` to its spec here`,
+      });
+    return ofCluster.map((key) => `${ownFile} has a wider ${key} than the master at which this machine joins`);
+  });
+}

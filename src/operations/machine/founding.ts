@@ -1,0 +1,73 @@
+import { type MachineFile, masterDirectory, writeMachineFile } from "../../cluster/directory/index.js";
+import { pollUntil } from "../../cluster/members/index.js";
+import { kubeconfigPath, prepareCertificates } from "../../cluster/pki/index.js";
+import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
+import { hexId } from "../../lib/base/index.js";
+import { SILENT } from "../../lib/host/index.js";
+import { changeRecovery, untilAccepted } from "../../master/machine/index.js";
+import { OperationError } from "../base/index.js";
+import { type Invitation, invite } from "../tokens/index.js";
+import { ownMaster, rememberSpec } from "./settings.js";
+
+const POLL_MS = 200;
+const API_READY_MS_MAX = 120_000;
+/** Two more masters make a new cluster highly available. */
+const INVITATIONS = 2;
+
+/**
+ * Takes the machine from the phase `founding` to `ready`. The only master runs in this process until it has made tokens for the next machines.
+ * If it has no log yet, this start founds the cluster; a start by the service never does.
+ */
+export async function finishFounding(dataDir: string, { recovery, ...machine }: MachineFile): Promise<readonly Invitation[]> {
+  const { spec, master } = await ownMaster(dataDir, machine, []);
+  const { name, apiUrl: server = "" } = master;
+  prepareCertificates(dataDir, spec, [master]);
+  rememberSpec(dataDir, spec);
+  const { startMaster } = await import("../../master/process/index.js");
+  let fail: (error: unknown) => void = () => {};
+  const { front: _front, holdFront: _held, backups: _backups, ...alone } = spec;
+  const running = await startMaster({
+    cluster: { ...alone, loops: [], dashboard: "off" },
+    ...{ name, dataDir: masterDirectory(dataDir, name), clusterDir: dataDir, initialState: "new", dataDecides: true },
+    ...{ log: SILENT, fatal: (error) => fail(error) },
+  }).catch((error: unknown) => Promise.reject(new MasterNotStarted(name, error)));
+  const invitations: Invitation[] = [];
+  try {
+    await new Promise((resolve, reject) => {
+      fail = reject;
+      setTimeout(reject, API_READY_MS_MAX, new OperationError("notReady", `the API of ${name} did not become ready`)).unref();
+      running.serving?.then(resolve, reject);
+    });
+    const record = recovery && { ...recovery, clusterId: hexId(running.member.parts.config.clusterId) };
+    if (record !== undefined) await untilAccepted((context) => changeRecovery(running.api, { ...context, user: "root" }, () => record));
+    const access = { ...readKubeconfig(kubeconfigPath(dataDir)), server };
+    while (invitations.length < INVITATIONS) invitations.push(await inviteWhenServed(dataDir, access));
+  } finally {
+    await running.stop({ transfer: false });
+  }
+  writeMachineFile(dataDir, { ...machine, phase: { kind: "ready" } });
+  return invitations;
+}
+
+/** On a slow machine the API is busy with its first objects for a while after it is ready. */
+async function inviteWhenServed(dataDir: string, access: HttpsOptions): Promise<Invitation> {
+  let why = "";
+  const attempt = (): Promise<Invitation | undefined> =>
+    invite(dataDir, access, "master").catch(({ message }: Error) => {
+      why = message;
+      return undefined;
+    });
+  const invitation = await pollUntil(API_READY_MS_MAX, attempt, POLL_MS);
+  if (invitation === undefined) throw new OperationError("notReady", `no token could be made: ${why}`, { fix: "repeat the command" });
+  return invitation;
+}
+
+/** A master did not start in this process. `cause` is the error of its start. */
+export class MasterNotStarted extends Error {
+  override readonly name = "MasterNotStarted";
+  readonly master: string;
+  constructor(master: string, cause: unknown) {
+    super(`${master}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    this.master = master;
+  }
+}

@@ -1,0 +1,83 @@
+import { existsSync } from "node:fs";
+import { isIP } from "node:net";
+import { type MachineFile, type MasterSettings, machineFilePath, updateClusterFile } from "../../cluster/directory/index.js";
+import { type ClusterSpec, type MasterSpec, namedSettingFiles, type Resolution } from "../../cluster/settings/index.js";
+import { present } from "../../lib/base/index.js";
+import { checkFront } from "../../master/held-front/index.js";
+import {
+  type ListedMaster,
+  listedIn,
+  masterAt,
+  resolveMachine,
+  settingsPath,
+  specOf,
+  urlAt,
+  withSettingsFile,
+} from "../../master/machine/index.js";
+import { OperationError } from "../base/index.js";
+import { checkNewSettings, rememberedCluster } from "../start/index.js";
+
+/** Throws if this machine cannot hold the virtual IP, or lacks a file that the settings name. */
+export function refuseSettings(spec: ClusterSpec): void {
+  if (spec.holdFront) checkFront(spec);
+  refuseMissingFiles(spec);
+}
+
+function refuseMissingFiles(spec: ClusterSpec): void {
+  const missing = namedSettingFiles(spec).find((file) => !existsSync(file));
+  if (missing !== undefined)
+    throw new OperationError("wrongSettings", `the cluster's settings name ${missing}, which this machine lacks`, {
+      fix: "copy it here, then again",
+    });
+}
+
+export interface OwnMaster {
+  /** The founding settings, with settings.yaml applied. */
+  readonly settings: MasterSettings;
+  readonly master: MasterSpec;
+  readonly spec: ClusterSpec;
+}
+
+/** Reads the settings of this machine's master. Without `listed`, the other masters are those in cluster.json. */
+export async function ownMaster(dataDir: string, machine: MachineFile, listed?: readonly ListedMaster[]): Promise<OwnMaster> {
+  const settings = await withSettingsFile(present(machine.settings, "a master's settings"), settingsPath(dataDir));
+  const master = masterAt(settings, machine.name, machine.address);
+  return { settings, master, spec: specOf(settings, master, listed ?? listedIn(lastSpec(dataDir) ?? { masters: [] })) };
+}
+
+/** Passes settings.yaml through the guard, against the settings of the last start. The result lists only this machine's master. */
+export async function guardSettings(dataDir: string, { settings, name, address }: MachineFile): Promise<Resolution> {
+  const founded = present(settings, "a master's settings");
+  return resolveMachine(founded, settingsPath(dataDir), { masters: [masterAt(founded, name, address)], last: lastSpec(dataDir) });
+}
+
+/** Throws if the master must not start with settings.yaml or with a new file that it names. Returns warnings. */
+export async function checkSettings(dataDir: string, machine: MachineFile): Promise<readonly string[]> {
+  const { spec, warnings } = await guardSettings(dataDir, machine);
+  await checkNewSettings(spec, lastSpec(dataDir));
+  return warnings;
+}
+
+/** Checks a running master's next start. All files are read, since one that was in use may have been edited since. */
+export async function checkNextStart(dataDir: string, machine: MachineFile): Promise<void> {
+  const { spec } = await guardSettings(dataDir, machine);
+  refuseMissingFiles(spec);
+  await checkNewSettings(spec, undefined);
+}
+
+/** Returns the settings of the last start. A damaged cluster.json is set aside, and the next start writes it again. */
+export const lastSpec = (dataDir: string): ClusterSpec | undefined => rememberedCluster(dataDir, true)?.spec;
+
+/** Records the settings that the guard compares the next ones with. The caller must have passed them through the guard. */
+export function rememberSpec(dataDir: string, spec: ClusterSpec): void {
+  updateClusterFile(dataDir, (file) => ({ formatVersion: 1, masters: [], ...file, spec, origin: machineFilePath(dataDir) }));
+}
+
+/** Returns the settings for a virtual IP that the masters hold. */
+export function frontSettings(ip: string, ports: MasterSettings["ports"]): Pick<MasterSettings["cluster"], "front" | "holdFront"> {
+  if (isIP(ip) === 0)
+    throw new OperationError("wrongValue", `--front ${ip}: it is an IP address`, {
+      fix: "for a name or a load balancer: spec.front in the settings (--config of init)",
+    });
+  return { front: urlAt(ip, ports.api), holdFront: true };
+}

@@ -1,0 +1,1 @@
+export { type RecoverEvent, type Recovered, type RecoveryPlan, recoverMachine } from "./recover.js";

@@ -1,0 +1,148 @@
+import { FrontRefused, MACHINE_FORMAT, type MachineFile, readMachineFile } from "../../cluster/directory/index.js";
+import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
+import { type ClusterSpec, guardProtections, quoted, SettingsRefused } from "../../cluster/settings/index.js";
+import { type ClusterBackup, readClusterBackup } from "../../master/backups/index.js";
+import { listedIn, readUnset, settingsOf, settingsPath } from "../../master/machine/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
+import {
+  atPresentAddress,
+  checkSettings,
+  choosePlace,
+  frontSettings,
+  type OwnMaster,
+  ownMaster,
+  type PlaceOptions,
+  refuseOtherPlace,
+  refuseSettings,
+  refuseUnfitMachine,
+  refuseUninstalled,
+  type UnitCommand,
+} from "../machine/index.js";
+import { readOrigin } from "../member-data/index.js";
+import { unitOf } from "../service/index.js";
+
+export interface RecoverOptions extends PlaceOptions {
+  /** The absolute path of a backup. Without it, the cluster continues with this master's own data. */
+  readonly from?: string | undefined;
+  /** Another virtual IP, or false for none. */
+  readonly front?: string | false | undefined;
+  /** How far the revision is raised above the highest known one. The default is KUBERNETES_BUMP. */
+  readonly bump?: number | undefined;
+}
+
+export interface Source {
+  readonly path: string;
+  readonly cluster: ClusterBackup | undefined;
+  readonly revision: number;
+}
+
+export interface Recovery {
+  readonly dataDir: string;
+  /** machine.json before this run. It is undefined on a new machine. */
+  readonly existing: MachineFile | undefined;
+  readonly machine: MachineFile;
+  readonly own: OwnMaster;
+  /** The backup to continue from, or undefined for the master's own data. */
+  readonly source: Source | undefined;
+  readonly bump: number;
+  readonly unit: UnitCommand | undefined;
+}
+
+/** Reads the machine and the backup, and throws if the recovered master could not start or would lose a protection. It changes nothing. */
+export async function prepareRecovery(options: RecoverOptions, report: Report<Warning>): Promise<Recovery> {
+  const { dataDir, bump = CLUSTER_LIMITS.KUBERNETES_BUMP } = options;
+  const existing = readMachineFile(dataDir);
+  const from = options.from ?? (existing?.phase.kind === "recovering" ? existing.phase.backup : undefined);
+  const source = from === undefined ? undefined : await readSource(from);
+  const machine = withFront(existing === undefined ? newMachine(options, source) : survivingMachine(existing, options), options);
+  const unit = existing === undefined || unitOf(dataDir) === "own" ? options.unit : undefined;
+  await refuseUnfitMachine(dataDir, machine, unit);
+  const own = await ownMaster(dataDir, machine, existing === undefined ? listedIn(source?.cluster?.spec ?? { masters: [] }) : undefined);
+  refuseUnfitSettings(options, machine, own);
+  const warnings = [...(await checkSettings(dataDir, machine)), ...(await guardBackupSettings(dataDir, own.spec, source?.cluster?.spec))];
+  for (const text of warnings) report({ kind: "warning", text });
+  return { dataDir, existing, machine, own, source, bump, unit };
+}
+
+/** A machine keeps its own settings, even if the backup's were stricter. Without the backup's encryption, its Secrets would be unreadable. */
+export async function guardBackupSettings(dataDir: string, next: ClusterSpec, saved: ClusterSpec | undefined): Promise<readonly string[]> {
+  if (saved === undefined) return [];
+  const path = settingsPath(dataDir);
+  const file = await readUnset(path);
+  try {
+    return guardProtections({ last: saved, next, file }).map(
+      (key) => `the backup's cluster was more restricted by ${key} than this machine, whose settings stay   fix: set it in ${path}`,
+    );
+  } catch (error) {
+    if (!(error instanceof SettingsRefused)) throw error;
+    throw new OperationError("wrongSettings", `this machine's settings are weaker than the backup's: ${error.message}`, {
+      fix: `in ${path}: ${error.fix}`,
+      cause: error,
+    });
+  }
+}
+
+async function readSource(path: string): Promise<Source> {
+  const { revision } = await readOrigin(path);
+  try {
+    return { path, revision, cluster: readClusterBackup(path) };
+  } catch (error) {
+    throw new OperationError("clusterBackupUnreadable", (error as Error).message, {
+      fix: "copy both files of the backup again",
+      cause: error,
+    });
+  }
+}
+
+function survivingMachine(machine: MachineFile, options: RecoverOptions): MachineFile {
+  refuseUninstalled(machine);
+  if (machine.settings === undefined)
+    throw new OperationError("wrongMachineState", `${machine.name} is no master`, {
+      fix: "repeat the command on a master, or with --from on a new machine",
+    });
+  const moved = atPresentAddress(machine);
+  refuseOtherPlace(options, moved);
+  return moved;
+}
+
+/** A machine that was no master takes the settings and the keys from the backup. */
+function newMachine(options: RecoverOptions, source: Source | undefined): MachineFile {
+  if (source === undefined)
+    throw new OperationError("wrongMachineState", "this machine is no master of trimast init or join", {
+      fix: "trimast recover --from BACKUP",
+    });
+  if (source.cluster === undefined)
+    throw new OperationError("clusterBackupUnreadable", `${source.path}.cluster is missing: it has the cluster's keys`, {
+      fix: "copy both files of the backup",
+    });
+  const settings = settingsOf(source.cluster.spec);
+  if (typeof settings === "string")
+    throw new OperationError("wrongMachineState", `the backup's cluster cannot go on here: ${settings}`, {
+      fix: `trimast snapshot restore ${quoted(source.path)} --data-dir DIR`,
+    });
+  return { formatVersion: MACHINE_FORMAT, phase: { kind: "recovering" }, role: "master", ...choosePlace(options), settings };
+}
+
+function withFront(machine: MachineFile, { front }: RecoverOptions): MachineFile {
+  const { settings } = machine;
+  if (front === undefined || settings === undefined) return machine;
+  const { front: _front, holdFront: _holdFront, ...others } = settings.cluster;
+  const cluster = front === false ? others : { ...others, ...frontSettings(front, settings.ports) };
+  return { ...machine, settings: { ...settings, cluster } };
+}
+
+function refuseUnfitSettings(options: RecoverOptions, machine: MachineFile, { spec }: OwnMaster): void {
+  const isOverridden = spec.front !== machine.settings?.cluster.front || (options.front !== false && !spec.holdFront);
+  if (options.front !== undefined && isOverridden)
+    throw new OperationError("wrongValue", `a flag and ${settingsPath(options.dataDir)} both set the shared address`, {
+      fix: "leave one of them out",
+    });
+  try {
+    refuseSettings(spec);
+  } catch (error) {
+    if (!(error instanceof FrontRefused)) throw error;
+    throw new OperationError("cannotHoldFront", error.message, {
+      fix: "add --front IP, with an unused address of this machine's subnet, or --no-front",
+    });
+  }
+}

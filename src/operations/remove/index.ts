@@ -1,0 +1,1 @@
+export { type RemoveEvent, removeMachine } from "./remove.js";

@@ -1,0 +1,1 @@
+export { serveMachine } from "./serve.js";
