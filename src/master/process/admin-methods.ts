@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import type { MasterStatus } from "../../cluster/control/index.js";
 import { AdminService } from "../../lib/wire/gen/trimast-admin.js";
 import { type CallContext, EtcdError, GRPC } from "../../store/etcd/api/index.js";
@@ -20,8 +21,12 @@ const RESTART_AFTER_MS = 50;
  * An upgrade deletes the modules that this process has not loaded yet, such as those that parse the API's files. That must not block the
  * upgrade's restart, so the check covers only what the process can still read.
  */
-const isReleaseReplaced = (error: unknown): boolean =>
-  error instanceof Error && ((error as NodeJS.ErrnoException).code === "ERR_MODULE_NOT_FOUND" || isReleaseReplaced(error.cause));
+function isReleaseReplaced(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { code, path = "" } = error as NodeJS.ErrnoException;
+  // All parts of the built program lie in one folder.
+  return (code === "ENOENT" && dirname(path) === import.meta.dirname) || isReleaseReplaced(error.cause);
+}
 
 /** The advice is part of the message, because callers of every release show only that. */
 function restartRefusal(name: string, { message, fix }: Error & { readonly fix?: unknown }): RpcError {

@@ -15,15 +15,11 @@ import {
   withSettingsFile,
 } from "../../master/machine/index.js";
 import { OperationError } from "../base/index.js";
-import { checkNewSettings, rememberedCluster } from "../start/index.js";
+import { checkNewSettings, rememberedCluster, schedulerNotes } from "../start/index.js";
 
 /** Throws if this machine cannot hold the virtual IP, or lacks a file that the settings name. */
 export function refuseSettings(spec: ClusterSpec): void {
   if (spec.holdFront) checkFront(spec);
-  refuseMissingFiles(spec);
-}
-
-function refuseMissingFiles(spec: ClusterSpec): void {
   const missing = namedSettingFiles(spec).find((file) => !existsSync(file));
   if (missing !== undefined)
     throw new OperationError("wrongSettings", `the cluster's settings name ${missing}, which this machine lacks`, {
@@ -61,8 +57,9 @@ export async function checkSettings(dataDir: string, machine: MachineFile): Prom
 /** Checks a running master's next start. All files are read, since one that was in use may have been edited since. */
 export async function checkNextStart(dataDir: string, machine: MachineFile): Promise<void> {
   const { spec } = await guardSettings(dataDir, machine);
-  refuseMissingFiles(spec);
+  refuseSettings(spec);
   await checkNewSettings(spec, undefined);
+  if (spec.loops?.includes("scheduler")) await schedulerNotes(spec.schedulerConfig);
 }
 
 /** Returns the settings of the last start. A damaged cluster.json is set aside, and the next start writes it again. */
