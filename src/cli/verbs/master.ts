@@ -76,6 +76,7 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
       controlSocket,
       advice: { config: flags.config },
       service: "master" as const,
+      checkNextStart: () => checkNextStart(dataDir, flags),
       clusterDir: resolve(dataDir),
       ...(flags.forceNewCluster ? { forceNewCluster: true } : {}),
     };
@@ -112,6 +113,12 @@ async function plan(dataDir: string, flags: MasterFlags): Promise<Planned> {
     throw new CliError("TE0102", `${bare(outside)} of ${name} in ${from} is not a loopback address`, { fix: CLUSTER_TLS_FIX });
   await checkNewSettings({ ...spec, masters: [mine] }, stored?.spec);
   return { ...settled, mine, spread: isSpread(spec, mine) };
+}
+
+/** All files are read, because one that is in use may have been edited since the start. */
+async function checkNextStart(dataDir: string, flags: MasterFlags): Promise<void> {
+  const { spec, mine } = await plan(dataDir, flags);
+  await checkNewSettings({ ...spec, masters: [mine] }, undefined);
 }
 
 /** A shared directory goes on remembering what `up` made, and is not changed by one master's flags. Its protections are always recorded, for the next start to guard. */

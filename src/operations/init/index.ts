@@ -1,0 +1,1 @@
+export { type InitEvent, initMachine } from "./init.js";

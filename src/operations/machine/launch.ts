@@ -1,0 +1,79 @@
+import { isHealthy } from "../../cluster/control/index.js";
+import { controlSocketPath, type MachineFile } from "../../cluster/directory/index.js";
+import { pollUntil, statusOf } from "../../cluster/members/index.js";
+import { kubeconfigPath } from "../../cluster/pki/index.js";
+import { type Node, RESOURCES } from "../../kube/api/index.js";
+import { type HttpsOptions, readKubeconfig } from "../../kube/client/index.js";
+import { withClient } from "../../node/process/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { hasSystemd, installUnit, serviceProcesses, UNIT } from "../service/index.js";
+import type { UnitCommand } from "./place.js";
+
+/** A master that has joined must receive the whole store before it is ready. */
+const READY_MS_MAX = 10 * 60_000;
+
+export type LaunchEvent =
+  | { readonly kind: "unitStarted" }
+  /** No unit was installed and no service runs, so the user must start `serve`. */
+  | { readonly kind: "serviceNeeded" }
+  | { readonly kind: "ready"; readonly part: "master" | "node"; readonly name: string };
+
+export interface Launch {
+  readonly dataDir: string;
+  readonly machine: MachineFile;
+  readonly unit: UnitCommand | undefined;
+  /** The credentials with which the Node is read. A master uses the administrator's. */
+  readonly access?: HttpsOptions;
+}
+
+/** Starts the service, and waits until its master and node are ready. Returns false if the user has to start the service. */
+export async function launch({ dataDir, machine, unit, access }: Launch, report: Report<LaunchEvent>): Promise<boolean> {
+  if (unit !== undefined && hasSystemd()) {
+    await installUnit({ dataDir, ...unit }).catch((error: Error) => {
+      throw new OperationError("startFailed", `the service cannot be started: ${error.message}`, { fix: `systemctl status ${UNIT}` });
+    });
+    report({ kind: "unitStarted" });
+  } else if (serviceProcesses(dataDir).service === undefined) {
+    report({ kind: "serviceNeeded" });
+    return false;
+  }
+  const { name, role, node } = machine;
+  if (role === "master") {
+    await waitFor(dataDir, `master ${name}`, () => statusOf({ socket: controlSocketPath(dataDir, name) }).then(isHealthy));
+    report({ kind: "ready", part: "master", name });
+  }
+  if (node !== undefined) {
+    await waitFor(dataDir, `node ${name}`, () => isNodeReady(access ?? readKubeconfig(kubeconfigPath(dataDir)), name));
+    report({ kind: "ready", part: "node", name });
+  }
+  return true;
+}
+
+/** A service that has not run steadily for this long has stopped, or crashes at each start. */
+const ABSENT_MS_MAX = 60_000;
+
+async function waitFor(dataDir: string, what: string, isReady: () => Promise<boolean>): Promise<void> {
+  let seen = { pid: 0, sinceMs: performance.now() };
+  let steadyMs = performance.now();
+  const outcome = await pollUntil(
+    READY_MS_MAX,
+    async () => {
+      const [pid, nowMs] = [serviceProcesses(dataDir).service?.pid ?? 0, performance.now()];
+      if (pid !== seen.pid) seen = { pid, sinceMs: nowMs };
+      if (pid !== 0 && nowMs - seen.sinceMs > ABSENT_MS_MAX / 2) steadyMs = nowMs;
+      if (await isReady()) return "ready";
+      return nowMs - steadyMs > ABSENT_MS_MAX ? "absent" : undefined;
+    },
+    POLL_MS,
+  );
+  const why = outcome === "absent" ? "its service does not stay up" : "it may still be catching up";
+  if (outcome !== "ready") throw new OperationError("notReady", `${what} is not ready: ${why}`, { fix: `journalctl -u ${UNIT}` });
+}
+const POLL_MS = 200;
+
+export function isNodeReady(access: HttpsOptions, name: string): Promise<boolean> {
+  return withClient(access, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).get(name)).then(
+    ({ status }) => status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true,
+    () => false,
+  );
+}

@@ -1,0 +1,122 @@
+import { realpathSync } from "node:fs";
+import { isIP } from "node:net";
+import { hostname } from "node:os";
+import { isMachineDirectory, type MachineFile, readClusterFile } from "../../cluster/directory/index.js";
+import { describePortOwner, portsTaken } from "../../cluster/processes/index.js";
+import type { MasterSpec } from "../../cluster/settings/index.js";
+import { hostOf, type LinkAddress, movedAddress, ownAddresses, refuseName, usualAddress } from "../../master/machine/index.js";
+import { OperationError } from "../base/index.js";
+import { hasSystemd, UNIT_PATH, type UnitFacts, unitOf } from "../service/index.js";
+import { refuseForeignFiles, refuseFullDisk } from "../start/index.js";
+
+/** What the user chose for a machine. Whatever is absent is detected, or stays as it was set up. */
+export interface PlaceOptions {
+  readonly dataDir: string;
+  readonly name?: string | undefined;
+  readonly address?: string | undefined;
+  /** Absolute paths of image archives for the node. */
+  readonly images?: readonly string[] | undefined;
+  readonly hasNode: boolean;
+  /** The command of the systemd unit. If it is undefined, no unit is installed. */
+  readonly unit: UnitCommand | undefined;
+}
+export type UnitCommand = Omit<UnitFacts, "dataDir">;
+export type Place = Pick<MachineFile, "name" | "address" | "link" | "node">;
+
+/** Chooses the name, address and node of a new machine. An address in the options takes precedence over `detectedAddress`. */
+export function choosePlace(options: PlaceOptions, detectedAddress?: string): Place {
+  const { name = hostname().toLowerCase(), images = [], hasNode } = options;
+  const why = refuseName(name);
+  if (why !== undefined) throw new OperationError("wrongValue", `${name} cannot be the machine's name: ${why}`, { fix: "add --name NAME" });
+  if (!hasNode && images.length > 0) throw new OperationError("wrongValue", "--images is for the node, and --no-node leaves that out");
+  return { name, ...addressOf(options.address ?? detectedAddress), ...(hasNode && { node: { images } }) };
+}
+
+function addressOf(address: string | undefined): LinkAddress {
+  const own = ownAddresses();
+  const found = address === undefined ? usualAddress(own) : own.find((one) => one.address === address);
+  if (found !== undefined) return found;
+  if (address === undefined)
+    throw new OperationError("machineUnfit", "this machine has no address that others could reach", {
+      fix: "for one machine alone: trimast up",
+    });
+  const why = isIP(address) === 0 ? "is no IP address" : "is not an address at which other machines reach this one";
+  throw new OperationError("wrongValue", `${address} ${why}`, { fix: `--address ${usualAddress(own)?.address ?? "IP"}` });
+}
+
+/** A repeated command finishes what the first one began, so it must not ask for another name, address or node. */
+export function refuseOtherPlace({ name, address, images, hasNode }: PlaceOptions, machine: MachineFile): void {
+  const differences = {
+    "--name": name !== undefined && name !== machine.name,
+    "--address": address !== undefined && address !== machine.address,
+    "--images": images !== undefined && images.join() !== machine.node?.images.join(),
+    "--no-node": !hasNode && machine.node !== undefined,
+  };
+  const [flag] = Object.entries(differences).find(([, differs]) => differs) ?? [];
+  if (flag !== undefined) throw alreadySetUp(machine, flag);
+}
+export const alreadySetUp = ({ role, name, address }: MachineFile, flag: string): OperationError =>
+  new OperationError(
+    "wrongMachineState",
+    `this machine is the ${role} ${name} at ${address} already, and was set up with another ${flag}`,
+    {
+      fix: `leave ${flag} out; to begin again: trimast uninstall`,
+    },
+  );
+
+/** Returns the machine with its interface's new address, if that has changed. The cluster's virtual IP does not count. */
+export function atPresentAddress(machine: MachineFile, front = machine.settings?.cluster.front): MachineFile {
+  const address = movedAddress(machine, front && hostOf(front));
+  return address === undefined ? machine : { ...machine, address };
+}
+
+export function refuseUninstalled({ phase, name }: MachineFile): void {
+  if (phase.kind === "uninstalling")
+    throw new OperationError("wrongMachineState", `${name} is partly uninstalled`, { fix: "trimast uninstall, then again" });
+}
+
+/** Checks the directory, the disk, systemd and the container runtime. Call it before anything is written. */
+export async function refuseUnfitMachine(dataDir: string, place: Place, unit: UnitCommand | undefined): Promise<void> {
+  if (!isMachineDirectory(dataDir)) {
+    if (readClusterFile(dataDir) !== undefined)
+      throw new OperationError("wrongMachineState", `${dataDir} holds a cluster of trimast up or trimast master`, {
+        fix: "name another --data-dir",
+      });
+    refuseForeignFiles(dataDir, { masters: [] });
+  }
+  refuseFullDisk(dataDir);
+  if (unit !== undefined && hasSystemd()) refuseUnit(dataDir, unit);
+  if (place.node !== undefined) await refuseNode();
+}
+
+function refuseUnit(dataDir: string, { program }: UnitCommand): void {
+  if (unitOf(dataDir) === "other")
+    throw new OperationError("machineUnfit", `${UNIT_PATH} exists, and was not written for ${dataDir}`, {
+      fix: "remove it, or add --no-service",
+    });
+  if (realpathSync(program).includes("/_npx/"))
+    throw new OperationError("machineUnfit", "npx runs this command from a cache, which a service cannot rely on", {
+      fix: "install the package with npm install --global",
+    });
+}
+
+async function refuseNode(): Promise<void> {
+  if (process.platform !== "linux" || process.getuid?.() !== 0)
+    throw new OperationError("machineUnfit", "the machine's node needs root on Linux", {
+      fix: "repeat the command with sudo, or add --no-node",
+    });
+  const { checkMachine } = await import("../../node/containers/index.js");
+  const problem = (await checkMachine()).find(({ level }) => level === "bad");
+  if (problem !== undefined)
+    throw new OperationError("machineUnfit", `no pods can run here: ${problem.text}`, {
+      fix: `${problem.fix ?? "trimast doctor"}; or add --no-node`,
+    });
+}
+
+export async function refuseTakenPorts(master: MasterSpec): Promise<void> {
+  const [taken] = await portsTaken([master]);
+  if (taken !== undefined)
+    throw new OperationError("portInUse", `port ${taken.port} (${taken.use}) is used by ${describePortOwner(taken.port)}`, {
+      fix: "end that program",
+    });
+}

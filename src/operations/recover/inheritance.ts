@@ -1,0 +1,31 @@
+import type { RecoveryFacts } from "../../cluster/directory/index.js";
+import { listBackups } from "../../master/backups/index.js";
+import { asOldMasters, inheritRecoveries } from "../../master/machine/index.js";
+import type { Report, Warning } from "../base/index.js";
+import type { OwnMaster } from "../machine/index.js";
+import { type BackupOrigin, readOrigin } from "../member-data/index.js";
+
+interface Sources {
+  readonly dataDir: string;
+  readonly own: OwnMaster;
+  readonly facts: RecoveryFacts;
+  readonly source: BackupOrigin;
+}
+
+/** Reads the highest revision and the earlier recoveries from the source and this machine's backups, which include the data just saved. */
+export async function inheritFromBackups(
+  { dataDir, own, facts, source }: Sources,
+  report: Report<Warning>,
+): Promise<{ readonly revision: number; readonly facts: RecoveryFacts }> {
+  const origins: BackupOrigin[] = [];
+  for (const { path } of listBackups(dataDir, own.spec))
+    await readOrigin(path).then(
+      (origin) => origins.push(origin),
+      ({ message }: Error) => report({ kind: "warning", text: `the revision of a backup is unknown: ${message}` }),
+    );
+  const [latest = source] = [...origins, source].sort((a, b) => b.revision - a.revision);
+  // Backups in between may list masters that were removed since.
+  const oldMasters = [...facts.oldMasters, ...asOldMasters([...latest.members, ...source.members])];
+  const earlier = [latest, source].flatMap(({ recovery }) => recovery ?? []);
+  return { revision: latest.revision, facts: inheritRecoveries({ ...facts, oldMasters }, earlier, own.master.advertisePeerUrls) };
+}

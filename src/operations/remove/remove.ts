@@ -1,0 +1,191 @@
+import { isHealthy } from "../../cluster/control/index.js";
+import { isOnNetwork, readMachineFile } from "../../cluster/directory/index.js";
+import { type ClusterView, hasQuorum, type MemberView, majority } from "../../cluster/members/index.js";
+import { containerNodes, nodeGroupsOf } from "../../cluster/processes/index.js";
+import { type Node, type PersistentVolume, RESOURCES } from "../../kube/api/index.js";
+import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
+import { filled, nearest } from "../../lib/base/index.js";
+import { createNodeClock } from "../../lib/host/node/index.js";
+import { releaseLeases } from "../../master/loops/index.js";
+import { forgetOldMaster, freeName, hostOf, isNameBound, untilAccepted } from "../../master/machine/index.js";
+import { drainNode, findStrandedClaims, withClient } from "../../node/process/index.js";
+import { Catalog } from "../../node/registry/catalog/index.js";
+import type { CallContext, Member } from "../../store/etcd/api/index.js";
+import { RemoteEtcd } from "../../store/etcd/rpc/client/index.js";
+import { OperationError, type Report, type Warning } from "../base/index.js";
+import { isNodeReady, waitForVoters } from "../machine/index.js";
+import { adminOf } from "../observe/api/index.js";
+import { observeEverywhere } from "../observe/index.js";
+import { tlsFor } from "../store-tls/index.js";
+
+export interface RemoveOptions {
+  readonly dataDir: string;
+  /** The machine's name, or the address of a master that never started. */
+  readonly name: string;
+  /** Removes the machine even if its pods or volumes cannot be moved. */
+  readonly force: boolean;
+}
+
+export type RemoveEvent =
+  | Warning
+  | { readonly kind: "oldMasterForgotten" | "drained" | "memberRemoved" | "nodeDeleted"; readonly name: string }
+  | { readonly kind: "votersSettled"; readonly view: ClusterView };
+
+/** `thisMachine`: the caller has removed its own machine. `oldMaster`: only a recovery's record still named the machine. */
+export type Removed = "thisMachine" | "otherMachine" | "oldMaster";
+
+interface Removal extends RemoveOptions {
+  readonly view: ClusterView;
+  readonly master: MemberView | undefined;
+  readonly admin: HttpsOptions;
+  readonly hasNode: boolean;
+  /** A worker's certificate is bound to the name. */
+  readonly isBound: boolean;
+}
+
+/** Takes a master or a worker out of the cluster. It deletes nothing on that machine, and can be repeated. */
+export async function removeMachine(options: RemoveOptions, report: Report<RemoveEvent>): Promise<Removed> {
+  const { dataDir, name } = options;
+  const view = await observeEverywhere(dataDir);
+  refuseCluster(dataDir, view, name);
+  // A member that never started has no name, and is shown with its address.
+  const master = view.members.find(
+    (m) => m.state !== "removed" && (m.name === name || (m.name === m.peerUrl && hostOf(m.peerUrl) === name)),
+  );
+  if (master !== undefined) refuseLoss(view, master);
+  const admin = await adminOf(
+    dataDir,
+    view.members.filter((m) => m !== master),
+  );
+  const { items } = await withClient(admin, "trimast", (client) => client.resource<Node>(RESOURCES.nodes).listAll());
+  const nodes = items.map(({ metadata }) => metadata.name);
+  const isBound = await withClient(admin, "trimast", (client) => isNameBound(client, name));
+  const wasOld = master === undefined && (await endNotices(dataDir, view, name));
+  if (wasOld) report({ kind: "oldMasterForgotten", name });
+  if (master === undefined && !nodes.includes(name) && !isBound) {
+    if (wasOld) return "oldMaster";
+    throw unknownMachine(name, [...view.members.map((m) => m.name), ...nodes]);
+  }
+  const volumes = await withClient(admin, "trimast", (client) => client.resource<PersistentVolume>(RESOURCES.persistentVolumes).listAll());
+  refuseStranding(options, findStrandedClaims(name, items, volumes.items), report);
+  await takeOut({ ...options, view, master, admin, hasNode: nodes.includes(name), isBound }, report);
+  if (readMachineFile(dataDir)?.name === name) return "thisMachine";
+  if (master !== undefined) report({ kind: "votersSettled", view: await waitForVoters(dataDir) });
+  return "otherMachine";
+}
+
+/** The crash protocol of a removal. Each step can be repeated, and the Node goes last, so that a repeat still finds the machine. */
+async function takeOut(removal: Removal, report: Report<RemoveEvent>): Promise<void> {
+  const { dataDir, name, view, master, admin, hasNode, isBound } = removal;
+  const isRunning = master === undefined ? await isNodeReady(admin, name) : master.status !== undefined;
+  if (isRunning && hasNode) await drain(removal, report);
+  await withStoreOf(dataDir, view, async (clientOf) => {
+    const others = clientOf(view.members.filter((m) => m !== master));
+    if (master !== undefined) {
+      await removeMember(view, master, clientOf);
+      report({ kind: "memberRemoved", name: master.name });
+    }
+    await untilAccepted(() => new Catalog(others, createNodeClock()).forget(name));
+  });
+  // A removed master can no longer release the leases of its scheduler and controllers itself.
+  if (master !== undefined) await withClient(admin, "trimast", (client) => releaseLeases(client, name));
+  // The certificate is revoked before the Node is deleted, or a running node would register again.
+  await withClient(admin, "trimast", (client) => freeName(client, name));
+  if (!hasNode && !isBound) return;
+  await withClient(admin, "trimast", (client) => deleteByName(client.resource<Node>(RESOURCES.nodes), name));
+  report({ kind: "nodeDeleted", name });
+}
+
+const startedByUp = (dataDir: string, { file, members }: ClusterView): readonly string[] => [
+  ...[...members, ...containerNodes(dataDir, file.spec)].map(({ name }) => name),
+  ...nodeGroupsOf(file).flatMap(({ first, count }) => Array.from({ length: count }, (_, i) => `node-${first + i}`)),
+];
+
+function refuseCluster(dataDir: string, view: ClusterView, name: string): void {
+  if (!isOnNetwork(view.file.spec) && startedByUp(dataDir, view).includes(name))
+    throw new OperationError("wrongMachineState", `the masters of ${dataDir} are all on this machine, and ${name} starts with them`, {
+      fix: "for a node: kubectl delete node NAME",
+    });
+  if (!hasQuorum(view.quorum))
+    throw new OperationError(
+      "noQuorum",
+      `a removal needs a quorum: ${view.quorum.up} of ${view.quorum.members} masters are known to be up`,
+      {
+        fix: "start the others; if a majority is lost for good: trimast recover",
+      },
+    );
+}
+
+const isVoter = ({ status }: MemberView): boolean => status !== undefined && status.role !== "learner";
+
+function refuseLoss({ members, quorum }: ClusterView, leaving: MemberView): void {
+  if (!isVoter(leaving)) return;
+  const healthy = members.filter((m) => m !== leaving && isHealthy(m.status));
+  if (quorum.members === 1 && healthy.length === 0)
+    throw new OperationError("machineNeeded", `${leaving.name} is the only master that could go on`, {
+      fix: "to end the cluster: trimast uninstall",
+    });
+  if (quorum.members === 1 || healthy.filter(isVoter).length >= majority(quorum.members - 1)) return;
+  const down = members.filter((m) => m.state !== "removed" && !isHealthy(m.status)).map((m) => m.name);
+  throw new OperationError("machineNeeded", `without ${leaving.name} there would be no quorum: ${down.join(", ")} not healthy`, {
+    fix: `start that first, or remove it first: trimast remove ${down[0] ?? "NAME"}`,
+  });
+}
+
+function refuseStranding({ name, force }: RemoveOptions, claims: readonly string[], report: Report<Warning>): void {
+  if (claims.length === 0) return;
+  const what = `only ${name} has the volumes of these PVCs, so their pods cannot run elsewhere: ${claims.join(", ")}`;
+  if (!force)
+    throw new OperationError("machineNeeded", what, {
+      fix: "copy the data and delete the PVCs, or add --force: the data stays on that machine",
+    });
+  report({ kind: "warning", text: what });
+}
+
+function unknownMachine(name: string, known: readonly string[]): OperationError {
+  const near = nearest(name, known);
+  return new OperationError("noSuchMaster", `no master or node is named ${name}${near === undefined ? "" : `. Did you mean ${near}?`}`);
+}
+
+async function drain({ admin, name, force }: Removal, report: Report<RemoveEvent>): Promise<void> {
+  const why = await drainNode(admin, name);
+  if (why === undefined) return report({ kind: "drained", name });
+  if (!force)
+    throw new OperationError("machineNeeded", `${name} cannot be drained: ${why}`, { fix: "delete or move that pod, or add --force" });
+  report({ kind: "warning", text: `${name} is not drained: ${why}` });
+}
+
+type ClientOf = (members: readonly MemberView[]) => RemoteEtcd;
+
+const endNotices = (dataDir: string, view: ClusterView, name: string): Promise<boolean> =>
+  withStoreOf(dataDir, view, (clientOf) => untilAccepted((context) => forgetOldMaster(clientOf(view.members), context, name)));
+
+async function withStoreOf<T>(dataDir: string, { file }: ClusterView, work: (clientOf: ClientOf) => Promise<T>): Promise<T> {
+  const clients: RemoteEtcd[] = [];
+  const clientOf: ClientOf = (members) => {
+    const answering = members.filter(({ status }) => status !== undefined);
+    // A learner refuses changes. If only one is left, it is about to be promoted.
+    const endpoints = (answering.some(isVoter) ? answering.filter(isVoter) : members).map((m) => m.clientUrl || m.peerUrl);
+    const client = new RemoteEtcd({ endpoints, ignoreProxy: true, ...filled({ tls: tlsFor({}, endpoints, { dataDir, file }) }) });
+    clients.push(client);
+    return client;
+  };
+  return work(clientOf).finally(() => {
+    for (const client of clients) client.close();
+  });
+}
+
+/** Before the only voter is removed, a learner is promoted. A leader that is removed transfers its leadership by itself. */
+async function removeMember({ members, quorum }: ClusterView, master: MemberView, clientOf: ClientOf): Promise<void> {
+  const others = clientOf(members.filter((m) => m !== master));
+  const heir = quorum.members === 1 && isVoter(master) ? members.find((m) => m !== master && isHealthy(m.status)) : undefined;
+  const only = clientOf([master]);
+  const entryOf = async (context: CallContext, client: RemoteEtcd, { name, peerUrl }: MemberView): Promise<Member | undefined> =>
+    (await client.memberList(context, { linearizable: true })).members.find((m) => m.name === name || m.peerUrls.includes(peerUrl));
+  await untilAccepted(async (context) => {
+    const learner = heir && (await entryOf(context, only, heir));
+    if (learner?.isLearner) await only.memberPromote(context, learner.id);
+    const member = await entryOf(context, others, master);
+    if (member !== undefined) await others.memberRemove(context, member.id);
+  });
+}

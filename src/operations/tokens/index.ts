@@ -1,0 +1,1 @@
+export { createNodeToken, createToken, deleteToken, type Invitation, invite, listTokens, removeTokens } from "./tokens.js";

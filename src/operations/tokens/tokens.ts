@@ -1,0 +1,129 @@
+import { isLoopback } from "../../cluster/settings/index.js";
+import { RESOURCES } from "../../kube/api/index.js";
+import { deleteByName, type HttpsOptions } from "../../kube/client/index.js";
+import {
+  hostOf,
+  MACHINE_LIMITS,
+  masterProof,
+  settingsOf,
+  TOKEN_KEYS,
+  TOKEN_SECRETS,
+  type TokenSecret,
+  tokenField,
+} from "../../master/machine/index.js";
+import { createBootstrapToken, kubeconfigText, pinOf, withClient } from "../../node/process/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { adminOf, readAdmin } from "../observe/api/index.js";
+import { clusterIn } from "../observe/index.js";
+
+export interface Invitation {
+  readonly address: string;
+  readonly token: string;
+  readonly role: "master" | "worker";
+  readonly expires: string;
+  readonly command: string;
+}
+
+/** Creates a token with which a machine joins at the server of `access`. */
+export async function invite(dataDir: string, access: HttpsOptions, role: Invitation["role"], ttlMs?: number): Promise<Invitation> {
+  const { MASTER_TOKEN_MS, WORKER_TOKEN_MS, PORTS } = MACHINE_LIMITS;
+  const expiration = new Date(Date.now() + (ttlMs ?? (role === "master" ? MASTER_TOKEN_MS : WORKER_TOKEN_MS))).toISOString();
+  const bearer = await createBootstrapToken(access, { expiration, [TOKEN_KEYS.role]: role });
+  const proof = role === "master" ? [masterProof(dataDir, { bearer, expiration })] : [];
+  const token = [bearer, pinOf(access.ca ?? ""), ...proof].join(":");
+  const { host, hostname, port } = new URL(access.server);
+  const address = Number(port) === PORTS.api && !hostname.startsWith("[") ? hostname : host;
+  const shown = address.startsWith("[") ? `'${address}'` : address;
+  return { address, token, role, expires: expiration, command: `trimast join ${shown} ${token}${role === "worker" ? " --worker" : ""}` };
+}
+
+export interface TokenOptions {
+  readonly dataDir: string;
+  /** If it is undefined, the token has the default lifetime of its role. */
+  readonly ttlMs: number | undefined;
+}
+
+/** Creates a token for `trimast join`, and returns it with the URL of the API that it is for. */
+export async function createToken(
+  { dataDir, ttlMs }: TokenOptions,
+  role: Invitation["role"],
+): Promise<{ readonly invitation: Invitation; readonly server: string }> {
+  const { spec } = clusterIn(dataDir);
+  if (role === "master") refuseMasters(dataDir, settingsOf(spec));
+  const access = await adminOf(dataDir);
+  // Other machines reach the masters of `up --listen` only at their shared address.
+  const server = (isLoopback(hostOf(access.server)) ? spec.front : undefined) ?? access.server;
+  return { invitation: await invite(dataDir, { ...access, server }, role, ttlMs), server };
+}
+
+export interface NodeToken {
+  readonly server: string;
+  readonly token: string;
+  /** A kubelet's bootstrap kubeconfig with the token. */
+  readonly kubeconfig: string;
+  readonly seccompDefault: boolean;
+}
+
+/** Creates a token for a kubelet. A kubelet uses a single address, so it gets the one in the administrator's kubeconfig. */
+export async function createNodeToken({ dataDir, ttlMs }: TokenOptions): Promise<NodeToken> {
+  const access = readAdmin(dataDir);
+  const { server, ca = "" } = access;
+  const { token } = await invite(dataDir, access, "worker", ttlMs).catch((error: Error) => {
+    throw new OperationError("apiUnreachable", `the API does not answer at ${server}: ${error.message}`, { fix: "trimast status" });
+  });
+  const [bearer = ""] = token.split(":");
+  return { server, token, kubeconfig: kubeconfigText(server, ca, bearer), seccompDefault: clusterIn(dataDir).spec.seccompDefault === true };
+}
+
+function refuseMasters(dataDir: string, settings: ReturnType<typeof settingsOf>): void {
+  const hasKey = masterProof(dataDir, { bearer: "", expiration: "" }) !== undefined;
+  const why = typeof settings === "string" ? settings : hasKey ? undefined : "this machine lacks pki/etcd-ca.key";
+  if (why !== undefined)
+    throw new OperationError("wrongMachineState", `this cluster takes no further masters: ${why}`, {
+      fix: "trimast token create --worker",
+    });
+}
+
+const SECRETS = `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets`;
+
+export interface ListedToken {
+  readonly id: string;
+  readonly role: string;
+  readonly expires: string | null;
+  readonly usedBy: string | null;
+}
+
+export async function listTokens(dataDir: string): Promise<readonly ListedToken[]> {
+  const query = { fieldSelector: `type=${TOKEN_SECRETS.type}` };
+  const { items } = await withClient(await adminOf(dataDir), "trimast", (client) =>
+    client.json<{ readonly items: readonly TokenSecret[] }>({ method: "GET", path: SECRETS, query }),
+  );
+  return items.map((secret) => ({
+    id: tokenField(secret, "token-id"),
+    role: tokenField(secret, TOKEN_KEYS.role) || "worker",
+    expires: tokenField(secret, "expiration") || null,
+    usedBy: tokenField(secret, TOKEN_KEYS.usedBy) || null,
+  }));
+}
+
+/** Returns false if there is no such token. */
+export function deleteToken(access: HttpsOptions, id: string): Promise<boolean> {
+  return withClient(access, "trimast", (client) =>
+    deleteByName(client.resource(RESOURCES.secrets, TOKEN_SECRETS.namespace), `${TOKEN_SECRETS.prefix}${id}`),
+  );
+}
+
+/** Deletes all of these tokens that exist, and then throws if some did not. */
+export async function removeTokens(
+  dataDir: string,
+  ids: readonly string[],
+  report: Report<{ readonly kind: "removed"; readonly id: string }>,
+): Promise<void> {
+  const access = await adminOf(dataDir);
+  const unknown: string[] = [];
+  for (const id of ids) {
+    if (await deleteToken(access, id)) report({ kind: "removed", id });
+    else unknown.push(id);
+  }
+  if (unknown.length > 0) throw new OperationError("wrongValue", `there is no token ${unknown.join(", ")}`, { fix: "trimast token ls" });
+}

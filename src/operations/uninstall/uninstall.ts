@@ -1,0 +1,108 @@
+import { existsSync, lstatSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { isHealthy } from "../../cluster/control/index.js";
+import {
+  type LocalVolume,
+  localVolumes,
+  type MachineFile,
+  masterDirectory,
+  pkiDirectory,
+  readClusterFile,
+  readMachineFile,
+  writeMachineFile,
+} from "../../cluster/directory/index.js";
+import { type ClusterView, clusterMembers, hasQuorum } from "../../cluster/members/index.js";
+import { OperationError, type Report } from "../base/index.js";
+import { observeEverywhere } from "../observe/index.js";
+import { nodeRoot, removeUnit, stopService } from "../service/index.js";
+
+export interface UninstallOptions {
+  readonly dataDir: string;
+  /** Removes only the service and the pods. */
+  readonly keepData: boolean;
+  readonly confirm: (plan: UninstallPlan) => Promise<boolean>;
+  /** Deletes the directory's files as `reset` does. `last` is deleted after all others. */
+  readonly deleteFiles: (deletion: { readonly names: readonly string[]; readonly last: string }) => Promise<void>;
+}
+
+export type StoredData =
+  | { readonly kind: "store" | "backups" | "keys"; readonly path: string; readonly bytes: number }
+  | { readonly kind: "node"; readonly path: string }
+  | { readonly kind: "volumes"; readonly volumes: readonly LocalVolume[] };
+
+export interface UninstallPlan {
+  readonly machine: MachineFile;
+  /** The data that would be deleted. */
+  readonly data: readonly StoredData[];
+}
+
+export type UninstallEvent = { readonly kind: "unitRemoved" };
+
+export type Uninstalled =
+  | { readonly kind: "declined" }
+  | { readonly kind: "noMachine"; readonly hadUnit: boolean }
+  | { readonly kind: "dataKept"; readonly name: string }
+  /** `mayBeListed`: the cluster may still count the machine as a member or a node. */
+  | { readonly kind: "deleted"; readonly name: string; readonly mayBeListed: boolean };
+
+/** Removes what `init` or `join` set up on this machine. Files that Trimast did not write stay. */
+export async function uninstallMachine(options: UninstallOptions, report: Report<UninstallEvent>): Promise<Uninstalled> {
+  const { dataDir, keepData } = options;
+  const machine = readMachineFile(dataDir);
+  if (machine === undefined) return { kind: "noMachine", hadUnit: await removeUnit(dataDir) };
+  const { name } = machine;
+  const view = readClusterFile(dataDir) && (await observeEverywhere(dataDir));
+  if (view !== undefined) refuseLoss(view, machine);
+  if (!(await options.confirm({ machine, data: keepData ? [] : listData(dataDir, machine) }))) return { kind: "declined" };
+
+  // From here on the service does not start, and only a repeat of this operation is accepted.
+  writeMachineFile(dataDir, { ...machine, phase: { kind: "uninstalling" } });
+  if (await removeUnit(dataDir)) report({ kind: "unitRemoved" });
+  await stopService(dataDir);
+  await removePods(dataDir);
+  if (keepData) {
+    writeMachineFile(dataDir, machine);
+    return { kind: "dataKept", name };
+  }
+  // A repeat recognizes the directory by machine.json, so that file is deleted last.
+  await options.deleteFiles({ names: [name], last: "machine.json" });
+  return { kind: "deleted", name, mayBeListed: isListedElsewhere(view, machine) };
+}
+
+async function removePods(dataDir: string): Promise<void> {
+  if (existsSync(nodeRoot(dataDir))) await (await import("../../node/process/index.js")).clearNodes(nodeRoot(dataDir));
+}
+
+function refuseLoss({ members, quorum }: ClusterView, { name }: MachineFile): void {
+  const own = members.find((m) => m.name === name)?.status;
+  const hasOthers = members.some((m) => m.name !== name && m.status !== undefined);
+  if (isHealthy(own) && own.role !== "learner" && hasOthers && hasQuorum(quorum) && quorum.canLose === 0)
+    throw new OperationError("machineNeeded", `the other masters would have no quorum without ${name}`, {
+      fix: `trimast remove ${name}, then again`,
+    });
+}
+
+function isListedElsewhere(view: ClusterView | undefined, { name, role }: MachineFile): boolean {
+  const listed = view && clusterMembers(view.members);
+  return role === "worker" || (listed !== undefined && listed.length > 1 && listed.some((m) => m.name === name));
+}
+
+function listData(dataDir: string, { name }: MachineFile): readonly StoredData[] {
+  const volumes = localVolumes(dataDir);
+  const folders = [
+    ["store", masterDirectory(dataDir, name)],
+    ["backups", join(dataDir, "backups")],
+    ["keys", pkiDirectory(dataDir)],
+  ] as const;
+  return [
+    ...folders.flatMap(([kind, path]) => (existsSync(path) ? [{ kind, path, bytes: bytesIn(path) }] : [])),
+    ...(existsSync(nodeRoot(dataDir)) ? [{ kind: "node", path: nodeRoot(dataDir) } as const] : []),
+    ...(volumes.length > 0 ? [{ kind: "volumes", volumes } as const] : []),
+  ];
+}
+
+const bytesIn = (directory: string): number =>
+  readdirSync(directory, { recursive: true, encoding: "utf8" }).reduce(
+    (sum, name) => sum + (lstatSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0),
+    0,
+  );
