@@ -17,7 +17,7 @@ import {
 
 /** What `up` did with the user's kubeconfig. */
 export type ContextOutcome =
-  /** `wasOpen`: every user could read the file, and now only its owner can. */
+  /** `wasOpen` is set if every user could read the file before, and now only its owner can. */
   | { readonly kind: "there"; readonly name: string; readonly file: string; readonly isCurrent: boolean; readonly wasOpen?: true }
   /** The file is as it was, and why. */
   | { readonly kind: "left"; readonly why: string; readonly fix: string }
@@ -42,7 +42,7 @@ export async function addContext(dataDir: string, spec: ClusterSpec, env: Env = 
   }
 }
 
-/** Called before the administrator's key is written to the file. */
+/** Restricts the file to its owner. Call this before writing the administrator's key to it. */
 const forKeys = (file: string): Pick<Context, "file" | "wasOpen"> => (closeToOthers(file) ? { file, wasOpen: true } : { file });
 
 /** The current context, if the file already leads to the cluster and has one: then a start needs no YAML reader. */
@@ -69,7 +69,7 @@ async function writeContext(files: readonly string[], access: Access, directory:
   if (chosen === undefined) return { kind: "none" };
   const { file, text, config } = chosen;
   const [, ca, certificate] = accessParts(access);
-  // In any of the files: kubectl takes the first entry of a name, so ours would hide the other one or be hidden by it.
+  // All files are checked: kubectl uses the first entry of a name, so Trimast's entry would hide a foreign one or be hidden by it.
   for (const other of configs) {
     const entry = other.config.foreignEntry(name, { directory, ca, certificate });
     if (entry === undefined) continue;

@@ -20,14 +20,14 @@ export interface KnownCluster {
   readonly directory: string | undefined;
 }
 
-/** What tells the entries of one of our clusters from others of the same name. The certificates are in base64. */
+/** These values distinguish the entries of a Trimast cluster from foreign ones of the same name. The certificates are in base64. */
 export interface OwnMarks {
   readonly directory: string;
   readonly ca: string | undefined;
   readonly certificate: string | undefined;
 }
 
-/** What we write into a user's entry, and the credentials that only someone else puts there. */
+/** Trimast writes only the first list into a user's entry. A field of the second list shows that the entry is foreign. */
 const OWN_CREDENTIALS = ["client-certificate-data", "client-key-data"] as const;
 const OTHER_CREDENTIALS = [
   "token",
@@ -70,14 +70,14 @@ export class Kubeconfig {
     return { ca: textIn(cluster, "certificate-authority-data") || undefined, directory: directoryOf(cluster) };
   }
 
-  /** The kind of an entry with this name that belongs to someone else; undefined if there is none. */
+  /** Returns the kind of a foreign entry that has this name, or undefined if there is none. */
   foreignEntry(name: string, own: OwnMarks): "cluster" | "user" | "context" | undefined {
     const cluster = this.cluster(name);
     if (cluster !== undefined && cluster.directory !== own.directory && cluster.ca !== own.ca) return "cluster";
     if (this.#leadsElsewhere(name)) return "context";
     const user = this.#find("users", name)?.get("user");
     if (user === undefined || textIn(user, "client-certificate-data") === own.certificate) return undefined;
-    // Beside our cluster, another certificate is ours from before a renewal.
+    // If the cluster entry is Trimast's, a different client certificate is just one from before a renewal.
     return cluster === undefined || hasOtherCredentials(user) ? "user" : undefined;
   }
   #leadsElsewhere(name: string): boolean {

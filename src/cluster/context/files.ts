@@ -70,7 +70,10 @@ export async function whileLocked<T>(files: readonly string[], work: () => Promi
   }
 }
 
-/** A further file in a read-only folder needs no lock, because it cannot be replaced. For the file that would get new entries, the error is thrown. */
+/**
+ * A file in a read-only folder needs no lock, because it cannot be replaced. The error is thrown only for the file that would get the new
+ * entries.
+ */
 const unlessReadOnly =
   (file: string, files: readonly string[]) =>
   (error: unknown): readonly string[] => {
@@ -94,8 +97,8 @@ async function lock(file: string): Promise<string> {
 
 const READ_BY_ALL = 0o004;
 /**
- * For a file that gets an administrator's key: if every user may read it, only its owner may from now on. Returns whether the mode was
- * changed. Access for a group alone is someone's choice, and stays.
+ * Restricts a world-readable file to its owner before it gets an administrator's key, and returns whether the mode changed. Access for a
+ * group alone is deliberate, and stays.
  */
 export function closeToOthers(file: string): boolean {
   const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? FILE_MODE;

@@ -14,7 +14,7 @@ export interface MasterStatus {
   /** Name of the leader; "" when none is known. */
   readonly leader: string;
   readonly raftIndex: number;
-  /** Term of the entry at `raftIndex`. This and `rivals` are missing before 0.5.0. */
+  /** The term of the entry at `raftIndex`. Releases before 0.5.0 send neither this nor `rivals`. */
   readonly lastTerm?: number;
   readonly rivals?: readonly RivalStatus[];
   readonly commitIndex: number;
@@ -25,13 +25,13 @@ export interface MasterStatus {
   readonly upMs: number;
   readonly walBytes: number;
   readonly faults: readonly PeerFaultView[];
-  /** Missing before 0.4.0. */
+  /** Releases before 0.4.0 do not send this. */
   readonly ownFaults?: OwnFaults;
   readonly clientFaults?: readonly FaultView[];
   readonly peers: readonly (Partial<LinkState> & {
     readonly name: string;
     readonly up: boolean;
-    /** Where the link leads, which the member list may not have yet. Missing without a link, and before 0.5.0. */
+    /** The URL that the link dials, which may be newer than the member list. It is absent without a link, and before 0.5.0. */
     readonly url?: string | undefined;
     /** Raft messages that were sent since the start, by kind; missing from older masters. */
     readonly sent?: Readonly<Record<string, number>>;
@@ -39,72 +39,72 @@ export interface MasterStatus {
   readonly alarms: readonly string[];
   /** The cluster's members, as far as this member has applied the log; missing from older masters. */
   readonly members?: readonly ClusterMember[];
-  /** What it has to get back from the others before it is a copy of the data again. This and the next two are missing before 0.4.0. */
+  /** The part of its data that the member must fetch from its peers. Releases before 0.4.0 send neither this nor the next two fields. */
   readonly repairing?: "state" | "log";
-  /** Why it serves no client: "corrupt" if its data differs from the majority's. */
+  /** The reason why the member serves no client: "corrupt" if its data differs from the majority's. */
   readonly outOfService?: string;
-  /** `blockers`: members that run an earlier release, or are not connected to this one. */
+  /** `blockers` are the members that run an earlier release, or are not connected to this one. */
   readonly versions?: { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] };
-  /** Why it cannot serve as the others may. This and the following are missing before 0.4.0. */
+  /** The reason why the member is unhealthy while others may be healthy. Releases before 0.4.0 send neither this nor the following fields. */
   readonly sickness?: "noLeader" | "behind" | "diskStalled" | "repairing" | "dataDiffers";
-  /** How long the latest syncs of its log took, the one under way included; missing if there was none of late. */
+  /** The duration of the log's latest syncs, including one in progress. It is absent if there was no recent sync. */
   readonly syncMs?: number;
-  /** It has just started: what the others report of their links to it may be from before. */
+  /** The member has just started, so its peers' reports about their links to it may be stale. */
   readonly isStarting?: boolean;
-  /** The command of the service that starts it again when it ends. With `serve` it also takes and gives up its vote by itself. */
+  /** The command with which a service manager restarts this master. Under `serve` the master also promotes and demotes itself. */
   readonly service?: ServiceCommand;
-  /** Missing if it saves none by itself. */
+  /** This is absent if the master saves no automatic backups. */
   readonly backups?: BackupStatus;
-  /** Missing without `spec.holdFront`. */
+  /** This is absent without `spec.holdFront`. */
   readonly front?: FrontStatus;
-  /** Why no leader can be elected, and the voters that do not answer. Missing before 0.5.0. */
+  /** The reason why no leader can be elected, and the voters that do not respond. Releases before 0.5.0 do not send this. */
   readonly deadlock?: { readonly why: string; readonly waitsFor: readonly string[] };
-  /** An unfinished rotation of keys, as far as this member has applied the log. Missing before 0.5.0. */
+  /** An unfinished key rotation, as far as this member has applied the log. Releases before 0.5.0 do not send this. */
   readonly rotation?: { readonly kind: string; readonly phase: string };
 }
 
 export const isHealthy = (status: MasterStatus | undefined): status is MasterStatus =>
   status !== undefined && status.leader !== "" && (status.sickness ?? status.repairing ?? status.outOfService) === undefined;
 
-/** A master of a second cluster: one that force or `recover` made of this one, the one that this one was made of, or a second founding. */
+/** A master of a second cluster: a successor made by force or `recover`, this cluster's predecessor, or a second founding. */
 export interface RivalStatus {
   readonly kind: "successor" | "predecessor";
-  /** With "successor": members with empty directories have founded the cluster again, and either side may be the later one. */
+  /** Set on a "successor" if members with empty directories founded the cluster again. Either side may be the later one. */
   readonly isSecondFounding?: boolean;
   readonly at: string;
-  /** Present if it counts until this address joins or is removed. */
+  /** If present, the rival is reported until this address joins again or is removed. */
   readonly address?: string;
 }
 
 export interface FrontStatus {
   readonly address: string;
-  /** The address is on this master's machine now. */
+  /** The front's address is assigned to this master's machine now. */
   readonly isHeld: boolean;
-  /** Why it could not be added a moment ago. */
+  /** The reason why the last attempt to add the address failed. */
   readonly failure?: string;
 }
 
 export interface BackupStatus {
-  /** `path` is on the master's machine, and `ageMs` by its clock. */
+  /** `path` is on the master's machine, and `ageMs` is measured by its clock. */
   readonly last?: { readonly path: string; readonly time: string; readonly ageMs: number; readonly reason: string; readonly bytes: number };
   readonly isOverdue: boolean;
-  /** Of the last attempt. */
+  /** This is set if the last attempt failed. */
   readonly failure?: { readonly why: string; readonly fix: string };
-  /** Since the master's start. */
+  /** The number of failures since the master started. */
   readonly failures: number;
-  /** Why its data is not backed up now. */
+  /** The reason why the master does not back up its data now. */
   readonly doubt?: string;
 }
 
-/** What a master has measured of its link to a peer. */
+/** A master's measurements of its link to one peer. */
 export interface LinkState {
   /** Nothing has arrived from the peer for two election timeouts. */
   readonly isSilent: boolean;
-  /** For as long, there has been no connection on which to send to it. */
+  /** For two election timeouts there has been no connection on which to send to the peer. */
   readonly cannotConnect: boolean;
   readonly roundTripMs?: number;
   readonly isSlow?: boolean;
-  /** By how much the peer's wall clock is ahead; negative: behind. Missing if they agree within a second, or that is unknown. */
+  /** How far the peer's wall clock is ahead, or behind if negative. It is absent if the difference is under a second, or unknown. */
   readonly clockAheadMs?: number;
 }
 
@@ -112,7 +112,7 @@ export interface ClusterMember {
   /** "" until it has started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
-  /** Missing before 0.4.0. */
+  /** Releases before 0.4.0 do not send this. */
   readonly clientUrls?: readonly string[];
   readonly isLearner: boolean;
 }
@@ -121,18 +121,18 @@ export interface PeerFaultView {
   readonly peer: string;
   readonly drop: boolean;
   readonly delayMs: number;
-  /** With `drop`: only what goes to the peer is lost. */
+  /** With `drop`, only messages to the peer are lost. */
   readonly isOneWay?: boolean;
 }
 
 export type DiskFault = { readonly kind: "hang" } | { readonly kind: "slow"; readonly delayMs: number };
-/** Injected into a master's disk and wall clock. */
+/** The faults that are injected into a master's disk and wall clock. */
 export interface OwnFaults {
   readonly disk?: DiskFault;
   readonly clockOffsetMs?: number;
 }
 
-/** Requests by their paths. They are not fields of `FaultRequest`, because a master before 0.4.0 would ignore those; it refuses these. */
+/** These faults have paths of their own. A master before 0.4.0 refuses an unknown path, but would ignore an unknown field of `FaultRequest`. */
 export interface FaultRequests {
   readonly "/faults/one-way": { readonly peer: string; readonly forMs?: number };
   readonly "/faults/disk": { readonly fault: DiskFault; readonly forMs?: number };
@@ -188,7 +188,7 @@ export interface NamesRequest {
 /** Messages of a master to the process that started it. */
 export type MasterMessage =
   | { readonly kind: "listening" }
-  /** It has no state, and listens when it has one from the others. */
+  /** The master has no state, and will listen once it has received a snapshot. */
   | { readonly kind: "waiting" }
   /** Its apiserver answers. */
   | { readonly kind: "serving" }
@@ -199,7 +199,7 @@ export const FAILURES = ["locked", "wrongDirectory", "portInUse", "tooNew", "cor
 export interface MasterFailure {
   readonly code: (typeof FAILURES)[number];
   readonly message: string;
-  /** The start was refused to protect data. It is no code of its own, because a parent process of an earlier release would not know it. */
+  /** The start was refused to protect data. This is a field instead of a new code, which a parent process of an earlier release would not know. */
   readonly refusal?: StartRefusal;
 }
 

@@ -30,7 +30,7 @@ export function readClusterFile(dataDir: string): ClusterFile | undefined {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return rebuildClusterFile(dataDir);
-    // The file is sound, and probably belongs to root after a start with sudo.
+    // The file is not damaged. It probably belongs to root, after a start with sudo.
     if (code === "EACCES" || code === "EPERM") throw error;
     throw new ClusterFileBroken(`${path} cannot be read: ${message}`);
   }
@@ -130,7 +130,7 @@ function writeOwner(fd: number, unlock: () => void): void {
 /** By a crash. For a moment the file is there without its owner's number. */
 function isLeftBehind(path: string): boolean {
   try {
-    // After a power cut the clock may be far behind the file.
+    // After a power cut the clock may be far behind the file's time.
     const ageMs = Math.abs(Date.now() - statSync(path).mtimeMs);
     const owner = parseRef(readFileSync(path, "utf8"));
     if (owner === undefined) return ageMs > FILE_LOCK_WAIT_MS;

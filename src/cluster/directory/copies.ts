@@ -21,7 +21,7 @@ export function withDirectory({ copiedFrom, ...file }: ClusterFile, dataDir: str
   };
 }
 
-/** Leaves out the processes that serve another directory. */
+/** Removes the processes that serve another directory from the file. */
 export function withOwnProcesses(file: ClusterFile, dataDir: string): ClusterFile {
   const { supervisor, directory, ...rest } = file;
   if (directory === undefined || !isOriginalOf(directory, dataDir)) return file;
@@ -41,7 +41,7 @@ export function withOwnProcesses(file: ClusterFile, dataDir: string): ClusterFil
 const isOriginalOf = ({ path, inode }: DirectoryRef, dataDir: string): boolean =>
   inodeOf(path) === inode && isOtherDirectory(path, dataDir);
 
-/** A directory that cannot be examined proves nothing. */
+/** Returns false if a directory cannot be examined, because that proves nothing. */
 export function isOtherDirectory(path: string, dataDir: string): boolean {
   const [theirs, ours] = [inodeOf(path), inodeOf(dataDir)];
   return theirs !== UNKNOWN && ours !== UNKNOWN && theirs !== ours;

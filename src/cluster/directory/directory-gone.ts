@@ -4,11 +4,11 @@ import { DIRECTORY_LOOK_MS } from "../limits/index.js";
 import { clusterFilePath } from "./paths.js";
 
 /**
- * Calls `gone` once, when a cluster's data directory has been deleted, emptied, moved or replaced: no command could find its processes then.
- * A look that fails proves nothing, and it takes two in a row.
+ * Calls `gone` once, when a cluster's data directory has been deleted, emptied, moved or replaced, because no command could find its
+ * processes then. Two checks in a row must show it, and a check that fails does not count.
  */
 export function whenDirectoryIsGone(dataDir: string, gone: () => void, lookMs = DIRECTORY_LOOK_MS): void {
-  // While it is open, no other directory gets its inode number. Windows could not delete it then.
+  // Holding the directory open keeps its inode number from being reused. On Windows that would prevent its deletion.
   const own = process.platform === "win32" ? undefined : fstatSync(openSync(dataDir, "r"));
   const exists = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) !== undefined;
   const isGone = (): boolean => {

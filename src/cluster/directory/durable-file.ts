@@ -50,7 +50,7 @@ export function syncDirectory(directory: string): void {
   }
 }
 
-/** Makes every file and name below a directory durable, whatever wrote them. */
+/** Syncs every file and directory below a directory, including those that other code wrote. */
 export function syncTree(directory: string): void {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     const path = join(directory, entry.name);

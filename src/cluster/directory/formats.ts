@@ -56,7 +56,7 @@ export interface ClusterFile {
   readonly origin: string;
   /** The command that runs the masters. Files of releases before 0.5.0 lack it. */
   readonly startedBy?: "up" | "master";
-  /** Absent in files of releases before 0.5.0. */
+  /** Files of releases before 0.5.0 lack this. */
   readonly provenance?: Provenance | undefined;
   /** The directory in which masters last started. Absent in files of releases before 0.6.0. */
   readonly directory?: DirectoryRef;

@@ -7,7 +7,7 @@ import { isOnNetwork } from "./machines.js";
 import { holdsOurLog } from "./owned.js";
 import { argumentsPath, DEFAULT_DATA_DIR, masterDirectory } from "./paths.js";
 
-/** The kind of cluster in a data directory; `ifNone` if it holds none. It is called to report errors, so it never throws. */
+/** Returns the kind of cluster in a data directory, or `ifNone` if it holds none. It is called to report errors, so it never throws. */
 export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind = "up"): ClusterKind {
   if (dataDir === undefined) return ifNone;
   try {
@@ -20,7 +20,7 @@ export function clusterKindOf(dataDir: string | undefined, ifNone: ClusterKind =
   }
 }
 
-/** For files of a restore, or of a release before 0.5.0. Only `up` and `start` leave a file of arguments for each master. */
+/** Infers the kind for files that a restore or a release before 0.5.0 wrote. Only `up` and `start` leave a file of arguments for each master. */
 function inferKind(dataDir: string, { spec, masters }: ClusterFile): ClusterKind {
   if (spec.masters.some(({ name }) => existsSync(argumentsPath(dataDir, name)))) return "up";
   const hasAllData = spec.masters.every(({ name }) => existsSync(masterDirectory(dataDir, name)));

@@ -9,10 +9,10 @@ import { replaceFile } from "./durable-file.js";
 /** The data directory of `init` and `join`, unless they are given another. */
 export const MACHINE_DIRECTORY = "/var/lib/trimast";
 
-/** Where a machine asks to join: POST, at a master's API, with a bootstrap token. Refusals are Kubernetes' Status. */
+/** A machine joins by a POST to this path of a master's API, with a bootstrap token. A refusal is a Kubernetes Status. */
 export const JOIN_PATH = "/trimast/v1/join";
 
-/** What all masters of a cluster have in common. It does not say which masters there are: the store knows that. */
+/** The settings that all masters of a cluster share. The list of masters is not among them, because the store has it. */
 export interface MasterSettings {
   readonly cluster: Omit<ClusterSpec, "masters">;
   readonly ports: { readonly client: number; readonly peer: number; readonly api: number };
@@ -20,31 +20,33 @@ export interface MasterSettings {
   readonly serving?: ServingSettings;
 }
 
-/** Of the cluster's settings. A worker keeps them as they were when it joined. */
+/** The cluster's settings that apply to nodes. A worker keeps the values that it got when it joined. */
 export type NodeSettings = Pick<ClusterSpec, "seccompDefault" | "podLogsDir" | "containerLogsDir">;
 
 /** The service starts only in the phase `ready`. Any other one names the command that was interrupted, or still runs. */
 export type MachinePhase =
   | { readonly kind: "ready" | "founding" | "joining" | "uninstalling" }
-  /** `backup`: the recovery's source, once it is saved. From then on the member's directory may be half replaced, so `replaces` keeps the
-   *  old cluster's id. */
+  /**
+   * `backup` is the recovery's source, once it is saved. From then on the member's directory may be half replaced, so `replaces` keeps the
+   * old cluster's ID.
+   */
   | { readonly kind: "recovering"; readonly backup?: string; readonly replaces?: string };
 
 /** An address at which a master of a replaced cluster may return. */
 export interface OldMaster {
   readonly name: string;
   readonly peerUrl: string;
-  /** It has answered that its cluster goes on in spite of the recovery. */
+  /** The master has replied that its cluster keeps serving in spite of the recovery. */
   readonly goesOn?: boolean;
 }
 export interface RecoveryFacts {
   readonly beganWallMs: number;
-  /** Ids of the replaced clusters, as far as they are known, newest first. */
+  /** The known IDs of the replaced clusters, newest first. */
   readonly ancestors: readonly string[];
   readonly oldMasters: readonly OldMaster[];
 }
 
-/** machine.json: what `init`, `join` or `recover` made of this machine, and all that `serve` needs to run it. */
+/** The contents of machine.json, which `init`, `join` and `recover` write. It has everything that `serve` needs to run the machine. */
 export interface MachineFile {
   readonly formatVersion: typeof MACHINE_FORMAT;
   readonly phase: MachinePhase;
@@ -53,15 +55,15 @@ export interface MachineFile {
   readonly address: string;
   /** The network interface of `address`. If that gets another address, the machine follows. */
   readonly link: string;
-  /** Absent: no pods run here. */
+  /** This is absent if the machine runs no pods. */
   readonly node?: NodeSettings & { readonly images: readonly string[] };
-  /** A master has them from its first phase `ready` on. */
+  /** A master has settings from the first time that it reaches the phase `ready`. */
   readonly settings?: MasterSettings;
   /** The token of the last join. The random claim lets this machine, and no other, use it again. */
   readonly token?: { readonly id: string; readonly claim: string };
-  /** From the start of `recover` until the new cluster has stored them. */
+  /** These facts are kept here from the start of `recover` until the new cluster has stored them. */
   readonly recovery?: RecoveryFacts;
-  /** The highest revision that `recover` has seen or given here. The next one goes above it, even if the data is lost by then. */
+  /** The highest revision that `recover` has seen or assigned here. The next recovery goes above it, even if the data is lost by then. */
   readonly knownRevision?: number;
 }
 export const MACHINE_FORMAT = 1;
@@ -69,7 +71,7 @@ export const MACHINE_FORMAT = 1;
 export const machineFilePath = (dataDir: string): string => join(dataDir, "machine.json");
 export const isMachineDirectory = (dataDir: string): boolean => existsSync(machineFilePath(dataDir));
 
-/** Undefined if neither `init` nor `join` has run with this directory. */
+/** Returns undefined if neither `init` nor `join` has run with this directory. */
 export function readMachineFile(dataDir: string): MachineFile | undefined {
   if (!isMachineDirectory(dataDir)) return undefined;
   const path = machineFilePath(dataDir);

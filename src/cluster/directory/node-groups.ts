@@ -10,7 +10,7 @@ export interface NodeRange {
 export interface StagesFile {
   readonly name: string;
   readonly text: string;
-  /** Missing if a release before 0.5.0 stored it, which may have read it by other rules. */
+  /** This is absent if a release before 0.5.0 stored the file, which it may have parsed by other rules. */
   readonly isStrict?: true;
 }
 /** Nodes that were added to a running cluster. */

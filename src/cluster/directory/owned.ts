@@ -35,7 +35,7 @@ const IMAGES: OwnedFolder = {
   ],
 };
 
-/** What a restore writes before it moves it into place, and what `rejoin` sets aside. */
+/** The files of a member's data. A restore stages them, and `rejoin` sets them aside. */
 const MEMBER_DATA: OwnedFolder = {
   files: /^(identity\.json|removed|forced|(promise|lineage)\.[12])(\.tmp)?$|^(replaced|overruled)-[0-9a-f]+(\.\d+\.tmp)?$/,
   folders: [
@@ -61,7 +61,7 @@ const PKI: OwnedFolder = {
   files:
     /^(making|((ca|etcd-ca|etcd|apiserver|admin|apiserver-kubelet-client|front-proxy-ca|front-proxy-client)\.(crt|key)|sa\.key)(\.new|\.\d+\.tmp)?)$/,
 };
-/** A master's own backup: its name, the day, hours, minutes and seconds, the reason, the release, and which of the backup's files this is. */
+/** Matches a file of an automatic backup. The groups are the master, day, hours, minutes, seconds, reason, release and suffix. */
 export const BACKUP_FILE =
   /^([^_]+)_(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z_(scheduled|upgrade|recovery)_([^_]{1,64})\.db((?:\.cluster)?(?:\.part)?)$/;
 const BACKUPS: OwnedFolder = { files: new RegExp(`${BACKUP_FILE.source}|^[^.]+\\.id(\\.\\d+\\.tmp)?$`) };

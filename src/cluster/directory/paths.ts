@@ -13,9 +13,9 @@ export const isSchedulerCopy = (file: string): boolean =>
   resolve(file) === schedulerCopyPath(dirname(file)) && existsSync(clusterFilePath(dirname(file)));
 export const masterDirectory = (dataDir: string, name: string): string => join(dataDir, name);
 export { IDENTITY_FILE, REMOVED_FILE } from "../../store/etcd/decision/index.js";
-/** In a cluster's or a member's directory while a restore has not finished there. */
+/** This file exists in a cluster's or a member's directory while a restore is unfinished there. */
 export const RESTORE_MARK = "restoring";
-/** In a member's directory: where a restore writes before it moves the files into place. */
+/** A restore writes to this folder of a member's directory before it moves the files into place. */
 export const STAGING_FOLDER = "restoring.new";
 export const logDirectory = (dataDir: string): string => join(dataDir, "logs");
 export const logPath = (dataDir: string, name: string): string => join(dataDir, "logs", `${name}.log`);

@@ -5,7 +5,7 @@ import { CONTROL_TIMEOUT_MS } from "../limits/index.js";
 
 export interface DirectoryRef {
   readonly path: string;
-  /** The numbers of its device and its inode, which stay the same when it is renamed. */
+  /** The device and inode numbers, which stay the same when the directory is renamed. */
   readonly inode: string;
 }
 

@@ -13,7 +13,7 @@ export class DirectoryNotEmpty extends Error {
 }
 
 const LOG = "wal";
-/** Left by a start that was refused, or by the restore itself. None of them holds data. */
+/** A refused start or the restore itself leaves these files. None of them holds data. */
 const NO_DATA = new RegExp(`^(LOCK|control\\.sock|${RESTORE_MARK}(\\.\\d+\\.tmp)?)$`);
 
 /**
@@ -42,7 +42,7 @@ export class Restoration {
     this.#isRepeat = earlier !== undefined;
   }
 
-  /** `members`: their directories below `root`; "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
+  /** `members` are directories below `root`, where "." is `root` itself. Throws DirectoryNotEmpty before it changes anything. */
   static begin(root: string, { command, members }: Pick<RestoreMark, "command" | "members">): Restoration {
     const earlier = interruptedAttempt(root);
     for (const member of new Set([...members, ...(earlier?.members ?? [])])) refuseData(join(root, member), earlier?.logs[member]);
@@ -50,7 +50,7 @@ export class Restoration {
     try {
       restoration.#markDirectory({ ...(command === undefined ? {} : { command }), members });
     } catch (error) {
-      // Another restore was faster, and the mark is its own.
+      // With EEXIST another restore was faster, and its mark must stay.
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") restoration.abandon();
       throw error;
     }
@@ -100,7 +100,7 @@ export class Restoration {
     syncDirectory(this.#root);
   }
 
-  /** After an error: takes back what this attempt wrote. If that fails too, the mark stays and protects the directory. */
+  /** Removes what this attempt wrote, after an error. If that fails too, the mark stays and protects the directory. */
   abandon(): void {
     try {
       this.#discardMembers();
@@ -134,7 +134,7 @@ export class Restoration {
     const directory = resolve(path);
     if (existsSync(directory)) return;
     this.#createDirectory(dirname(directory));
-    // Recursive only so that a restore next door may create a common parent at the same time.
+    // This is recursive only because a concurrent restore may create a common parent.
     mkdirSync(directory, { recursive: true, mode: DIRECTORY_MODE });
     this.#created.push(directory);
     syncDirectory(dirname(directory));
@@ -151,7 +151,7 @@ function interruptedAttempt(root: string): RestoreMark | undefined {
 
 const PUBLISHED = ["backend", "identity.json", LOG];
 
-/** `log`: the fingerprint that an interrupted attempt noted for this member, if it got as far as moving files into place. */
+/** `log` is the fingerprint that an interrupted attempt recorded for this member, if it had begun to move files into place. */
 function refuseData(directory: string, log: string | undefined): void {
   if (!existsSync(directory)) return;
   const leftovers = [STAGING_FOLDER, ...(log !== undefined && isUntouched(directory, log) ? PUBLISHED : [])];
@@ -159,7 +159,7 @@ function refuseData(directory: string, log: string | undefined): void {
   if (readdirSync(directory).some(isData)) throw new DirectoryNotEmpty(`${directory} is not empty`);
 }
 
-/** The proof that files may be deleted: no member has written to the log. Releases before 0.4.0 do not know the mark and may have. */
+/** Files may be deleted only if no member has written to the log. Releases before 0.4.0 ignore the mark, so they may have done so. */
 const isUntouched = (directory: string, log: string): boolean => !existsSync(join(directory, LOG)) || fingerprintOf(directory) === log;
 
 function fingerprintOf(memberDirectory: string): string {
@@ -171,7 +171,7 @@ function fingerprintOf(memberDirectory: string): string {
   return readdirSync(log).sort().map(describe).join("\n");
 }
 
-/** Back into the staging folder: a log that was half deleted in place would no longer match its fingerprint. */
+/** Moves the files back into the staging folder, because a log that was half deleted in place would no longer match its fingerprint. */
 function unpublish(directory: string, log: string): void {
   if (!isUntouched(directory, log)) throw new DirectoryNotEmpty(`${directory} is not empty`);
   const staging = join(directory, STAGING_FOLDER);

@@ -9,14 +9,14 @@ import { StartRefused } from "./start-failures.js";
 
 /** The file `restoring`: a restore, import or replay began in this directory and has not finished. */
 export interface RestoreMark {
-  /** What to type to repeat it. Absent when a program called the library. */
+  /** The command that repeats the restore. It is absent if a program called the library. */
   readonly command?: string;
   readonly owner?: ProcessRef;
   /** The members' directories, relative to the mark. "." is the mark's own directory. */
   readonly members: readonly string[];
-  /** By member: a fingerprint of the log that was moved into place. */
+  /** For each member, a fingerprint of the log that was moved into place. */
   readonly logs: Readonly<Record<string, string>>;
-  /** By path relative to the mark: a fingerprint of each volume that was moved into place. */
+  /** A fingerprint of each volume that was moved into place, by its path relative to the mark. */
   readonly volumes: Readonly<Record<string, string>>;
 }
 export const EMPTY_MARK: RestoreMark = { members: [], logs: {}, volumes: {} };
@@ -28,7 +28,7 @@ export function readMark(directory: string): RestoreMark | "absent" | "unreadabl
   try {
     text = readFileSync(markPath(directory), "utf8");
   } catch (error) {
-    // The mark is a file, so a directory of that name is not ours.
+    // The mark is a file, so a directory of that name is not a mark.
     if (["ENOENT", "ENOTDIR", "EISDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "absent";
     throw error;
   }
@@ -47,7 +47,7 @@ function parse(text: string): RestoreMark | "unreadable" {
 }
 const isOneName = (name: string): boolean => name !== ".." && name === basename(name);
 
-/** Created under its final name, so that the directory is marked from the first system call and only one of two restores gets it. */
+/** Creates the mark under its final name, so that the directory is marked from the first system call, and only one of two restores succeeds. */
 export function createMark(directory: string, mark: RestoreMark): void {
   const fd = openSync(markPath(directory), "wx", FILE_MODE);
   try {

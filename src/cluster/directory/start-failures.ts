@@ -33,7 +33,7 @@ function whyNotReady(ms: number, { hasLeader, unready, waiting }: Unready): stri
 }
 export class NotReadyInTime extends Error {
   override readonly name = "NotReadyInTime";
-  /** Masters that started without a state, and got none. */
+  /** The masters that started without a state, and have not received a snapshot. */
   readonly waiting: readonly string[];
   constructor(ms: number, masters: Unready) {
     super(whyNotReady(ms, masters));

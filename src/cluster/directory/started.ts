@@ -17,7 +17,7 @@ import { StartRefused } from "./start-failures.js";
 export interface StartRecord {
   readonly id?: string;
   readonly clusterId?: string;
-  /** Repeats the file `removed`, so that the directory of a removed master can be deleted. */
+  /** This repeats the file `removed`, so that the directory of a removed master can be deleted. */
   readonly removed?: boolean;
 }
 
@@ -47,7 +47,7 @@ export function writeStartRecord(memberDirectory: string, record: StartRecord): 
   if (existing === undefined) syncDirectory(dirname(dirname(path)));
 }
 
-/** Whether there is anything of a log or a state, sound or not. Throws if it cannot tell. */
+/** Returns whether any part of a log or a state exists, even a damaged one. Throws if it cannot tell. */
 export const holdsMemberData = (memberDirectory: string): boolean =>
   ["wal", "backend"]
     .map((name) => join(memberDirectory, name))
@@ -78,7 +78,7 @@ export function hasLostData(dataDir: string, name: string): boolean {
   return record !== undefined && record.removed !== true && isBlank(directory);
 }
 
-/** For commands that start masters as other processes; each master checks again, and more. */
+/** This is an early check for commands that start masters as other processes. Each master repeats it, and checks more. */
 export function refuseLostData(dataDir: string, spec: ClusterSpec, names: readonly string[]): void {
   const lost = names.find((name) => hasLostData(dataDir, name));
   if (lost !== undefined) throw lostDataRefusal(dataDir, spec, lost);

@@ -55,12 +55,12 @@ export const LOG_LOOK_MS = 60_000;
 export const RENEW_BEFORE_MS = 30 * 86_400_000;
 /** How often processes that go on for long look whether that is so. */
 export const CERTIFICATE_LOOK_MS = 60 * 60_000;
-/** A master waits so long for a clock that is behind its certificates. After that the clock may be right, and have been ahead when they were made. */
+/** A master waits this long for a clock that is behind its certificates. After that it assumes that the clock was ahead when they were issued. */
 export const CLOCK_WAIT_MS_MAX = 10 * 60_000;
 export const CLOCK_LOOK_MS = 2_000;
 /** A larger step of the wall clock is logged, and the certificates are checked. */
 export const CLOCK_JUMP_MS = 60_000;
-/** Clocks that differ by more are reported. Source: etcd's prober. */
+/** Clocks that differ by more than this are reported, as by etcd's prober. */
 export const CLOCK_DRIFT_MS_MAX = 1_000;
 /** Between attempts to take over the front address after its previous holder has ended. */
 export const FRONT_RETRY_MS = 100;
@@ -70,12 +70,12 @@ export const FRONT_NAME_RETRY_MS = 5_000;
 /** How long a small file is tried to be replaced where others may have it open, and the pause between two attempts. Ours. */
 export const REPLACE_MS_MAX = 1_000;
 export const REPLACE_PAUSE_MS = 20;
-/** The largest `maxRequest`: a request is one entry of the log (`RECORD_BYTES_MAX` there). */
+/** This is the largest `maxRequest`, because a request must fit into one entry of the log (`RECORD_BYTES_MAX`). */
 export const REQUEST_BYTES_SETTING_MAX = 64 * 1024 * 1024;
-/** How often a process looks whether its cluster's directory is still there. */
+/** A process checks this often that its cluster's directory still exists. */
 export const DIRECTORY_LOOK_MS = 1_000;
 
-/** By how much a restore raises the revision. Kubernetes' manual suggests it: more than a cluster writes between two backups. */
+/** A restore raises the revision by this much. Kubernetes' manual suggests the value, which exceeds what a cluster writes between two backups. */
 export const KUBERNETES_BUMP = 1_000_000_000;
-/** A control socket in the temporary directory is made again within this time after it was deleted. */
+/** A control socket in the temporary directory is recreated within this time after it was deleted. */
 export const SOCKET_LOOK_MS = 250;

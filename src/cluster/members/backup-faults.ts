@@ -1,6 +1,6 @@
 import type { MemberView } from "./view.js";
 
-/** A backup of this master that failed or is overdue, with its fix. */
+/** Reports a backup of this master that failed or is overdue, with its fix. */
 export function backupFaults({ name, status }: MemberView): readonly { readonly what: string; readonly fix: string }[] {
   const { failure, isOverdue, doubt } = status?.backups ?? {};
   if (failure !== undefined) return [{ what: `the backup of ${name} failed: ${failure.why}`, fix: failure.fix }];

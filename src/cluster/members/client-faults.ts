@@ -16,14 +16,14 @@ import {
 import { ControlRefused, controlPost } from "../control/index.js";
 import type { ClusterView, MemberView } from "./view.js";
 
-/** The fault is not set on any master. */
+/** After this error, the fault is not set on any master. */
 export class ClientFaultRefused extends Error {
   override readonly name = "ClientFaultRefused";
 }
 
 const USER_UNKNOWN = "a master would have to refuse a connection before it knows the user";
 const USER_UNTRACKED = "masters know the users of requests, not of connections";
-/** Why masters cannot aim each fault of connections at one user, and what comes closest. */
+/** Masters cannot aim connection faults at one user. Each text says why, and names the closest alternative. */
 const CONNECTION_ADVICE: Partial<Record<FaultKind, string>> = {
   "server-away": `${USER_UNKNOWN}. For all clients: trimast kill NAME for each master, then trimast start --all`,
   "endpoint-down": `${USER_UNKNOWN}. For all clients: trimast kill NAME`,
@@ -35,7 +35,7 @@ const ask = ({ process }: MemberView, request: InjectorRequest): Promise<Injecto
   controlPost<InjectorAnswer>(process?.socket ?? "", "/clients", request);
 const running = ({ members }: ClusterView): readonly MemberView[] => members.filter(({ state }) => state === "running");
 
-/** The faults that are aimed at clients now, each once. */
+/** Returns the active client faults, merged over all masters. */
 export const clientFaultsIn = ({ members }: Pick<ClusterView, "members">): readonly FaultView[] =>
   mergeFaults(members.flatMap(({ status }) => status?.clientFaults ?? []));
 
@@ -44,7 +44,7 @@ export function describeClientFault(fault: FaultView): string {
   return `fault for ${fault.user}: ${faultText(fault)} (${fault.hits} ${fault.hits === 1 ? "hit" : "hits"}${left})`;
 }
 
-/** Sets it on all masters that run on this machine, or on none. */
+/** Sets the fault on all masters that run on this machine, or on none. */
 export async function setClientFault(view: ClusterView, asked: ClientFault): Promise<FaultView> {
   const revision = Math.max(1, ...view.members.map(({ status }) => status?.revision ?? 0));
   const fault = isFaultKind(asked.kind) && rowOf(asked.kind).needs === "revision" ? { revision, ...asked } : asked;
@@ -62,7 +62,7 @@ export async function setClientFault(view: ClusterView, asked: ClientFault): Pro
   const answers = await Promise.allSettled(
     masters.map((master, seat) => ask(master, { kind: "set", id, fault, ...(file !== undefined && { tally: { file, seat } }) })),
   );
-  // The masters keep it open until the fault ends.
+  // The masters keep the deleted file open until the fault ends.
   if (file !== undefined) await rm(file, { force: true });
   const failed = answers.findIndex(({ status }) => status === "rejected");
   const [set] = mergeFaults(answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value.set ?? []) : [])));
@@ -70,7 +70,8 @@ export async function setClientFault(view: ClusterView, asked: ClientFault): Pro
     await endClientFault(view, id);
     throw new ClientFaultRefused(refusalText(masters[failed]?.name ?? "", (answers[failed] as PromiseRejectedResult).reason));
   }
-  // Masters of earlier releases count for themselves: those without the client's watch would hit it again when it comes back.
+  // Masters of earlier releases count hits separately, so one without the client's watch would inject the fault again when the client
+  // reconnects.
   if (set.hits >= timesOf(set) && !rowOf(set.kind).holds) await endClientFault(view, id);
   return set;
 }
@@ -85,7 +86,7 @@ export async function endClientFault(view: ClusterView, id: string): Promise<voi
   await Promise.allSettled(running(view).map((master) => ask(master, { kind: "end", id })));
 }
 
-/** The clients' identities and requests. The masters observe them from the first call on, for some minutes after the last. */
+/** Returns the clients' identities and requests. The masters record them from the first call until some minutes after the last. */
 export async function observeClients(view: ClusterView): Promise<ClientsView> {
   const masters = view.members.filter(({ state }) => state !== "removed");
   const reports = masters.map(async (master) => {

@@ -3,14 +3,14 @@ import type { Broken, ClusterView, MemberView } from "./view.js";
 
 const COMPARE = `compare the dates of both machines, and ${SET_CLOCK}`;
 
-/** Clocks that disagree with certificates or with each other. Which of two is right is unknown. */
+/** Reports clocks that disagree with certificates or with each other. It cannot tell which of two is right. */
 export function clockFaults({ members, certificatesBegin, untimelyUrls = [] }: ClusterView): readonly Broken[] {
   if (certificatesBegin !== undefined)
     return [{ what: `the clock of this machine is behind its certificates, which begin at ${certificatesBegin}`, fix: SET_CLOCK }];
   const untimely = members
     .filter(({ clientUrl }) => untimelyUrls.includes(clientUrl))
     .map(({ name }) => `the certificate of ${name} is not valid by the clock of this machine`);
-  // An injected fault has a line of its own.
+  // An injected clock fault is reported separately.
   const real = members.filter(({ status }) => status?.ownFaults?.clockOffsetMs === undefined);
   const drifts = real.flatMap((one, at) =>
     real.slice(at + 1).flatMap((other) => describeDrift(one, other) ?? describeDrift(other, one) ?? []),

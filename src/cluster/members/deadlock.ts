@@ -2,7 +2,7 @@ import { advise, type ClusterKind } from "../settings/index.js";
 import { isUnknown } from "./quorum.js";
 import type { Broken, ClusterView } from "./view.js";
 
-/** As the member that hears the most others reports it. */
+/** Returns the report of the member that is in contact with the most peers. */
 function deadlockOf({ quorum, members }: ClusterView) {
   const reports = quorum.leader === null ? members.flatMap(({ status }) => status?.deadlock ?? []) : [];
   return reports.sort((a, b) => a.waitsFor.length - b.waitsFor.length)[0];

@@ -2,15 +2,15 @@ import type { ClusterMember, MasterStatus } from "../control/index.js";
 import { clusterMembers, isSame, isUnknown, quorumOf } from "./quorum.js";
 import type { ClusterView, MemberView } from "./view.js";
 
-/** A member's status from its client port; undefined without an answer. Never rejects. */
+/** Requests a member's status at its client port. It resolves with undefined if there is no response, and never rejects. */
 export type AskMember = (clientUrl: string) => Promise<MasterStatus | undefined>;
 
-/** The masters of the file, then those that their lists add, then those that only the latter know. */
+/** The rounds query the masters of the file, then the members that those list, and then the members that only the latter list. */
 const ROUNDS_MAX = 3;
 
 const isRemote = (m: MemberView): boolean => m.state === "connected" || isUnknown(m);
 
-/** Completes the view of this machine by asking every other member of the cluster's own list. */
+/** Completes this machine's view by querying every other member in the cluster's member list. */
 export async function askEverywhere(view: ClusterView, ask: AskMember): Promise<ClusterView> {
   const asked = new Set<string>();
   const answerOf = async (m: MemberView): Promise<MemberView> => {
@@ -33,7 +33,7 @@ async function withClientUrls(members: readonly MemberView[], ask: AskMember): P
   return members.map((m) => (listed === undefined || m.status === undefined ? m : { ...m, status: { ...m.status, members: listed } }));
 }
 
-/** The rows as the cluster has its members, which the file of this machine may not know. */
+/** Adjusts the rows to the cluster's member list, which may be newer than this machine's file. */
 function withListed(members: readonly MemberView[]): readonly MemberView[] {
   const listed = clusterMembers(members);
   if (listed === undefined) return members;

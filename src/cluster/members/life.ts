@@ -37,7 +37,7 @@ export class MasterStuck extends Error {
   }
 }
 
-/** The supervisor has started a master, which will never answer. */
+/** The supervisor started a master, but its process has ended. */
 export class MasterEnded extends MasterStuck {
   readonly master: string;
   constructor(master: string) {
@@ -170,7 +170,7 @@ export async function restartMasters(
   from: { readonly file: ClusterFile; readonly spec: ClusterSpec },
   names: readonly string[],
 ): Promise<void> {
-  // Before any is stopped: they would all stay down.
+  // This is checked before any master is stopped, because none of them could be started again.
   refuseLostData(dataDir, from.spec, names);
   const supervisor = livingSupervisor(from.file);
   if (supervisor) await controlPost(supervisor.socket, "/expect", { names });

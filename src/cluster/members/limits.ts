@@ -8,7 +8,7 @@ export const START_TIMEOUT_MS = 60_000;
 /** How long a process may take to end after a stop request. */
 export const EXIT_TIMEOUT_MS = 10_000;
 export const POLL_MS = 10;
-/** A member that has applied so many entries fewer than are committed is named. etcd refuses writes at the same gap. */
+/** A member is reported if its applied index is this far behind the commit index. etcd refuses writes at the same gap. */
 export const LAG_ENTRIES_MAX = 5_000;
-/** A disk whose syncs take longer is named. etcd's limit for a slow request; a good disk needs less than 10 ms. */
+/** A disk is reported if its syncs take longer. This is etcd's limit for a slow request; a good disk needs less than 10 ms. */
 export const SLOW_SYNC_MS = 100;

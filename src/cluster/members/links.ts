@@ -11,14 +11,17 @@ export interface LinkTrouble {
 
 const peerOf = (one: MemberView, other: MemberView) => one.status?.peers.find((peer) => peer.name === other.name);
 
-/** Why what `from` sends does not reach `to`, as they have measured it. A member that does not answer is a fault of its own, not of a link. */
+/**
+ * Returns why messages of `from` do not reach `to`, by their own measurements. A member that does not respond is reported as such, not as
+ * a broken link.
+ */
 export function brokenLink(from: MemberView, to: MemberView): LinkTrouble["kind"] | undefined {
   if ([from, to].some((m) => m.status?.isStarting === true || (m.state !== "running" && m.state !== "connected"))) return undefined;
   if (peerOf(from, to)?.cannotConnect) return "noConnection";
   return peerOf(to, from)?.isSilent ? "silent" : undefined;
 }
 
-/** Each broken direction, and each slow pair once. */
+/** Returns each broken direction, and each slow pair once. */
 export function linkTroubles(members: readonly MemberView[]): readonly LinkTrouble[] {
   return members.flatMap((from, at) =>
     members.flatMap((to, toAt): LinkTrouble[] => {
@@ -34,7 +37,7 @@ export function linkTroubles(members: readonly MemberView[]): readonly LinkTroub
 const isLocal = ({ peerUrl }: MemberView): boolean =>
   peerUrl.startsWith("unix") || (URL.canParse(peerUrl) && isLoopback(new URL(peerUrl).hostname.replace("[", "").replace("]", "")));
 
-/** One line for each master and kind of broken link, and one for each slow pair. */
+/** Returns one line for each master and kind of broken link, and one for each slow pair. */
 export function linkFaults(
   troubles: readonly LinkTrouble[],
   members: readonly MemberView[],

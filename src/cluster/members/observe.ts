@@ -62,7 +62,7 @@ export interface Fault {
   readonly members: readonly [string, string];
   readonly drop: boolean;
   readonly delayMs: number;
-  /** Only what this one sends is lost. */
+  /** If set, only the messages that this master sends are lost. */
   readonly onlyFrom?: string;
 }
 

@@ -5,10 +5,10 @@ import type { MemberView, Quorum } from "./view.js";
 export const majority = (members: number): number => Math.floor(members / 2) + 1;
 export const hasQuorum = (q: Quorum): boolean => q.up >= majority(q.members);
 
-/** It is not on this machine, and neither it nor a member that is connected to it has answered. It may run all the same. */
+/** The member is on another machine, and neither it nor a member that is connected to it has responded. It may still be running. */
 export const isUnknown = ({ state, process }: MemberView): boolean => state === "unreachable" && process === undefined;
 
-/** `unknown`: with the members that nothing is known of, there may be a majority. `stopped`: all are on this machine, and none runs. */
+/** The verdict is `unknown` if the members of unknown state could complete a majority, and `stopped` if all are on this machine and none runs. */
 export function verdictOf({ quorum, members }: { readonly quorum: Quorum; readonly members: readonly MemberView[] }): Verdict {
   if (hasQuorum(quorum)) return "quorum";
   if (members.every((m) => m.state === "down" || m.state === "removed")) return "stopped";
@@ -35,7 +35,7 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
   const leading = up
     .filter((v) => v.view?.status?.role === "leader" && groupOf(v, up) >= needed)
     .sort((a, b) => (b.view?.status?.term ?? 0) - (a.view?.status?.term ?? 0))[0];
-  // A leader on another machine that was not asked is only visible in the reports of the others.
+  // A leader on another machine that was not queried is visible only in the reports of the others.
   const elsewhere = up.find(
     (v) => v.view?.state === "connected" && v.view.status === undefined && statuses.some((s) => s.leader === v.name),
   );
@@ -51,7 +51,10 @@ export function quorumOf(members: readonly MemberView[]): Quorum {
 const groupOf = (one: Voter, among: readonly Voter[]): number => among.filter((other) => other === one || reaches(one, other)).length;
 const largest = (among: readonly Voter[]): number => Math.max(0, ...among.map((one) => groupOf(one, among)));
 
-/** What stopping this master does to the quorum. `notYet`: enough others may run, but are not known to be healthy and connected. */
+/**
+ * Judges the effect on the quorum of stopping this master. `notYet` means that enough others may run, but are not known to be healthy and
+ * connected.
+ */
 export function judgeStop(members: readonly MemberView[], name: string): "safe" | "onlyVoter" | "notYet" | "losesQuorum" {
   const voters = votersOf(members, clusterMembers(members));
   const running = voters.filter(({ view }) => view?.state !== "down" && view?.state !== "paused");
@@ -72,7 +75,7 @@ export const isSame = (m: MemberView, member: ClusterMember): boolean => m.name 
 
 const isWhole = ({ view }: Voter): boolean =>
   view?.status?.repairing === undefined && view?.status?.outOfService === undefined && view?.status?.sickness === undefined;
-/** It acknowledges no entry, so it is in no majority. */
+/** A member with a stalled disk acknowledges no entry, so it does not count towards a majority. */
 const hasNoDisk = ({ view }: Voter): boolean => view?.status?.sickness === "diskStalled" || view?.status?.ownFaults?.disk?.kind === "hang";
 
 const isUp = ({ state }: MemberView): boolean => state === "running" || state === "connected";

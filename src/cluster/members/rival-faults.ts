@@ -4,7 +4,7 @@ import type { MemberView } from "./view.js";
 const CHOOSE = "unless this is a drill, stop the masters of one cluster, and add them to the other";
 const STOP_EMPTY = "stop the masters that started with an empty directory; then mount their disks, or add them as new members";
 
-/** A second cluster beside this one. All masters report the same, so only the first of them gets a line. */
+/** Reports a second cluster beside this one. All masters report the same rivals, so only the first of them gets a line. */
 export function rivalFaults(member: MemberView, all: readonly MemberView[]): readonly { readonly what: string; readonly fix: string }[] {
   if (all.find(({ status }) => status?.rivals?.length)?.name !== member.name) return [];
   const rivals = all.flatMap(({ status }) => status?.rivals ?? []);

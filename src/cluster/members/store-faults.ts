@@ -3,7 +3,7 @@ import { advise } from "../settings/index.js";
 import { LAG_ENTRIES_MAX, SLOW_SYNC_MS } from "./limits.js";
 import type { Broken, ClusterView, MemberView } from "./view.js";
 
-/** What a master that answers reports of its store, each with its fix. */
+/** Returns the problems that a master reports of its store, each with its fix. */
 export function storeFaults(
   member: MemberView,
   { view, isFull }: { readonly view: ClusterView; readonly isFull: boolean },
@@ -27,11 +27,11 @@ export function storeFaults(
   return [{ what, fix: repairFix(view) }, ...alarms];
 }
 
-/** Entries that are committed somewhere and not applied at this member; undefined if it did not answer. */
+/** Returns the number of entries that are committed somewhere but not applied at this member, or undefined if it did not respond. */
 export const lagOf = ({ status }: MemberView, { members }: Pick<ClusterView, "members">): number | undefined =>
   status && Math.max(0, ...members.map((m) => (m.status?.commitIndex ?? 0) - status.appliedIndex));
 
-/** An injected fault has a line of its own. */
+/** An injected disk fault is reported separately, so it is left out here. */
 function diskFaults({ name, status }: MemberView): readonly Broken[] {
   const { syncMs = 0, sickness, ownFaults } = status ?? {};
   const fix = "check that disk, and what else writes to it";
@@ -45,7 +45,7 @@ function serviceFaults(member: MemberView, view: ClusterView): readonly Broken[]
   const lag = lagOf(member, view) ?? 0;
   const lags = lag > 0 ? `, and lags by ${lag} ${lag === 1 ? "entry" : "entries"}` : "";
   const fix = "it recovers by itself when its links and its disk work";
-  // Without any leader, the line about the quorum says it for all.
+  // Without any leader, the line about the quorum already covers every member.
   if (view.quorum.leader === null) return [];
   if (status?.sickness === "noLeader") return [{ what: `${name} is sick: it has no contact with a leader${lags}`, fix }];
   if (status?.sickness === "behind") return [{ what: `${name} is sick: its reads do not end in time${lags}`, fix }];

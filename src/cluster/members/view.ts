@@ -7,8 +7,10 @@ export interface Quorum {
   readonly members: number;
   /** The most of them that run and reach one that could lead. */
   readonly up: number;
-  /** How many of those up may still be lost, whichever they are; 0 also when there is no quorum. Those that are sick, repair
-   *  themselves or are out of service do not count. */
+  /**
+   * How many of the running voters may still fail, whichever they are. It is 0 without a quorum too. Members that are sick, under repair
+   * or out of service do not count.
+   */
   readonly canLose: number;
   readonly leader: string | null;
   readonly term: number;
@@ -38,9 +40,9 @@ export interface ClusterView {
   readonly nodes?: readonly NodeView[];
   /** On the disk of the data directory; missing where the system does not tell. */
   readonly freeBytes?: number;
-  /** When the first of this machine's certificates ends, as an ISO time. Only `status` reads it. */
+  /** When the first of this machine's certificates expires, as an ISO time. Only `status` reads it. */
   readonly certificatesExpire?: string;
-  /** When the last of them begins, if that is in the future. */
+  /** When the last certificate becomes valid, if that is in the future. */
   readonly certificatesBegin?: string;
   /** Client URLs whose certificate has expired or is not valid yet, by this machine's clock. */
   readonly untimelyUrls?: readonly string[];

@@ -37,7 +37,10 @@ export function readFrontProxy(directory: string): FrontProxy | undefined {
   return isIssued ? { ca: ca.certPem, cert: client.certPem, key: client.keyPem } : undefined;
 }
 
-/** Makes what is not good any more. A CA whose key is lost is replaced: aggregated servers learn of the new one from the API. */
+/**
+ * Replaces whatever is missing or no longer valid. That includes a CA whose key is lost, because aggregated servers read the new one from
+ * the API.
+ */
 export function makeFrontProxy(directory: string): FrontProxy {
   const existing = readFrontProxy(directory);
   if (existing !== undefined) return existing;
@@ -47,7 +50,7 @@ export function makeFrontProxy(directory: string): FrontProxy {
   return { ca: ca.certPem, cert: certPem, key: keyPem };
 }
 
-/** With its old key, which the other masters have too. */
+/** The CA keeps its old key, which the other masters have too. */
 function keptOrUndefined(directory: string): Issued | undefined {
   try {
     const { certPem, keyPem } = keptAuthority(directory, { file: AUTHORITY, commonName: AUTHORITY });

@@ -6,7 +6,7 @@ import { pkiDirectory, replaceFile, STORE_AUTHORITY } from "../directory/index.j
 import { alone } from "./pki.js";
 import { AUTHORITY, readText } from "./pki-files.js";
 
-/** The keys that all masters share, by the name of their files, with the name of their CA. Tokens' key has no certificate. */
+/** The keys that all masters share, by file name, each with its CA's common name. The key for tokens has no certificate. */
 const COMMON_NAMES = {
   sa: undefined,
   ca: AUTHORITY.commonName,
@@ -17,7 +17,7 @@ export type RingName = keyof typeof COMMON_NAMES;
 
 export interface RingKey {
   readonly keyPem: string;
-  /** A CA's certificate. */
+  /** Only the key of a CA has a certificate. */
   readonly certPem?: string;
 }
 
@@ -49,7 +49,7 @@ export class KeyRing {
   certificates(): readonly X509Certificate[] {
     return readBundle((this.#certFile && readText(this.#certFile)) ?? "");
   }
-  /** Undefined unless it is here with its certificate. */
+  /** Returns undefined unless the ring has the key with its certificate. */
   find(id: string): RingKey | undefined {
     const keyPem = this.#keys().find((pem) => publicKeyHash(pem) === id);
     if (keyPem === undefined || this.#certFile === undefined) return keyPem === undefined ? undefined : { keyPem };
@@ -57,7 +57,7 @@ export class KeyRing {
     return certificate && { keyPem, certPem: certificate.toString() };
   }
 
-  /** A key for `trust`. A CA gets a new name too: some clients look for an issuer by its name alone. */
+  /** Generates a key for `trust`. A CA gets a new name too, because some clients look up an issuer by its name alone. */
   generate(): RingKey {
     const commonName = COMMON_NAMES[this.name];
     if (commonName === undefined) return { keyPem: keyPemOf(newKeyPair()) };
@@ -76,14 +76,14 @@ export class KeyRing {
       this.#writeCertificates((all) => moveToFront(all, id));
     });
   }
-  /** After `signWith`. */
+  /** Call this only after `signWith`. */
   dropOthers(id: string): void {
     alone(this.#directory, () => {
       this.#writeCertificates((all) => all.filter(hasId(id)));
       this.#writeKeys((keys) => keys.filter(hasId(id)));
     });
   }
-  /** Uses another certificate of the same key. */
+  /** Installs a renewed certificate for the same key. */
   replaceCertificate(renewed: X509Certificate): void {
     const isRenewed = hasId(publicKeyHash(renewed));
     alone(this.#directory, () => this.#writeCertificates((all) => all.map((one) => (isRenewed(one) ? renewed : one))));

@@ -35,7 +35,7 @@ function namesOf({ front }: Pick<ClusterSpec, "front">, masters: readonly Master
   return [...new Set(names)];
 }
 
-/** The same for the API. A machine of `init` is also reached by its name, which is its host name unless it was given another. */
+/** Returns the names for the API's certificate. A machine of `init` is also reached by its own name, which is its host name by default. */
 export function apiNames(dataDir: string, cluster: ClusterSpec, masters = cluster.masters): readonly string[] {
   return [...namesOf(cluster, masters), ...(cluster.tlsSan ?? []), ...(isMachineDirectory(dataDir) ? masters.map((m) => m.name) : [])];
 }
@@ -122,7 +122,7 @@ function copyShared(from: string, to: string): void {
 export type SharedKeys = Readonly<Record<string, string>>;
 const SHARED_FILES = [...API_SHARED, ...STORE_SHARED].flatMap((file) => [`${file}.crt`, `${file}.key`]);
 
-/** What a new master needs from one that is a member. */
+/** Reads the keys that a new master needs from an existing one. */
 export function sharedKeys(dataDir: string): SharedKeys {
   const paths = SHARED_FILES.map((name) => [name, join(pkiDirectory(dataDir), name)] as const);
   return Object.fromEntries(paths.flatMap(([name, path]) => (existsSync(path) ? [[name, readFileSync(path, "utf8")]] : [])));

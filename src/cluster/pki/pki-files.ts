@@ -33,7 +33,7 @@ export interface Authority {
   readonly keyPem: string | undefined;
 }
 
-/** Valid now, and for a while. */
+/** Returns whether the certificate is valid now, and for at least `marginMs` more. */
 export function isTimely(certificate: X509Certificate, marginMs: number): boolean {
   const now = Date.now();
   return Date.parse(certificate.validFrom) <= now && Date.parse(certificate.validTo) - now > marginMs;

@@ -25,13 +25,13 @@ const SERVER_NAMES = ["localhost", "kubernetes", "kubernetes.default", "kubernet
 const SERVER_IPS = ["127.0.0.1", "::1", "10.96.0.1"];
 
 export interface Pki {
-  /** A bundle; the first CA signs. */
+  /** This is a bundle, in which the first CA signs. */
   readonly ca: string;
   /** The authority's own; undefined where another machine keeps it. */
   readonly caKey: string | undefined;
   readonly serverCert: string;
   readonly serverKey: string;
-  /** One key or more. The first signs service accounts' tokens, and all verify them. */
+  /** This has one key or more. The first signs ServiceAccount tokens, and all of them verify tokens. */
   readonly serviceAccountKey: string;
   /** The apiserver's client certificate for requests to nodes. */
   readonly kubeletClient: { readonly cert: string; readonly key: string };
@@ -44,7 +44,7 @@ export interface PkiWants {
   readonly server: string;
   /** Names and addresses of the API, besides those that every cluster's has. */
   readonly ips: readonly string[];
-  /** Names and addresses that its certificate must no longer have. */
+  /** Names and addresses that the API's certificate must no longer have. */
   readonly withdrawn?: readonly string[];
   /** The cluster's name, for the kubeconfig's context. */
   readonly name?: string;
@@ -105,7 +105,7 @@ export function signerOf(keys: Pick<Pki, "ca" | "caKey">) {
     },
     sign: (request: string, terms: { readonly usages: readonly string[]; readonly fromMs: number; readonly toMs: number }): string => {
       const { usages, fromMs, toMs } = terms;
-      // Read for each request: the CA may have been renewed or rotated.
+      // The CA is read for each request, because it may have been renewed or rotated.
       const ca = { certPem: keys.ca, keyPem: present(keys.caKey, "the CA's key") };
       const pem = signRequest(ca, present(read(request), "a request that was read before"), {
         usages,
@@ -137,7 +137,7 @@ export function temporaryPki(lifetime: Lifetime = {}): TemporaryPki {
 export interface TemporaryPki extends Pick<Pki, "ca" | "caKey" | "serviceAccountKey" | "kubeletClient" | "frontProxy"> {
   readonly server: Pki["kubeletClient"];
   readonly node: Pki["kubeletClient"];
-  /** By default the administrator's. */
+  /** Without `user`, this returns the administrator's kubeconfig. */
   kubeconfig(server: string, user?: string, groups?: readonly string[]): string;
 }
 function lazyPair(make: () => Issued): Pki["kubeletClient"] {

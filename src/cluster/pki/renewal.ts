@@ -19,13 +19,13 @@ export function renewIfDue(dataDir: string, cluster: ClusterSpec): boolean {
   // The directory may have files of former settings, which nothing renews.
   return endingSoon(pkiDirectory(dataDir)) < due;
 }
-/** For the masters that have their data in this directory. */
+/** Prepares the certificates of the masters that have their data in this directory. */
 export function prepareOwnCertificates(dataDir: string, cluster: ClusterSpec): void {
   const now = readClusterFile(dataDir)?.spec ?? cluster;
   const own = now.masters.filter(({ name }) => existsSync(masterDirectory(dataDir, name)));
   prepareCertificates(dataDir, now, own);
 }
-/** Undefined for one that is damaged. */
+/** A damaged certificate appears as undefined. */
 function certificatesIn(directory: string): readonly (X509Certificate | undefined)[] {
   const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".crt")) : [];
   return files.map((file) => readCertificate(readFileSync(join(directory, file), "utf8")));
@@ -34,7 +34,7 @@ function certificatesIn(directory: string): readonly (X509Certificate | undefine
 const endingSoon = (directory: string): number =>
   certificatesIn(directory).filter((one) => one === undefined || !isTimely(one, RENEW_BEFORE_MS)).length;
 
-/** Undefined without certificates, or if they cannot be read. */
+/** Returns undefined if there are no certificates, or if they cannot be read. */
 export function firstExpiry(dataDir: string): Date | undefined {
   try {
     const ends = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validTo)]));
@@ -44,7 +44,7 @@ export function firstExpiry(dataDir: string): Date | undefined {
   }
 }
 
-/** When the last of this machine's certificates begins, if the clock is behind that. Undefined also if they cannot be read. */
+/** Returns when the last of this machine's certificates becomes valid, if that is in the future and they can be read. */
 export function futureBeginning(dataDir: string): Date | undefined {
   try {
     const beginnings = certificatesIn(pkiDirectory(dataDir)).flatMap((one) => (one === undefined ? [] : [Date.parse(one.validFrom)]));
@@ -57,7 +57,10 @@ export function futureBeginning(dataDir: string): Date | undefined {
 
 export const SET_CLOCK = "set the clock: timedatectl set-ntp true";
 
-/** A machine without a clock battery boots in the past, and NTP corrects that soon. Changes nothing on disk. */
+/**
+ * Waits for the clock to reach the certificates' validity, without changing anything on disk. A machine without a clock battery boots in
+ * the past until NTP corrects it.
+ */
 export async function waitForClock({ dataDir, clock, log }: Omit<KeepCertificates, "cluster">, signal?: AbortSignal): Promise<void> {
   const validFrom = futureBeginning(dataDir)?.toISOString();
   if (validFrom === undefined) return;

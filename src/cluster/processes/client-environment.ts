@@ -5,16 +5,16 @@ import { proxyExceptions } from "../../lib/host/proxy/index.js";
 const LOOPBACK_NAMES = ["127.0.0.1", "localhost"];
 
 export interface ClientPlace {
-  /** The file. It is named also if it does not exist: kubectl must not fall back to the user's own cluster. */
+  /** The path is set even if the file does not exist, so that kubectl does not fall back to the user's own cluster. */
   readonly kubeconfig: string;
   readonly endpoints: readonly string[];
-  /** A directory that goes with the cluster. */
+  /** A directory that is deleted with the cluster. */
   readonly temporary: string;
 }
 
-/** This process's environment for a client of a temporary cluster, without the variables that would lead it to another one. */
+/** Returns this process's environment for a client of a temporary cluster, without the variables that would lead it to another one. */
 export function clientEnvironment({ kubeconfig, endpoints, temporary }: ClientPlace): NodeJS.ProcessEnv {
-  // Nor is ETCDCTL_ENDPOINTS set anew: beside it, etcdctl refuses --endpoints.
+  // ETCDCTL_ENDPOINTS is not set again either, because etcdctl then refuses --endpoints.
   const { ETCDCTL_ENDPOINTS, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, TRIMAST_NAME, ...inherited } = process.env;
   const direct = proxyExceptions(LOOPBACK_NAMES, inherited);
   return {

@@ -4,7 +4,7 @@ import type { StoreMember } from "../../store/etcd/member/index.js";
 export interface Links {
   /** Whether no link to that master is up. */
   isDown(master: string): boolean;
-  /** Whether this master has no vote. The cluster goes on without a pause when it fails, unless it runs the loops. */
+  /** A learner has no vote, so its failure causes no pause unless it runs the controllers or the scheduler. */
   isLearner?(): boolean;
   /** Called after each link that closed, until `stop` is called. */
   onLost(run: () => void): { stop(): void };

@@ -1,10 +1,10 @@
 /** Annotations of a Node that `status` and `restart` read and write. */
 export const NODE_ANNOTATIONS = {
-  /** Only beside another container runtime. Trimast's own has the release as its version, which a rollback overwrites too. */
+  /** This is set only with another container runtime. The built-in one reports the release as its version, which a rollback overwrites too. */
   release: "trimast.dev/release",
-  /** A random id of the process, if a worker's service would start it again. */
+  /** A random ID of the node's process. It is set only if a worker's service would restart that process. */
   run: "trimast.dev/run",
-  /** The run that is to end. The next one has another id, so a request acts once. */
+  /** The ID of the process that is to exit. Its successor has another ID, so a request acts only once. */
   restart: "trimast.dev/restart",
 } as const;
 

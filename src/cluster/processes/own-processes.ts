@@ -53,14 +53,14 @@ function onePlan(component: OwnProcess, { spec }: Cluster): readonly ProcessPlan
   return [{ component, name: processName(component), args, ready: `${component} started`, readyMs: READY_TIMEOUT_MS, isEarly }];
 }
 
-/** It is not ready in time, but runs and keeps trying. */
+/** The process was not ready in time, but it still runs and keeps trying. */
 export class ProcessLate extends Error {
   override readonly name = "ProcessLate";
 }
 
 export interface StartedProcess {
   readonly pid: number;
-  /** Rejects with the reason why it cannot work, or with ProcessLate. */
+  /** Rejects with the reason why the process cannot work, or with ProcessLate. */
   readonly ready: Promise<void>;
   /** Resolves when the process has ended, for whatever reason. */
   readonly ended: Promise<void>;

@@ -61,7 +61,7 @@ export async function frontTaken({ front }: ClusterSpec): Promise<PortTaken | un
   return { url: front, port: Number(port), member: "all masters", use: "shared API", code: "EADDRINUSE" };
 }
 
-/** Whether something takes connections at this address, on any machine. */
+/** Returns whether anything accepts connections at this address, which may be on another machine. */
 export async function answersAt(url: string): Promise<boolean> {
   const at = endpointOf(url);
   return at.kind === "tcp" && answers(at.host, at.port);
@@ -116,7 +116,7 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   return ports;
 }
 
-/** The same cluster with its API, if it has one, on free loopback ports. */
+/** Returns the cluster with its API, if it has one, moved to free loopback ports. */
 export async function withFreeApiPorts(cluster: ClusterSpec): Promise<ClusterSpec> {
   if (cluster.masters.every((m) => m.apiUrl === undefined)) return cluster;
   const [front, ...own] = await freePorts(cluster.masters.length + 1);

@@ -41,7 +41,7 @@ export interface SupervisorOptions {
   readonly dataDir: string;
   readonly cluster: ClusterSpec;
   readonly origin: string;
-  /** Stored with `cluster`, if the caller has resolved that anew. */
+  /** These are stored with `cluster` if the caller has just resolved its settings. */
   readonly facts?: Pick<ClusterFile, "provenance" | "startedBy">;
   readonly attached: boolean;
   /** A master that dies is started again. */
@@ -128,10 +128,10 @@ export class Supervisor {
     return best;
   }
 
-  /** Before the first start: certificates and kubeconfig, and the sockets that all masters of that start inherit. */
+  /** Prepares the certificates, the kubeconfig, and the sockets that all masters inherit. Call this before the first start. */
   async prepareApi(): Promise<void> {
     const { cluster, dataDir } = this.#options;
-    // What can throw comes before the first socket is opened.
+    // Everything that can throw runs before the first socket is opened, so that none leaks.
     prepareCertificates(dataDir, cluster, cluster.masters);
     const file = readClusterFile(dataDir);
     const opening = cluster.front === undefined ? undefined : openFront(cluster.front);
@@ -148,7 +148,7 @@ export class Supervisor {
     this.#front = undefined;
     const page = this.#dashboard;
     this.#dashboard = page && { url: page.url };
-    // A command sees a process end before its parent does.
+    // Another command can see a master's process end before this parent gets the exit event.
     for (const [name, run] of this.#runs) if (names.includes(name) && processState(run.entry) === "gone") run.startsAtExit = true;
     const missing = this.#members(names).filter((n) => !this.#runs.has(n));
     try {

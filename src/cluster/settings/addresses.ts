@@ -27,7 +27,10 @@ const peerTlsRefusal = (hadTls: boolean): SettingsRefused =>
     "start it with the earlier file, then trimast snapshot save FILE, and trimast snapshot restore FILE --config THIS-FILE --data-dir NEW; tls.client alone can change at any start",
   );
 
-/** The masters of another start of `up`. Their names and peer addresses are the cluster's identity, and automatic ports replace a file's. */
+/**
+ * Returns the masters for a later start of `up`. Their names and peer addresses are the cluster's identity, and automatic ports replace
+ * those of a file.
+ */
 export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: recorded }: Restart): Addresses {
   const isAsInFile = isFile && peersOf(stored) === peersOf(wanted);
   const isWellKnown = peersOf(shippedCluster(5)).startsWith(peersOf(stored));

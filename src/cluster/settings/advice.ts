@@ -10,9 +10,9 @@ export type ClusterKind = (typeof CLUSTER_KINDS)[number];
 export interface AdviceFacts {
   /** The master or node that has the problem. */
   readonly name?: string | undefined;
-  /** For text that goes to a log. The command line adds the directory to commands when it prints them. */
+  /** Set this only for text that goes to a log. The command line adds the directory to commands when it prints them. */
   readonly dataDir?: string | undefined;
-  /** The `--config` of `trimast master`: a new machine has no cluster.json yet. */
+  /** The `--config` of `trimast master`, which a new machine needs because it has no cluster.json yet. */
   readonly config?: string | undefined;
   readonly peerUrls?: readonly string[];
 }
@@ -118,13 +118,13 @@ const ADVICE = {
 export type Problem = keyof typeof ADVICE;
 export const PROBLEMS = Object.keys(ADVICE) as readonly Problem[];
 
-/** What to do about a problem in this kind of cluster. Every message whose advice depends on the kind gets it here. */
+/** Returns the fix for a problem in this kind of cluster. Every message whose advice depends on the kind gets it here. */
 export function advise(problem: Problem, kind: ClusterKind, facts: AdviceFacts = {}): string {
   const byKind: ByKind = ADVICE[problem](facts);
   return byKind[kind] ?? byKind.other;
 }
 
-/** A function if the advice depends on the kind of cluster, which is looked up when the error is printed. */
+/** A fix is a function if it depends on the kind of cluster, which is looked up when the error is printed. */
 export type Fix = string | ((kind: ClusterKind, name?: string) => string);
 export const fixFor =
   (problem: Problem, subject?: string): Fix =>

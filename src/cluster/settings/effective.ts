@@ -9,10 +9,10 @@ import { duration } from "./values.js";
 /** A key of the cluster's file below `spec`, with its effective value. */
 export interface EffectiveKey {
   readonly key: string;
-  /** As a file would have it; null if the key is unset and has no fixed default. */
+  /** The value as a file would spell it, or null if the key is unset and has no fixed default. */
   readonly value: unknown;
   readonly isDefault: boolean;
-  /** What applies while it is unset, if that depends on circumstances. */
+  /** Describes the default, if that depends on circumstances. */
   readonly note?: string | undefined;
 }
 type Values = Readonly<Record<string, unknown>>;
@@ -65,7 +65,7 @@ function masterKeys(master: MasterSpec): readonly EffectiveKey[] {
   return listKeys(keys, { ...Object.fromEntries(addresses), apiUrl: master.apiUrl }, `masters.${master.name}.`);
 }
 
-/** Every key under its name in the file. Paths of certificates are the first master's. */
+/** Lists every key under its name in the file. The paths of certificates are the first master's. */
 export function effectiveKeys(spec: ClusterSpec): readonly EffectiveKey[] {
   const [first] = spec.masters;
   const store = { ...DEFAULT_STORE, ...spec.store, autoCompaction: compactionValues(spec) };

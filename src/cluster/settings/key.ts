@@ -34,7 +34,7 @@ export interface EtcdFlag<T> {
   /** Without dashes; the names of older releases follow. */
   readonly names: readonly [string, ...string[]];
   readonly form: FlagForm<T>;
-  /** Where etcd's default differs from Trimast's. */
+  /** This is set if etcd's default differs from Trimast's. */
   readonly default?: string;
   /** Its name in the section of etcd's configuration file for this side's TLS. */
   readonly inSection?: string;

@@ -109,7 +109,7 @@ export const STORE = {
     about: "automatic compaction of old revisions",
     defaultNote: "off",
   }),
-  /** Beside checksums on disk and the comparison of the newest records, which are always on. */
+  /** This check adds to the checksums on disk and the comparison of the newest records, which are always on. */
   corruptCheckMs: key({
     key: "corruptCheck",
     type: value.duration,

@@ -7,7 +7,7 @@ import { rolesIn } from "./spec.js";
 
 /** The settings of one source, flat, so that a source overrides another key by key. Names, store addresses and TLS stay with the masters. */
 export interface Layer extends Partial<Omit<ClusterSpec, "name" | "masters" | "loops" | "unset">> {
-  /** In the order of the masters; null for one without. */
+  /** These are in the order of the masters, with null for a master without an API. */
   readonly apiUrls?: readonly (string | null)[];
   readonly serving?: ServingSettings;
   readonly grpcServer?: GrpcAdapter;
@@ -28,7 +28,10 @@ export function layerOf({ name: _name, loops: _loops, unset: _unset, masters, ..
   };
 }
 
-/** A started cluster has its roles as addresses and loops. An API without a list of loops is from a restore of release 0.1.0, which lost it. */
+/**
+ * A started cluster stores its roles as addresses and as `loops`. An API without `loops` comes from a restore of release 0.1.0, which lost
+ * the list.
+ */
 export function storedLayer(spec: ClusterSpec): Layer {
   const roles = rolesIn(spec);
   return { ...layerOf(spec), ...((spec.loops !== undefined || !roles.includes("apiserver")) && { roles }) };
@@ -50,15 +53,18 @@ export function specFrom({ name, masters }: Pick<ClusterSpec, "name" | "masters"
   };
 }
 
-/** `chosen`: by a flag of an earlier start, or as the default of a new cluster. */
+/** `chosen` means that a flag of an earlier start set the value, or that it was the default of a new cluster. */
 export type Origin = "flag" | "file" | "chosen" | "default" | "unknown";
 export type Origins = Readonly<Partial<Record<LayerKey, Origin>>>;
 
-/** Where a stored specification came from. It repeats the values, because an earlier release may change the specification and leave this as it is. */
+/**
+ * Records where each stored setting came from. It repeats the values, because an earlier release may change the specification without
+ * updating this record.
+ */
 export interface Provenance {
   readonly file: Layer;
   readonly chosen: Layer;
-  /** Absent: not on record. */
+  /** This is absent if it was never recorded how the ports were chosen. */
   readonly ports?: "auto" | "fixed" | undefined;
 }
 

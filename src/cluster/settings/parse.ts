@@ -47,7 +47,7 @@ function readFile<K extends Keys>(text: string, { file, place }: Source, keys: K
 }
 
 function refuseLoneKeys({ values, refuse }: Part<typeof SPEC> | Part<typeof SETTINGS>): void {
-  // `tls` may stay for one of the two ports.
+  // `tls` may be both set and unset, to keep it for only one of the two ports.
   const both = Object.keys(values)
     .map(nameInFile)
     .find((name) => name !== "tls" && values.unset?.includes(name));
@@ -70,7 +70,7 @@ const NOT_FOR_MACHINES = {
   containerNodes: "each machine is one node",
 } as const satisfies Partial<Record<keyof typeof SPEC, string>>;
 
-/** Only what the file says: the rest stays as the cluster was founded. */
+/** This has only the keys that the file sets. All others stay as the cluster was founded. */
 export interface FileSettings {
   readonly cluster: Partial<Omit<ClusterSpec, "masters">>;
   readonly serving?: ServingSettings;

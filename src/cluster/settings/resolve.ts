@@ -30,16 +30,16 @@ export interface SpecSources {
   readonly isFile: boolean;
   /** The file is the shipped one, because the user named none. It cannot take away a protection. */
   readonly isShipped?: boolean;
-  /** Flags and variables. */
+  /** The settings from flags and environment variables. */
   readonly flags?: Layer;
   readonly wantsAuto?: boolean;
   /** Settings from the cluster's founding, or from its backup. */
   readonly inherited?: Layer;
-  /** The last start in the data directory. */
+  /** The settings of the last start in the data directory. */
   readonly stored?: { readonly spec: ClusterSpec; readonly provenance?: Provenance | undefined } | undefined;
 }
 export interface Resolution extends Pick<Provenance, "ports"> {
-  /** New automatic ports are not chosen yet. */
+  /** If the cluster needs new automatic ports, they are not chosen yet in this specification. */
   readonly spec: ClusterSpec;
   readonly origins: Origins;
   readonly warnings: readonly string[];
@@ -153,7 +153,7 @@ function changeWarnings(
   ];
 }
 
-/** Earlier releases accepted these, so they are not refused. */
+/** Warns of settings that have no effect. Earlier releases accepted them, so they are not refused. */
 function unusedWarnings(way: SpecSources["way"], stated: Layer, { roles = [] }: Layer): readonly string[] {
   return COMPONENTS.flatMap((component) => {
     const role = component.runsOn === "master" ? component.name : "apiserver";

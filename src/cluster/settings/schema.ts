@@ -46,7 +46,7 @@ export interface ReferenceRow {
   readonly path: string;
   readonly about: string;
   readonly schema: JsonSchema;
-  /** Markdown. */
+  /** The default, as Markdown. */
   readonly byDefault: string;
   /** The flag of `trimast etcd` for the same setting. */
   readonly etcd: string;

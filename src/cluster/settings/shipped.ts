@@ -46,7 +46,7 @@ export async function readClusterConfig(file: string): Promise<ClusterSpec> {
   return (await import("./parse.js")).parseClusterConfig(text, file);
 }
 
-/** Reads a configuration that names no masters. `place`: where relative paths in it begin. */
+/** Reads a configuration that names no masters. Relative paths in it are resolved beside `place`. */
 export async function readSettingsFile(file: string, place = file): Promise<FileSettings> {
   const text = readConfigText(file);
   return (await import("./parse.js")).parseSettings(text, { file, place });

@@ -54,7 +54,7 @@ export interface ClusterSpec extends Partial<Settings<typeof CLUSTER_WIDE>> {
   readonly name: string;
   /** None where it is absent. */
   readonly loops?: readonly Loop[];
-  /** Only as a file has it; no start stores it. */
+  /** Only a parsed file has this. No start stores it. */
   readonly unset?: readonly string[];
   readonly masters: readonly MasterSpec[];
   readonly store: StoreSettings;
@@ -69,7 +69,7 @@ export interface MasterArguments {
   /** "existing": joins a cluster that knows it already. */
   readonly initialState: "new" | "existing";
   readonly forceNewCluster?: boolean;
-  /** For the advice in errors: what the directory does not show. */
+  /** Facts for the advice in errors that the directory does not record. */
   readonly advice?: { readonly kind?: ClusterKind; readonly config?: string | undefined };
   /** Existing data determines the master's identity; `cluster` is then ignored for it. */
   readonly dataDecides?: boolean;
@@ -81,7 +81,7 @@ export interface MasterArguments {
   readonly frontFd?: number;
   /** Others answer there already: this one joins them when it can, and not before. */
   readonly joinsFront?: boolean;
-  /** The open socket of its own API, inherited. Absent: it binds the address itself. */
+  /** The inherited socket of the master's own API. Without it, the master binds the address itself. */
   readonly apiFd?: number;
   /** @deprecated A second descriptor of that socket. The master does not need it, and closes it when it has started. */
   readonly spareFd?: number;

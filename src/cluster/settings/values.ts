@@ -10,7 +10,7 @@ import { parseDuration } from "./duration.js";
 import { type JsonSchema, Refusal, type Scalar, type ValueType } from "./key.js";
 import { isLoopback } from "./loopback.js";
 
-/** One value. A number or a switch counts as its usual spelling, unless the type is `literal`. */
+/** A type with one value. A number or a boolean is read as its usual spelling, unless the type is `literal`. */
 const single = <T>(schema: JsonSchema, read: (text: string, file: string) => T | Refusal): ValueType<T> => ({
   schema,
   read: (written, file) => {
@@ -139,7 +139,7 @@ export const someOf = (choices: readonly string[]): ValueType<readonly string[]>
   });
 function isHost(host: string): boolean {
   const ip = isIP(host) === 0 ? undefined : parseIp(host);
-  // A listener on the unspecified address, however it is spelled, would be on all.
+  // A listener on the unspecified address, however it is spelled, would accept connections on every interface.
   if (ip !== undefined) return plainBytes(ip).some((byte) => byte !== 0);
   return host.length <= 253 && host.split(".").every((label) => DNS_LABEL.test(label)) && URL.canParse(`https://${host}`);
 }

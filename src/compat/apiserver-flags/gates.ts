@@ -58,24 +58,24 @@ const namesIn = (text: string): readonly string[] =>
     .split(" ")
     .filter((name) => name !== "");
 
-/** A gate or an API that is set to another value than it has here. */
+/** The outcome of a flag that sets a feature gate or an API. */
 export type Switch =
   | { readonly kind: "unchanged" }
-  /** It asks for more than there is. Whatever uses that fails by itself, and the rest works. */
+  /** The flag enables something that Trimast lacks. Requests that use it fail, and everything else works. */
   | { readonly kind: "missing"; readonly what: string }
   | { readonly kind: "refused"; readonly why: string };
 
-/** Gates that are off here, and whose purpose is to restrict: without them the server would allow more than was asked for. */
+/** These gates restrict access, and Trimast lacks them. Ignoring one would allow more than the operator intended. */
 export const RESTRICTING_GATES: ReadonlyMap<string, string> = new Map([
   ["ManifestBasedAdmissionControlConfig", "policies and webhooks from files would not be enforced"],
 ]);
-/** They stand for many. Those among them that restrict need a configuration too, which is refused. */
+/** These names enable many gates. Those among them that restrict access also need a configuration, which is refused. */
 const GROUPS: ReadonlyMap<string, string> = new Map([
   ["AllAlpha", "alpha gates"],
   ["AllBeta", "beta gates that are off by default"],
 ]);
 
-/** Switching a gate off is refused, since that may be meant to close something. `isOn` undefined: the value is no boolean. */
+/** Disabling a gate is refused, since that may be meant to restrict access. `isOn` is undefined if the value is not a boolean. */
 export function gateSwitch(gate: string, isOn: boolean | undefined): Switch {
   const name = gate.startsWith("kube:") ? gate.slice("kube:".length) : gate;
   const refused = (why: string): Switch => ({ kind: "refused", why });

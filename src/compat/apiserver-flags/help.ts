@@ -12,7 +12,7 @@ function describe(row: FlagRow): string {
   return allowed.length === 0 ? row.text : `${row.text} (allowed: ${allowed.join(", ")})`;
 }
 
-/** One line for each flag, which begins with its name: envtest searches for that. docs/kube-apiserver.md is generated from it. */
+/** Each flag gets a line that begins with its name, because envtest searches for that. docs/kube-apiserver.md is generated from this text. */
 export function helpText(): string {
   const rows = Object.entries<FlagRow>(FLAGS).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const sections = Object.entries(SECTIONS).map(([fate, title]) => {

@@ -4,31 +4,31 @@ import { FlagError } from "./error.js";
 import { gateSwitch, type Switch } from "./gates.js";
 import { FLAGS, type FlagRow, type FlagType } from "./table.js";
 
-/** The flags that have an effect: no other can be read. */
+/** Only flags that have an effect can be read. */
 export type FlagName = { [K in keyof typeof FLAGS]: (typeof FLAGS)[K]["fate"] extends "effect" ? K : never }[keyof typeof FLAGS];
 
-/** A command line whose values have their types. What it does not set has kube-apiserver's default. */
+/** A parsed command line. Flags that it does not set have kube-apiserver's defaults. */
 export interface Flags {
   has(name: FlagName): boolean;
   text(name: FlagName): string;
   list(name: FlagName): readonly string[];
-  /** A duration in milliseconds. */
+  /** A duration is returned in milliseconds. */
   number(name: FlagName): number;
   isOn(name: FlagName): boolean;
-  /** For the log: the accepted flags that were given, and what happens instead. */
+  /** The flags that were accepted without their effect, and what happens instead. They go to the log. */
   readonly notes: readonly { readonly flag: string; readonly instead: string }[];
 }
 
 const ROWS: ReadonlyMap<string, FlagRow> = new Map(Object.entries(FLAGS));
 const SHORTHANDS: Readonly<Record<string, string>> = { h: "help", v: "v" };
 
-/** As Go's strconv.ParseBool; undefined if it is neither. */
+/** Parses as Go's strconv.ParseBool does, and returns undefined for any other text. */
 export function readBoolean(text: string): boolean | undefined {
   if (["1", "t", "T", "true", "TRUE", "True"].includes(text)) return true;
   return ["0", "f", "F", "false", "FALSE", "False"].includes(text) ? false : undefined;
 }
 
-/** One line of CSV: a field in double quotes may contain commas, and "" for a quote. Undefined if a quote stays open. */
+/** Splits one line of CSV. A quoted field may contain commas, and "" for a quote. Returns undefined if a quote is not closed. */
 export function splitCsv(line: string): readonly string[] | undefined {
   if (line === "") return [];
   const fields: string[] = [];
@@ -47,7 +47,7 @@ export function splitCsv(line: string): readonly string[] | undefined {
 }
 
 const toNumber = (text: string): number => (text.trim() === "" ? Number.NaN : Number(text));
-/** What a value of each type looks like, and its test. */
+/** Each type has a description for errors, and a test of its values. */
 const TYPES: Readonly<Record<FlagType, readonly [expected: string, fits: (text: string) => boolean]>> = {
   bool: ["true or false", (text) => readBoolean(text) !== undefined],
   int: ["a whole number", (text) => Number.isSafeInteger(toNumber(text))],
@@ -63,7 +63,7 @@ const TYPES: Readonly<Record<FlagType, readonly [expected: string, fits: (text: 
 function splitArgument(argument: string): readonly [name: string, value: string | undefined] {
   if (argument.startsWith("--")) {
     const at = argument.indexOf("=");
-    // Kubernetes' programs take _ for -.
+    // Kubernetes' programs accept underscores in place of hyphens.
     const name = argument.slice(2, at < 0 ? undefined : at).replaceAll("_", "-");
     if (!ROWS.has(name)) throw new FlagError(`unknown flag: --${name}`, "usage");
     return [name, at < 0 ? undefined : argument.slice(at + 1)];
@@ -99,13 +99,13 @@ function check(name: string, row: FlagRow, values: readonly string[]): void {
   const wrong = values.find((value) => !fits(value) && !(name === "version" && value === "raw"));
   if (wrong !== undefined) throw new FlagError(`invalid argument ${JSON.stringify(wrong)} for "--${name}" flag: expected ${expected}`);
   if (row.fate !== "refused") return;
-  // Of a flag that is no list, the last value counts.
+  // For a flag that is not a list, only the last value counts.
   for (const value of row.type === "strings" || row.type === "stringArray" ? values : values.slice(-1))
     if (!row.except.includes(row.type === "bool" ? String(readBoolean(value)) : value))
       throw new FlagError(`--${name}=${value} is not supported: ${row.text}`);
 }
 
-/** What the entries "NAME=VALUE" of a flag ask for that there is not. Throws FlagError for one that is refused. */
+/** Returns what the "NAME=VALUE" entries of a flag enable but Trimast lacks. Throws FlagError for an entry that is refused. */
 export function missingOf(
   flag: FlagName,
   entries: readonly string[],
@@ -121,7 +121,7 @@ export function missingOf(
     });
   return [...new Set(missing)];
 }
-/** The gates that are switched on in vain. */
+/** Returns the enabled gates that Trimast lacks. */
 export function missingGates(flags: Flags): readonly string[] {
   const entries = flags.list("feature-gates").flatMap((list) => list.split(","));
   return missingOf("feature-gates", entries, (name, value) => gateSwitch(name, readBoolean(value)));
@@ -142,7 +142,7 @@ export function parseFlags(args: readonly string[]): Flags {
     isOn: (name) => readBoolean(text(name)) === true,
     notes: rows.filter(({ row }) => row.fate === "accepted").map(({ name, row }) => ({ flag: `--${name}`, instead: row.text })),
   };
-  // For its refusals.
+  // The result is not needed, but the call throws for a gate that is refused.
   missingGates(flags);
   return flags;
 }

@@ -3,9 +3,9 @@ export type FlagType = "bool" | "string" | "int" | "float" | "duration" | "ip" |
 
 export type FlagRow = { readonly type: FlagType; readonly text: string } & (
   | { readonly fate: "effect"; readonly byDefault: string }
-  /** `text` goes to the log: what happens instead. */
+  /** `text` says what happens instead, and goes to the log. */
   | { readonly fate: "accepted" }
-  /** `text` is the reason. The values of `except` ask for what happens anyway. */
+  /** `text` is the reason. The values in `except` are accepted, because they match what Trimast does anyway. */
   | { readonly fate: "refused"; readonly except: readonly string[] }
 );
 

@@ -76,7 +76,7 @@ function ownerOf(path: string): "none" | "trimast" | "other" {
   return file.isFile() && file.size <= LAUNCHER_BYTES_MAX && readFileSync(path, "utf8").startsWith(HEADER) ? "trimast" : "other";
 }
 
-/** The first on the PATH that is no launcher: the folder itself may be on it. */
+/** Returns the first kubectl on the PATH that is not a launcher, because the launchers' folder may itself be on the PATH. */
 function findKubectl(env: NodeJS.ProcessEnv): string | undefined {
   const folders = (env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
   return folders

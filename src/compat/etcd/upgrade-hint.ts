@@ -1,7 +1,7 @@
 import type { MasterStatus } from "../../cluster/control/index.js";
 import type { Log } from "../../lib/host/index.js";
 
-/** Also the time that a member has to apply a switch that it missed while it was down. */
+/** This delay also lets a member apply a change of the cluster version that it missed while it was down. */
 const CHECK_EVERY_MS = 5_000;
 
 interface Versioned {

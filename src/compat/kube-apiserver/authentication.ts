@@ -14,7 +14,7 @@ import { between, blame, fromFile, oneOf, readCertificates } from "./values.js";
 
 type AuthenticationConfig = NonNullable<ApiServerOptions["authentication"]>;
 
-/** The authenticators. `file`: what --authentication-config says. */
+/** Builds the authenticators from the flags. `file` is the parsed --authentication-config. */
 export function authenticationOf(flags: Flags, file: AuthenticationConfig | undefined) {
   if (file?.anonymous !== undefined && flags.has("anonymous-auth"))
     throw new FlagError("--anonymous-auth cannot be set when --authentication-config has the field anonymous");
@@ -69,7 +69,7 @@ function readPublicKeys(path: string): readonly KeyObject[] {
   return usable;
 }
 
-/** Source: Kubernetes. */
+/** These are Kubernetes' limits for a token's lifetime. */
 const [LIFE_SECONDS_MIN, LIFE_SECONDS_MAX] = [3_600, 2 ** 32];
 function tokenTermsOf(flags: Flags): TokenTerms {
   const [first, ...others] = flags.list("service-account-issuer");
@@ -131,7 +131,7 @@ function oidcOf(flags: Flags): AuthenticationConfig | undefined {
   return { ...config, issuers: config.issuers.map((issuer) => ({ ...issuer, algorithms })) };
 }
 
-/** Other names are refused: only these are removed from a client's request before it goes to an aggregated server. */
+/** Other header names are refused, because only these are removed from a client's request before it goes to an aggregated server. */
 const HEADERS = [
   { part: "user", flag: "requestheader-username-headers", header: "X-Remote-User" },
   { part: "uid", flag: "requestheader-uid-headers", header: "X-Remote-Uid" },

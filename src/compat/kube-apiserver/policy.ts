@@ -18,10 +18,10 @@ import { between, blame, fromFile, oneOf } from "./values.js";
 const MODE_FLAGS = (Object.keys(FLAGS) as FlagName[]).filter(
   (name) => name === "authorization-mode" || name.startsWith("authorization-webhook-"),
 );
-/** Source: Kubernetes. */
+/** This is Kubernetes' limit for an authorization webhook. */
 const WEBHOOK_MS_MAX = 30_000;
 
-/** The authorizers in their order. `file`: those of --authorization-config. */
+/** Returns the authorizers in their order. `file` has those of --authorization-config. */
 export function authorizersOf(flags: Flags, file: readonly Configured[] | undefined): readonly Configured[] {
   if (file !== undefined) {
     const other = MODE_FLAGS.find((name) => flags.has(name));
@@ -70,7 +70,7 @@ function chosenPlugins(flags: Flags): { readonly enabled: readonly string[]; rea
   }
   const both = enabled.find((name) => disabled.includes(name));
   if (both !== undefined) throw new FlagError(`--enable-admission-plugins and --disable-admission-plugins both name ${both}`);
-  // Trimast's clusters run it by default, as kubeadm's do; kube-apiserver does not.
+  // Trimast's clusters enable NodeRestriction by default, as kubeadm's do, but kube-apiserver does not.
   return { enabled, disabled: enabled.includes("NodeRestriction") ? disabled : [...disabled, "NodeRestriction"] };
 }
 export function admissionFrom(flags: Flags): Admission {
@@ -90,11 +90,11 @@ export function admissionFrom(flags: Flags): Admission {
   return { ...admission, settings: { ...admission.settings, tolerationSeconds, refusesPrivileged: !flags.isOn("allow-privileged") } };
 }
 
-/** For --audit-log-maxbackup=0, which means no limit: each rotation tries to rename that many files. */
+/** This stands in for --audit-log-maxbackup=0, which means no limit. Each rotation tries to rename this many files. */
 const OLD_FILES_MAX = 10_000;
 const MEGABYTE = 1024 * 1024;
 
-/** Undefined unless there is both a policy and a place for events, as in Kubernetes. */
+/** Returns undefined unless there is both a policy and a destination for events, as in Kubernetes. */
 export function auditorOf(flags: Flags, host: Pick<Host, "clock" | "log" | "random">): Auditor | undefined {
   const policy = fromFile(flags, "audit-policy-file", (path) => parsePolicy(readText(path), path));
   const webhook = fromFile(flags, "audit-webhook-config-file", (path) => auditWebhookOf(flags, path));

@@ -23,7 +23,7 @@ export interface KubeApiserver {
 
 /** klog's level from which Kubernetes' components write debug lines. */
 const DEBUG_LEVEL = 4;
-/** Between two reads of the serving certificate. */
+/** The serving certificate is read again this often. */
 const CERTIFICATE_LOOK_MS = 5_000;
 const EVENT_TTL_MS_MIN = 1_000;
 /** Controllers release their Lease when they stop, which never ends if the store has gone first. */
@@ -45,12 +45,12 @@ function storeOf(flags: Flags) {
   return { endpoints, ...(files.length === 0 ? {} : { tls: Object.fromEntries(files) }) };
 }
 
-/** Undefined: the usual one. */
+/** Returns undefined for the default prefix. */
 function prefixOf(flags: Flags): string | undefined {
   const prefix = posix.resolve("/", flags.text("etcd-prefix"));
   if (prefix === "/registry") return undefined;
   if (prefix === "/") throw new FlagError("--etcd-prefix: write a folder, such as /registry");
-  // Encryption signs each value with its key, and would sign the key below /registry.
+  // Encryption authenticates each value with its key, and would use the key below /registry instead of the real one.
   if (flags.text("encryption-provider-config") !== "")
     throw new FlagError(
       "--etcd-prefix other than /registry is not supported with --encryption-provider-config: kube-apiserver could not read the values",
@@ -69,7 +69,7 @@ function filesOf(flags: Flags): Files {
   };
 }
 
-/** Reads and checks all that the flags name. The first file is written only after that. */
+/** Reads and checks everything that the flags name, before any file is written. */
 function configure(flags: Flags, host: ApiHost) {
   checkSwitches(flags, host.log);
   const files = filesOf(flags);
@@ -103,7 +103,7 @@ function configure(flags: Flags, host: ApiHost) {
   const readServing = servingCertificate(flags, [addresses.at.host, addresses.host, checked.advertise.ip], checked.serviceCidrs);
   const ca = [authentication.caPem, authentication.requestHeader?.ca ?? ""].filter((pem) => pem !== "");
   const tls = { ...readServing(), ca, protocol };
-  // Without a CA of users, the serving certificate stands in as that of nodes: it has signed none.
+  // Without a client CA, the serving certificate is used as the CA of nodes. It has signed nothing, so no node is trusted.
   return { readServing, at: addresses.at, options: { ...checked, audit, tls, nodeCaPem: authentication.caPem || tls.cert } };
 }
 
@@ -137,8 +137,8 @@ async function warnOfOtherRanges(api: RunningApiServer, cidrs: readonly string[]
 }
 
 /**
- * An API server that kube-apiserver's flags configure, on a store elsewhere. `controllers`: names of those that run in it.
- * Throws FlagError, or StoreAway.
+ * Starts an API server from kube-apiserver's flags, on a remote store. `controllers` names those that run in its process. Throws FlagError
+ * or StoreAway.
  */
 export const serveKubeApiserver = (flags: Flags, controllers: readonly string[]): Promise<KubeApiserver> =>
   startOrUnwind((disposers) => start(flags, controllers, disposers));

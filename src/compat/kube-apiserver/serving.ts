@@ -13,10 +13,10 @@ import { FlagError, type Flags, missingGates, missingOf, readBoolean, type Switc
 import { between, blame, type KeyPair, oneOf, pairOf, readPair } from "./values.js";
 
 const PORT_MAX = 65_535;
-/** Source: Kubernetes, which wants eight addresses. */
+/** Kubernetes requires a Service range of at least eight addresses. */
 const HOST_BITS_MIN = 3;
 
-/** Where the server listens, and where others are told to find it. */
+/** Returns the address on which the server listens, and the one that it advertises. */
 export function addressesOf(flags: Flags) {
   const at = { host: flags.text("bind-address") || "0.0.0.0", port: between(flags, "secure-port", 1, PORT_MAX) };
   const usual = advertisedBy({ host: flags.text("advertise-address") || at.host, port: at.port }, undefined);
@@ -52,7 +52,7 @@ function canonicalCidr(cidr: string): string {
   return block === undefined ? cidr : `${formatIp(masked(block))}/${block.bits}`;
 }
 
-/** FROM-TO, FROM+OFFSET or one port. */
+/** Parses FROM-TO, FROM+OFFSET or a single port. */
 export function nodePortsOf(flags: Flags): { readonly from: number; readonly to: number } {
   const text = flags.text("service-node-port-range");
   const isOffset = text.includes("+");
@@ -90,7 +90,7 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
   const all = [...new Set(names)].filter((name) => name !== "0.0.0.0" && name !== "::");
   const [dnsNames, ips] = [all.filter((name) => isIP(name) === 0), all.filter((name) => isIP(name) !== 0)];
   const { certPem: cert, keyPem: key } = selfSigned({ commonName: "kube-apiserver", dnsNames, ips, usages: ["server"] });
-  // As in kube-apiserver, an empty --cert-dir keeps it in memory.
+  // As in kube-apiserver, an empty --cert-dir keeps the certificate in memory.
   if (directory === "") return () => ({ cert, key });
   blame("cert-dir", () => {
     mkdirSync(directory, { recursive: true });
@@ -100,7 +100,7 @@ export function servingCertificate(flags: Flags, hosts: readonly string[], servi
   return () => readPair(certFile, keyFile);
 }
 
-/** Keys that stand for many APIs, with what each value means here: all stable versions are served, and no other. */
+/** These keys of --runtime-config stand for many APIs. Trimast serves all stable versions, and no others. */
 const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missing?: string }> = new Map([
   ["api/all", { hasServed: true, missing: "alpha and beta APIs" }],
   ["api/ga", { hasServed: true }],
@@ -108,7 +108,7 @@ const LEVELS: ReadonlyMap<string, { readonly hasServed: boolean; readonly missin
   ["api/alpha", { hasServed: false, missing: "alpha APIs" }],
 ]);
 const API_KEY = /^[^/]*\/v\d+((alpha|beta)\d+)?(\/[a-z0-9]+)?$/;
-/** The APIs that --runtime-config asks for in vain. Switching one off is refused, since that may be meant to close it. */
+/** Returns the APIs that --runtime-config enables but Trimast lacks. Disabling one is refused, since that may be meant to restrict access. */
 function missingApis(flags: Flags): readonly string[] {
   const served = new Set(
     builtinRows.flatMap(({ group, resource, versions }) =>
@@ -127,7 +127,7 @@ function missingApis(flags: Flags): readonly string[] {
     return { kind: "refused", why: "write GROUP/VERSION, GROUP/VERSION/RESOURCE or api/all" };
   });
 }
-/** Logs one warning for all APIs and gates that the flags ask for and that are not there. Throws FlagError for what is refused. */
+/** Logs one warning for all APIs and gates that the flags enable but Trimast lacks. Throws FlagError for a refused one. */
 export function checkSwitches(flags: Flags, log: Pick<Log, "warn">): void {
   const lists = Object.entries({ apis: missingApis(flags), gates: missingGates(flags) }).filter(([, names]) => names.length > 0);
   if (lists.length === 0) return;

@@ -7,7 +7,7 @@ import { FlagError } from "../apiserver-flags/index.js";
 
 type Api = Pick<RunningApiServer, "server" | "ready">;
 
-/** A client in this process that every authorization mode allows: flags may leave out RBAC, which has the controllers' roles. */
+/** Returns an in-process client that every authorization mode allows. The flags may leave out RBAC, which has the controllers' roles. */
 export function privilegedClient(api: Api, clock: Clock, user: string): RestClient {
   const handle: LoopbackHandle = (request) => api.ready.then(() => api.server.handle(request));
   const transport = loopbackTransport({ handle, identity: loopbackUser(user, ["system:masters"]) });
@@ -30,7 +30,7 @@ export function standaloneControllers(names: readonly string[]) {
     return runControllers([...new Set(rows)], {
       ...host,
       identity: randomUUID(),
-      // Its own Lease: a real controller manager that joins must not wait for this one.
+      // These controllers have their own Lease, so that a real controller manager does not wait for them.
       election: { name: "trimast-controllers" },
       client: (account) => privilegedClient(api, host.clock, userOf(account)),
     });

@@ -13,7 +13,7 @@ export function blame<T>(name: FlagName, read: () => T): T {
   }
 }
 
-/** What `read` makes of the file that a flag names; undefined if it names none. */
+/** Applies `read` to the file that a flag names. Returns undefined if the flag is empty. */
 export function fromFile<T>(flags: Flags, name: FlagName, read: (path: string) => T): T | undefined {
   const path = flags.text(name);
   return path === "" ? undefined : blame(name, () => read(path));
@@ -25,7 +25,7 @@ export function oneOf<const T extends string>(flags: Flags, name: FlagName, valu
   return value;
 }
 
-/** The longest delay of a timer, and more than any count needs. */
+/** This is the longest delay of a timer, and more than any count needs. */
 const NUMBER_MAX = 2 ** 31 - 1;
 export function between(flags: Flags, name: FlagName, min: number, max = NUMBER_MAX): number {
   const value = flags.number(name);
@@ -33,7 +33,7 @@ export function between(flags: Flags, name: FlagName, min: number, max = NUMBER_
   return value;
 }
 
-/** A file with at least one certificate, as PEM. */
+/** Reads a file that must have at least one certificate, and returns them as PEM. */
 export function readCertificates(path: string): string {
   const pems = certificatePems(readText(path));
   if (pems.length === 0) throw new Error(`${path} contains no PEM certificate`);
@@ -54,7 +54,7 @@ export function readPair(certFile: string, keyFile: string): KeyPair {
   }
   return pair;
 }
-/** Undefined if neither flag is set. */
+/** Returns undefined if neither flag is set. */
 export function pairOf(flags: Flags, cert: FlagName, key: FlagName): KeyPair | undefined {
   if ((flags.text(cert) === "") !== (flags.text(key) === "")) throw new FlagError(`--${cert} and --${key} must be specified together`);
   return fromFile(flags, cert, (path) => readPair(path, flags.text(key)));
