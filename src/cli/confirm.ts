@@ -11,7 +11,7 @@ export async function isConfirmed(question: string): Promise<boolean> {
   return /^y(es)?$/i.test(answer.trim());
 }
 
-/** After the command has printed what it would do. Throws if there is neither --yes nor a terminal. */
+/** Call this after printing what the command would do. Throws if there is neither --yes nor a terminal. */
 export async function confirmOrRefuse({ yes }: { readonly yes?: boolean }, verb: string, out: Out): Promise<boolean> {
   if (yes) return true;
   if (!process.stdin.isTTY) throw new CliError("TE0205", `${verb} cannot be undone`);

@@ -449,7 +449,7 @@ const OF_REFUSAL = { restoring: "TE0118", lostData: "TE0119", otherCluster: "TE0
   ErrorCode
 >;
 
-/** The refusal behind an error, whether it arose in this process or in a master's. */
+/** Returns the refused start that caused an error, whether it happened in this process or in a master's. */
 export function refusalOf(error: unknown): StartRefusal | undefined {
   if (error instanceof MasterFailed) return error.failure.refusal;
   return error instanceof StartRefused ? error.refusal : undefined;

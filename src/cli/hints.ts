@@ -53,7 +53,7 @@ export function typedDataDir(args: readonly string[]): string | undefined {
   return typedValue(args, "--data-dir") ?? (name === undefined ? undefined : join(clustersFolder(), name));
 }
 
-/** Commands that start a kind of cluster. Their directory may hold none yet. */
+/** These commands imply a kind of cluster, even if their directory holds none yet. */
 const KIND_OF_COMMAND = new Map<string, ClusterKind>([
   ...(["up", "run", "master", "init", "etcd", "apiserver"] as const).map((kind) => [kind, kind] as const),
   ...["join", "serve", "recover", "uninstall"].map((command) => [command, "init"] as const),
@@ -66,7 +66,7 @@ export function typedKind(args: readonly string[], env = process.env): ClusterKi
   const started = KIND_OF_COMMAND.get(args[0] ?? "");
   if (started !== undefined) return started;
   const dataDir = typedDataDir(args);
-  // Endpoints may be those of any cluster.
+  // Endpoints may belong to any kind of cluster.
   if (dataDir === undefined && pick(typedValue(args, "--endpoints"), "endpoints", env) !== undefined) return "unknown";
   return clusterKindOf(dataDir ?? usualDirectory(env));
 }

@@ -7,13 +7,13 @@ export const TOP_PERIOD_MS = 1_000;
 /** A kv request without an answer. etcdctl's --command-timeout. */
 export const KV_TIMEOUT_MS = 5_000;
 export const WAIT_TIMEOUT_MS = 30_000;
-/** `heal` waits so long for sick masters to recover before it reports on them. */
+/** `heal` waits this long for sick masters to recover before it reports on them. */
 export const RECOVERY_MS_MAX = 3_000;
-/** `patienceMs` is above the 10 or 15 s after which many operators look again. */
+/** `patienceMs` is above the 10 or 15 s after which many operators reconcile again. */
 export const TRY_DEFAULTS = { nodes: 3, quietMs: 1_000, patienceMs: 20_000, out: "try" } as const;
-/** The clusters of all jobs share one thread. */
+/** More jobs would not help, because the clusters of all jobs share one thread. */
 export const TRY_JOBS_MAX = 16;
-/** For `--jobs auto`: a plan mostly waits, and needs memory for a cluster and a program. */
+/** `--jobs auto` runs several plans per CPU because a plan mostly waits. Each needs memory for a cluster and a program. */
 export const TRY_JOBS_PER_CPU = 4;
 export const TRY_JOB_BYTES = 512 * 1024 * 1024;
 export const TRY_SHARDS_MAX = 1_000;
@@ -24,5 +24,5 @@ export const TRY_LEARNING_GRACE_MS = 120_000;
 /** The long wait and the confirmation of an alarm may exceed `--time-limit` by this much. */
 export const TRY_VERDICT_GRACE_MS = 900_000;
 export const TRY_NODES_MAX = 100;
-/** Between two progress lines for a pipe. */
+/** If the output is a pipe, a line of progress is printed this often. */
 export const TRY_PROGRESS_MS = 15_000;

@@ -8,9 +8,9 @@ export interface Out {
   readonly style: Style;
   readonly errorStyle: Style;
   readonly isTty: boolean;
-  /** Control characters are escaped, here and by `complain`. */
+  /** This and `complain` escape control characters. */
   print(text: string): void;
-  /** Keys and values of the store: unchanged for a pipe or a file, escaped for a terminal. */
+  /** Prints keys and values of the store. They are unchanged for a pipe or a file, and escaped for a terminal. */
   printData(text: string): void;
   complain(text: string): void;
 }
@@ -38,7 +38,7 @@ export function processOut({
   };
 }
 
-/** What happened, why, what to type, and where to read more. `args` is the command line that failed. */
+/** Formats an error with its explanation and its fix. `args` is the command line that failed. */
 export function errorText(style: Style, error: CliError, args: readonly string[] = []): string {
   const [what = "", ...rest] = error.message.split("\n");
   const lines = [bad(style, `${paint(style, "bold", error.code)} ${what}`), ...rest.map((l) => `    ${l}`)];

@@ -19,7 +19,7 @@ import { useKubeconfig } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 
 export interface StatusView extends ClusterView {
-  /** null: the API does not respond. Undefined if the cluster is stopped or has no API. */
+  /** This is null if the API does not respond, and undefined if the cluster is stopped or has no API. */
   readonly clusterNodes?: NodeReleases | null | undefined;
 }
 
@@ -58,7 +58,7 @@ export function statusJson(view: StatusView) {
   };
 }
 
-/** As the master that has applied the most sees them; undefined if none that answers is of 0.4.0 or later. */
+/** Returns the versions that the most up-to-date master reports, or undefined if no responding master runs 0.4.0 or later. */
 function versionsOf({ members }: ClusterView) {
   const statuses = members.flatMap(({ status }) => (status?.versions === undefined ? [] : [status]));
   return statuses.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]?.versions;
@@ -150,10 +150,10 @@ export function age(ms: number): string {
   return s < 86_400 ? `${Math.floor(s / 3_600)}h` : `${Math.floor(s / 86_400)}d`;
 }
 
-/** That the masters of a stopped cluster are down is no problem. */
+/** In a stopped cluster, masters that are down are not listed as problems. */
 const problemsOf = (view: ClusterView): ReturnType<typeof brokenNow> =>
   brokenNow(view).filter(({ what }) => verdictOf(view) !== "stopped" || !what.endsWith(" is down"));
-/** An `up` that still runs holds the directory. */
+/** The advice depends on whether an `up` is still running, because that holds the directory. */
 function startFix({ file, dataDir }: ClusterView): string {
   const unfinished = dataDir === undefined ? undefined : findUnfinishedSetup(dataDir);
   return unfinished?.fix ?? advise(livingSupervisor(file) === undefined ? "stopped" : "mastersDown", clusterKindOf(dataDir));

@@ -7,7 +7,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 
 export const dataDirOf = (flag: string | undefined, env: Env): string => chosenDataDir(flag, env) ?? defaultDataDir();
 
-/** For commands that start, stop or delete the processes and data of a directory themselves. A service's directory is not theirs. */
+/** Returns the data directory for a command that starts, stops or deletes a cluster itself. It refuses a directory that belongs to a service. */
 export function ownDataDirOf(flag: string | undefined, env: Env): string {
   const dataDir = dataDirOf(flag, env);
   if (!isMachineDirectory(dataDir)) return dataDir;

@@ -53,7 +53,7 @@ export function flagLayer(flags: SettingFlags, keys = ALL, env = process.env): L
     const written = flags[key] ?? variable?.value;
     const type = key === "grpcServer" ? oneOf(...GRPC_ADAPTERS) : CLUSTER_WIDE[key].type;
     if (written === undefined || !("read" in type)) return [];
-    // Relative paths begin beside "the file", which is the working directory for a flag.
+    // The reader resolves relative paths beside a file, so a flag gets a made-up one in the working directory.
     const value = type.read(written, resolve(name));
     if (value instanceof Refusal)
       throw new CliError("TE0002", `${variable?.from ?? `--${name}`} ${value.why}`, { fix: `leave it out, or --${name} ${EXAMPLES[key]}` });
@@ -77,11 +77,11 @@ export const namesCluster = (flags: ClusterFlags): boolean =>
   (pick(flags.config, "config", process.env) ?? pick(flags.masters, "masters", process.env)) !== undefined;
 
 interface WantedCluster extends Pick<SpecSources, "wanted" | "isFile"> {
-  /** The file, for messages. */
+  /** The path of the file, which messages name. */
   readonly origin: string;
 }
 
-/** The file that a flag or variable names; else a shipped cluster, or that of the directory. */
+/** Reads the file that a flag or variable names. Without one, it returns the directory's cluster or a shipped one. */
 export async function wantedCluster(flags: ClusterFlags, stored?: Pick<ClusterFile, "spec" | "origin">): Promise<WantedCluster> {
   if (stored !== undefined && !namesCluster(flags)) return { wanted: stored.spec, isFile: false, origin: stored.origin };
   const config = pick(flags.config, "config", process.env);
@@ -110,7 +110,7 @@ export async function settingsOfUp(flags: SettingFlags & { readonly ports?: stri
 
 type Stored = Pick<ClusterFile, "spec" | "origin" | "provenance" | "startedBy">;
 
-/** Without a file: the shipped one, unless the directory has a cluster of `up`, or other masters. */
+/** Without a file, a master gets the shipped settings, unless its directory has a cluster of `up` or one with other masters. */
 export async function settingsOfMaster(flags: SettingFlags, stored?: Stored): Promise<Settled> {
   const isOther = stored !== undefined && (stored.startedBy === "up" || peersOf(stored.spec) !== peersOf(shippedCluster(3)));
   const { origin, wanted, isFile } = await wantedCluster(flags, isOther ? stored : undefined);

@@ -23,7 +23,10 @@ export function choosesCluster(command: Command, about = CLUSTER_DIRECTORY): Com
     });
 }
 
-/** `--cluster`, for the image commands: `--name` is an image's name in one of them. Add it after the other options that choose a cluster. */
+/**
+ * Adds `--cluster` to an image command, because one of them uses `--name` for the image. Call it after adding the other options that
+ * choose a cluster.
+ */
 export function choosesClusterByFlag(command: Command): Command {
   return command.option("--cluster <name>", "choose the cluster by its name in trimast ls").hook("preAction", (_, typed) => {
     const { cluster, dataDir, rootDir } = typed.opts<Readonly<Partial<Record<"cluster" | "dataDir" | "rootDir", string>>>>();

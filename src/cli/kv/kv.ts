@@ -70,11 +70,14 @@ export function endpointsOf(flags: KvFlags): readonly string[] {
   return file.spec.masters.flatMap((m) => m.advertiseClientUrls.slice(0, 1));
 }
 
-/** How to connect to endpoints with the flags' credentials. The password is read once: it may come from standard input. */
+/**
+ * Returns a function that builds connection options with the flags' credentials. The password is read only once, because it may come from
+ * standard input.
+ */
 export function remotesFor(flags: KvFlags): (endpoints: readonly string[]) => RemoteOptions {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const user = userOf(flags);
-  // The masters of one's own cluster reach each other directly, so this machine reaches them that way too.
+  // The masters of the directory's cluster reach each other without a proxy, so this machine does too.
   const ignoreProxy = pick(flags.endpoints, "endpoints", process.env) === undefined;
   return (endpoints) => {
     const tls = tlsFor(flags, endpoints, { dataDir, file: endpoints.some(isSecure) ? readClusterFile(dataDir) : undefined });

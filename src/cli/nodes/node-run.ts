@@ -37,7 +37,7 @@ const SOCKET = "unix://";
 const OWN = "containers";
 /** Containers go on when the node's process ends, so it need not wait for long. */
 const STOP_MS_MAX = 5_000;
-/** After a power loss the masters may start long after this machine. A service manager starts the node again after this. */
+/** After a power loss the masters may start long after this machine. When this time is over the node exits, and its service manager restarts it. */
 const API_MS_MAX = 10 * 60_000;
 
 /** Makes this machine a node that runs containers, until it is told to stop. */

@@ -131,7 +131,7 @@ export const HELP: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
 };
 
-/** Commands that other tools have, and what to type here. */
+/** Maps commands that other tools have to their equivalents in Trimast. */
 export const INSTEAD: ReadonlyMap<string, string> = new Map([
   ["stop", "trimast down"],
   ["logs", "masters log to the folder logs in the data directory (.trimast/logs); for a pod: trimast kubectl logs POD"],

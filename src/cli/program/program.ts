@@ -54,7 +54,7 @@ export function buildProgram(out: Out, done: Done): Command {
   addLooking(program, out, done);
   addStore(program, out, done);
   addOthers(program, out, done);
-  // Listed for the help; `runProgram` runs it.
+  // This entry exists only for the help. `runProgram` runs the command itself.
   program.command("etcd [flags...]").allowUnknownOption();
   addHelp(program);
   for (const command of [program, ...program.commands]) quiet(command, out);
@@ -126,7 +126,7 @@ function addApi(program: Command, out: Out, done: Done): void {
     .option("--etcd-keyfile <file>", "key of the client certificate")
     .option("--listen <address>", "host:port of the API", "127.0.0.1:6443")
     .action(async (flags) => done(await (await import("../verbs/apiserver.js")).apiserver(flags, out)));
-  // Listed for the help; `runProgram` runs it.
+  // This entry exists only for the help. `runProgram` runs the command itself.
   program.command("kube-apiserver [flags...]").allowUnknownOption();
   program
     .command("envtest")
@@ -284,7 +284,7 @@ function addFaults(program: Command, out: Out, done: Done): void {
     .option("--hang", "writes and syncs wait until the disk is healed")
     .action(async (name, flags) => done(await (await faults()).disk(name, flags, out)));
   timed("clock <name> <offset>")
-    // -5m looks like an option. A real unknown option is still refused, as an argument too many.
+    // An offset such as -5m looks like an option. A real unknown option is still refused, as an extra argument.
     .allowUnknownOption()
     .action(async (name, offset, flags) => done(await (await faults()).clock(name, offset, flags, out)));
   choosesCluster(program.command("heal")).action(async (flags) => done(await (await faults()).heal(flags, out)));

@@ -14,8 +14,8 @@ export interface ListFlags {
 interface ListedCluster {
   readonly name: string;
   /**
-   * `degraded`: some masters are down or sick, and the others go on. `unknown`: too few masters on other machines answer to tell whether
-   * there is a quorum, or this user may not read its directory. `damaged`: its cluster.json is broken.
+   * `degraded` means that some masters are down or sick, but there is a quorum. `unknown` means that too few masters on other machines
+   * respond to tell, or that this user may not read the directory. `damaged` means that cluster.json is broken.
    */
   readonly state: "running" | "degraded" | "noQuorum" | "unknown" | "stopped" | "damaged";
   readonly masters: { readonly up: number; readonly members: number };

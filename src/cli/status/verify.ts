@@ -10,10 +10,10 @@ import { dataDirOf } from "../resolve.js";
 import { bad, ok, type Style, warn } from "../style.js";
 import { durationOf } from "../verbs/faults.js";
 
-/** Says what is sound, what is not, and what to do. Changes nothing. */
+/** Reports which data is sound and how to fix the rest. It changes nothing. */
 export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
   const endpoints = pick(flags.endpoints, "endpoints", process.env) === undefined ? undefined : endpointsOf(flags);
-  // Endpoints may be those of any cluster, so the default directory is not taken for theirs.
+  // Endpoints may belong to any cluster, so the default directory is not assumed to be theirs.
   const dataDir = endpoints !== undefined && flags.dataDir === undefined ? undefined : dataDirOf(flags.dataDir, process.env);
   const timeoutMs = durationOf(flags.timeout, "--timeout") ?? KV_TIMEOUT_MS;
   const optionsFor = remotesFor(flags);
@@ -23,7 +23,7 @@ export async function verify(flags: KvFlags, out: Out): Promise<ExitCode> {
     clients.push(client);
     return client;
   };
-  // A wrong flag is an error of usage, not a finding about a member.
+  // This call throws for a wrong flag, which must be a usage error instead of a finding about a member.
   optionsFor([]);
   const report = await verifyStore({ dataDir, endpoints, timeoutMs, connect }).finally(() => {
     for (const client of clients) client.close();

@@ -16,7 +16,10 @@ export interface WaitFlags {
   readonly dataDir?: string;
 }
 
-/** quorum: a majority is up; leader: and there is a leader; ready: every master is up, and each that reports its state follows and is not sick. */
+/**
+ * `quorum` holds if a majority is up, and `leader` if there is also a leader. `ready` needs every master up, and each that reports its
+ * state healthy and following.
+ */
 export function holds(condition: Condition, view: ClusterView): boolean {
   switch (condition) {
     case "quorum":

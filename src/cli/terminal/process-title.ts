@@ -1,6 +1,6 @@
 /** Flags whose values others must not see. */
 const SECRET: ReadonlySet<string> = new Set(["--token", "--creds", "--password", "--user"]);
-/** The argument of `join`. */
+/** Matches a join token, which `join` takes as an argument. */
 const JOIN_TOKEN = /^[a-z0-9]{6}\.[a-z0-9]{16}:/;
 const HIDDEN = "...";
 

@@ -8,7 +8,7 @@ const NONE = "-";
 const countText = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 const spanText = (fromMs: number, toMs: number): string => (Number.isFinite(toMs) ? durationText(Math.max(0, toMs - fromMs)) : "unknown");
 
-/** What `--strict` fails a run for. Without all journals there is no proof of it. */
+/** Returns whether `--strict` fails the run. If a journal is incomplete, there is no proof of a broken rule. */
 export function hasBrokenRule({ client: { conduct, watches }, journalProblem }: ChaosReport): boolean {
   return journalProblem === undefined && conduct.length + watches.verdicts.skipped + watches.verdicts.deaf > 0;
 }

@@ -9,10 +9,10 @@ import { ok, warn } from "../style.js";
 import { chaosText, hasBrokenRule } from "./chaos-report.js";
 
 const SEED_MAX = 2 ** 32 - 1;
-/** A drawn seed is short enough to type. */
+/** Random seeds stay below this, so that they are short enough to type. */
 const DRAWN_SEEDS = 1_000_000;
 const MASTERS_MIN = 3;
-/** Until then, a signal is taken for a copy of the one that ended the command, as npx sends it. */
+/** During this time a signal is treated as a duplicate of the one that ended the command, because npx sends one. */
 const SILENT_WAIT_MS = 5_000;
 
 export interface ChaosFindings {
@@ -20,7 +20,7 @@ export interface ChaosFindings {
   readonly hasBrokenRule: boolean;
 }
 
-/** What `--chaos` adds to `run`, in the order of the calls. */
+/** The steps that `--chaos` adds to `run`. The methods are listed in the order in which they are called. */
 export class ChaosRun {
   readonly #seed: number;
   readonly #out: Out;
@@ -45,7 +45,7 @@ export class ChaosRun {
   prepareCommand(spec: ClusterSpec, dataDir: string, temporary: string): NodeJS.ProcessEnv {
     if (spec.masters.length < MASTERS_MIN)
       throw new CliError("TE0002", `--chaos fails a minority of the masters, and needs at least ${MASTERS_MIN}`, { fix: "--masters 3" });
-    // Now, because a run that is killed prints no report.
+    // The seed is printed now, because a run that is killed prints no report.
     this.#out.complain(ok(this.#out.errorStyle, `chaos with seed ${this.#seed}`));
     return writeCommandKubeconfig(spec, dataDir, temporary);
   }
@@ -60,7 +60,7 @@ export class ChaosRun {
     return { hasLoss: report.audit.lost > 0, hasBrokenRule: hasBrokenRule(report) };
   }
 
-  /** The limits for masters that do not recover add up to minutes. */
+  /** Waiting for masters that do not recover can take minutes, so the user may interrupt it. */
   async #offerToGiveUp(signal: AbortSignal): Promise<void> {
     await sleep(SILENT_WAIT_MS, undefined, { signal });
     this.#out.complain(warn(this.#out.errorStyle, "waiting for the masters, to check the last writes; Ctrl-C skips that"));

@@ -51,16 +51,16 @@ export interface TryFlags {
 
 export interface TryRequest {
   readonly scenario: Scenario;
-  /** Of all that the runs without faults suggest, those that a whole search would play. */
+  /** Filters the plans that the runs without faults suggest down to those of a complete search. */
   readonly offer: (plans: readonly Plan[]) => readonly Plan[];
-  /** Of these, those to play. */
+  /** Selects the offered plans that this run plays. */
   readonly choose: (plans: readonly Plan[]) => readonly Plan[];
-  /** The user has said how long a wrong state may last, here or by keeping a plan. */
+  /** The user has limited how long a wrong state may last, with a flag or through a saved plan. */
   readonly hasDeadline: boolean;
   readonly warnings: readonly string[];
   readonly jobs: number;
   readonly limitMs: number;
-  /** Paths without an extension. */
+  /** Returns the path of a plan's files, without an extension. */
   readonly stemOf: (number: number) => string;
   readonly referenceFiles: string;
   readonly alarmsFile: string;
@@ -194,7 +194,7 @@ export async function tryRequestOf(flags: TryFlags): Promise<TryRequest> {
     throw new CliError("TE0001", `--plan plays one plan with the steps in its file, and takes no ${surplus}`, {
       fix: `leave ${surplus} out`,
     });
-  // The files of a plan that is played again do not replace those that led here.
+  // A plan that is played again gets new file names, so that the original files are kept.
   const again = flags.plan === undefined ? undefined : `${basename(flags.plan, ".json").replace(/-again$/, "")}-again`;
   const directory = flags.out ?? (flags.plan === undefined ? TRY_DEFAULTS.out : dirname(flags.plan));
   const alarmsFile = join(directory, again === undefined ? "alarms.txt" : `${again}.alarms.txt`);

@@ -10,7 +10,7 @@ export interface TryReport {
   readonly command: readonly string[];
   readonly scenario: Scenario;
   readonly jobs: number;
-  /** There was no long wait, so an alarm that fails a plan may only be late. */
+  /** No long wait took place, so a plan may have failed only because the program was slow. */
   readonly hasDeadline: boolean;
   readonly reference: Reference;
   /** The reference came from the plan's file. */
@@ -20,16 +20,16 @@ export interface TryReport {
   readonly alarmsFile: string;
   /** Lines of the file of accepted alarms that no plan has raised. */
   readonly unusedAccepted: readonly string[];
-  /** Also those that were not played. */
+  /** The number of plans, including those that were not played. */
   readonly plans: number;
-  /** Also those that flags have left out. */
+  /** The number of plans, including those that flags excluded. */
   readonly allPlans: number;
   readonly stopped: readonly StoppedPlan[];
   readonly results: readonly PlanResult[];
   readonly tookMs: number;
 }
 
-/** Of a failed plan, on the screen. `-o json` has more. */
+/** The screen shows this many differences of a failed plan. `-o json` has more. */
 const DIFFERENCES_SHOWN = 3;
 const MASKS_SHOWN = 10;
 const VALUE_CHARS_MAX = 100;
@@ -68,7 +68,7 @@ function differenceLines({ object, path, expected, actual }: Difference): readon
   return [`without faults  ${place}${short(expected)}`, `with the fault  ${place}${short(actual)}`];
 }
 
-/** What went wrong, without the plan's own line. */
+/** Describes what went wrong in a plan, without the plan's own line. */
 function findingLines({ outcome }: PlanResult, shown: number): readonly string[] {
   if (!("finding" in outcome)) return outcome.kind === "inconclusive" ? [outcome.why] : [];
   const { text, differences } = outcome.finding;
@@ -76,11 +76,11 @@ function findingLines({ outcome }: PlanResult, shown: number): readonly string[]
   return [...text.split("\n"), ...differences.slice(0, shown).flatMap(differenceLines), ...more];
 }
 
-/** The kinds of alarm that the long wait might have seen heal. */
+/** These kinds of alarm might have healed during the long wait. */
 const mayBeLate = ({ outcome }: PlanResult): boolean =>
   "finding" in outcome && ["state", "deaf", "check", "restless"].includes(outcome.finding.kind);
 
-/** What follows the plan's own text. Undefined for a plan that needs no report: races have their lines in the summary. */
+/** Returns the text after a plan's description, or undefined if the plan needs no report. Races are reported in the summary instead. */
 function verdictText(result: PlanResult, hasDeadline: boolean): string | undefined {
   const { verdict, outcome, isCutShort } = result;
   if (verdict === "failed") return hasDeadline && mayBeLate(result) ? "" : ": wrong";
@@ -113,7 +113,7 @@ function shareText(report: TryReport): string {
   const played = playedToEnd(report);
   return `partial run: ${played} of ${count(report.allPlans, "plan")} played (${Math.floor((100 * played) / report.allPlans)} %)`;
 }
-/** For so many plans with the present jobs, by those played so far. Undefined before the first. */
+/** Estimates the time for this many plans from those played so far. Returns undefined before the first has ended. */
 function estimateMs({ results, jobs }: Pick<TryReport, "results" | "jobs">, plans: number): number | undefined {
   const totalMs = results.reduce((sum, { tookMs }) => sum + tookMs, 0);
   return results.length === 0 ? undefined : Math.round(((totalMs / results.length) * plans) / jobs);
@@ -140,7 +140,7 @@ function repeatLines(style: Style, { results }: TryReport): readonly string[] {
   });
 }
 
-/** Those of the runs without faults, and those that plans have shown, each field once. */
+/** Returns the races from the runs without faults and from the plans, with each field only once. */
 function racesOf(report: TryReport): readonly Race[] {
   const shown = withVerdict(report, "race")
     .flatMap(({ outcome }) => ("finding" in outcome ? outcome.finding.differences : []))
@@ -193,7 +193,7 @@ function medianMs(results: readonly PlanResult[]): number | undefined {
   return times[Math.floor(times.length / 2)];
 }
 
-/** `limitMs`: what is left of the time limit. */
+/** `limitMs` is the remainder of the time limit. */
 export function progressText(report: Pick<TryReport, "results" | "plans" | "jobs">, limitMs: number): string {
   const leftMs = estimateMs(report, report.plans - report.results.length);
   const limit = leftMs !== undefined && limitMs < leftMs ? `, but the time limit ends in ${age(Math.max(0, limitMs))}` : "";
@@ -248,7 +248,7 @@ const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
 const isSurvived = ({ verdict }: PlanResult): boolean => verdict === "passed" || verdict === "late" || verdict === "another trace";
 
-/** A test case for each plan that was played. One without a verdict is skipped. */
+/** Each plan that was played becomes a test case. One without a verdict is marked as skipped. */
 export function junitText(report: TryReport): string {
   const { results, command, tookMs } = report;
   const cases = results.map((result) => {
@@ -269,7 +269,7 @@ export function junitText(report: TryReport): string {
   );
 }
 
-/** So that a build server shows why, and no report of an earlier run stays. */
+/** A search without a verdict writes a report too, so that a build server shows the reason instead of an earlier run's results. */
 export function junitOfNoVerdict(command: readonly string[], message: string): string {
   const error = `<error message="${xml(message.split("\n")[0] ?? "")}">${xml(message)}</error>`;
   return junitSuite(command, 'tests="1" failures="0" errors="1" skipped="0"', [

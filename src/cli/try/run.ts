@@ -14,14 +14,14 @@ import { checkFlags, type UpFlags } from "../up/plan.js";
 import { startCleanup } from "./cleanup.js";
 
 export interface RunFlags extends UpFlags {
-  /** False: none is made. */
+  /** With false, no recording is made. */
   readonly recording?: string | false;
-  /** A seed, or true for any. */
+  /** This is a seed, or true for a random one. */
   readonly chaos?: string | true;
   readonly strict?: boolean;
 }
 
-/** A cluster for one command. The exit code is the command's, or 1 if `--chaos` finds a lost write or, with `--strict`, a broken rule. */
+/** Runs a command on a temporary cluster. The exit code is the command's, or 1 if `--chaos` finds a lost write or, with `--strict`, a broken rule. */
 export async function run(
   command: readonly string[],
   { recording, chaos: seed, strict = false, ...flags }: RunFlags,

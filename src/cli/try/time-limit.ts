@@ -1,18 +1,18 @@
 import { NoVerdict } from "../../testing/try/types.js";
 import { TRY_LEARNING_GRACE_MS, TRY_LIMIT_CHECK_MS, TRY_VERDICT_GRACE_MS } from "../limits.js";
 
-/** `--time-limit`, counted from its construction. */
+/** Enforces `--time-limit`, which counts from this object's construction. */
 export class TimeLimit {
   readonly #overdue = new AbortController();
   readonly #over = new AbortController();
-  /** Ends all that still runs when the grace after the limit is over. */
+  /** This aborts everything that still runs when the grace period after the limit is over. */
   readonly signal: AbortSignal = this.#overdue.signal;
-  /** Ends the plans. */
+  /** This aborts the plans when the limit is reached. */
   readonly stop: AbortSignal = this.#over.signal;
   readonly #untilMs: number;
   readonly #log: string;
 
-  /** `log`: of a run without faults that is stopped. */
+  /** `log` is the file to name if a run without faults has to be stopped. */
   constructor(limitMs: number, log: string) {
     this.#untilMs = performance.now() + limitMs;
     this.#log = log;
@@ -29,7 +29,7 @@ export class TimeLimit {
     check();
     return work().finally(() => clearInterval(timer));
   }
-  /** A step without faults has no deadline while the cluster keeps changing. Throws NoVerdict. */
+  /** Limits the runs without faults, whose steps otherwise have no deadline while the cluster keeps changing. Throws NoVerdict. */
   async beforePlans<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await this.#abortIfOver(this.#overdue, work, TRY_LEARNING_GRACE_MS);

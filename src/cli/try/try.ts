@@ -38,7 +38,7 @@ export async function tryProgram(command: readonly string[], flags: TryFlags, ou
     if (flags.junit !== undefined) saveJunitReport(flags.junit, text);
   };
   const interrupted = listenForInterrupt();
-  // Also proves that the file can be written, before the long part.
+  // Writing the file now also shows that it is writable, before the long search begins.
   saveJunit(junitOfNoVerdict(command, "trimast try did not finish"));
   const screen = new Screen(out, flags.output === "json");
   for (const warning of request.warnings) screen.warn(warning);
@@ -141,7 +141,7 @@ async function search(given: Search): Promise<TryReport> {
   return report({ reference: prepared.reference, results, isCarried: false });
 }
 
-/** Results, and below them one line of progress on standard error. A pipe gets that line now and then. */
+/** Prints results, with one line of progress below them on standard error. A pipe gets that line periodically. */
 class Screen {
   readonly style: Out["style"];
   readonly #out: Out;

@@ -35,7 +35,7 @@ export interface Plan extends Settled {
   readonly dataDir: string;
 }
 
-/** What `up` starts: the resolved settings, with what only this machine can tell. */
+/** Resolves the settings of `up`, and completes them with this machine's free ports and addresses. */
 export async function planUp(dataDir: string, before: ClusterFile | undefined, flags: UpFlags): Promise<Plan> {
   const settled = await settingsOfUp(flags, before);
   const wantsAuto = isAutoPorts(pick(flags.ports, "ports", process.env));
@@ -48,7 +48,7 @@ export async function planUp(dataDir: string, before: ClusterFile | undefined, f
   if (spec.front !== undefined) refuseContainerNodes(dataDir, spec);
   if (flags.images !== undefined && spec.runtime === undefined)
     throw new OperationError("wrongValue", "--images is for nodes that run containers", { fix: "add --runtime containers" });
-  // A file that the directory has known may be gone: its copy stands in.
+  // A file that the directory already knows is not checked, because its copy is used if it is gone.
   if (spec.schedulerConfig !== before?.spec.schedulerConfig) await schedulerNotes(spec.schedulerConfig);
   await checkNewSettings(spec, before?.spec);
   const keepsPorts = wantsAuto && settled.ports === "fixed" && !needsFreePorts && spec === listening;
@@ -59,7 +59,7 @@ export async function planUp(dataDir: string, before: ClusterFile | undefined, f
   return { ...settled, dataDir, spec, warnings, origins: { ...settled.origins, ...(listening !== placed && { front: "flag" }) } };
 }
 
-/** The flags and keys with which a start would differ from the cluster that runs. */
+/** Returns the flags and keys in which a new start would differ from the running cluster. */
 export async function waitingSettings(running: ClusterFile, flags: UpFlags): Promise<readonly string[]> {
   try {
     const { spec, origins } = await settingsOfUp(flags, running);

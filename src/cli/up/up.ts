@@ -44,7 +44,7 @@ import { bindKeys } from "./hot-keys.js";
 import { checkFlags, type Plan, planUp, refuseTakenPorts, type UpFlags, waitingSettings } from "./plan.js";
 import { createReport, type Report } from "./report.js";
 
-/** A program that runs `up` for itself, and ends it instead of signals. */
+/** A program that runs `up` in its own process, and stops it through `signal` instead of an OS signal. */
 export interface UpOwner {
   readonly signal: AbortSignal;
   /** Called when the masters serve. `nodes` settles when the nodes have joined. */

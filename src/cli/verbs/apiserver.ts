@@ -22,7 +22,7 @@ export interface ApiserverFlags {
   readonly dataDir?: string;
 }
 
-/** The settings with which the directory's masters would start. Defaults would store Secrets in plain text. */
+/** Reads the settings with which the directory's masters would start, because the defaults would store Secrets in plain text. */
 async function readSpec(dataDir: string, out: Out): Promise<ClusterSpec | undefined> {
   const file = readClusterFile(dataDir);
   if (file === undefined || file.provenance !== undefined || clusterKindOf(dataDir) !== "master") return file?.spec;

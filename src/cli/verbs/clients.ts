@@ -12,7 +12,7 @@ export interface ClientsFlags {
   readonly output?: "text" | "json";
 }
 
-/** The users that talk to the cluster, with their watches, faults and conduct. */
+/** Lists the cluster's clients, with their watches, faults and conduct. */
 export async function clients(flags: ClientsFlags, out: Out): Promise<ExitCode> {
   const view = await observeClients((await running(flags)).view);
   out.print(flags.output === "json" ? JSON.stringify(view, undefined, 2) : clientsText(out.style, view));

@@ -14,7 +14,7 @@ export interface ConfigFlags extends ClusterFlags {
   readonly output?: string;
 }
 
-/** The settings that the next start would have, and where each comes from. */
+/** Prints the settings that the next start would have, and where each comes from. */
 export async function configPrint(flags: ConfigFlags, out: Out): Promise<ExitCode> {
   const dataDir = dataDirOf(flags.dataDir, process.env);
   const { spec, origins, origin, warnings } = await nextStart(dataDir, flags);

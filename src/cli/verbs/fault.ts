@@ -34,7 +34,7 @@ const FLAGS_OF_A_FAULT = ["user", "store", "for", "times", "verb", "object", "sk
 /** The user of the cluster's kubeconfig, with which `up` also starts its own nodes. */
 const ADMINISTRATOR = "kubernetes-admin";
 
-/** One fault, aimed at one user of a running cluster. Without arguments: the table of faults. */
+/** Aims one fault at one user of a running cluster. Without arguments, it lists the faults. */
 export async function fault(args: readonly string[], flags: ClientFaultFlags, out: Out): Promise<ExitCode> {
   if (args.length === 0) return listFaults(flags, out);
   const asked = faultOf(args, flags);
@@ -75,7 +75,7 @@ function listFaults(flags: ClientFaultFlags, out: Out): ExitCode {
   return EXIT.done;
 }
 
-/** FAULT [RESOURCE or KEY] [DELAY] */
+/** Parses the arguments FAULT [RESOURCE or KEY] [DELAY]. */
 function faultOf([kind = "", ...rest]: readonly string[], flags: ClientFaultFlags): ClientFault {
   if (!isFaultKind(kind)) {
     const near = nearest(kind, FAULT_KINDS);

@@ -46,7 +46,7 @@ export async function slow(names: readonly string[], delay: string, flags: Fault
   return reportFault(`${slowed.join(",")} hears and says everything ${delayMs} ms late`, "trimast heal", await observe(dataDir), out);
 }
 
-/** One link. Both masters still reach all others. */
+/** Cuts the link between two masters. Both still reach all others. */
 export async function cut(ends: readonly [string, string], flags: FaultFlags & { readonly oneWay?: boolean }, out: Out): Promise<ExitCode> {
   const { view, dataDir } = await running(flags);
   const from = resolveName(view, ends[0], ends);
@@ -68,7 +68,7 @@ export interface DiskFlags extends FaultFlags {
   readonly hang?: boolean;
 }
 
-/** Syncs of a master's log and state take longer, or wait until `heal`. */
+/** Makes the syncs of a master's log and state take longer, or hang until `heal`. */
 export async function disk(who: string, flags: DiskFlags, out: Out): Promise<ExitCode> {
   const delayMs = timerOf(flags.slow, "--slow");
   if ((delayMs !== undefined) === (flags.hang === true))
@@ -81,7 +81,7 @@ export async function disk(who: string, flags: DiskFlags, out: Out): Promise<Exi
   return reportFault(`the disk of ${member.name} ${what}${untilText(flags)}`, "trimast heal", await observe(dataDir), out);
 }
 
-/** A master's wall clock jumps to so far from the machine's. */
+/** Sets a master's wall clock to this offset from the machine's. */
 export async function clock(who: string, offset: string, flags: FaultFlags, out: Out): Promise<ExitCode> {
   const amount = offset.replace(/^[+-]/, "");
   const ms = parseDuration(amount);

@@ -40,7 +40,7 @@ export async function kill(who: string, flags: KillFlags, out: Out): Promise<Exi
   return EXIT.done;
 }
 
-/** A master's name for a name, `leader` or `follower`. `taken`: followers that the command has chosen already. */
+/** Resolves a name, `leader` or `follower` to a master's name. `taken` lists the followers that the command has already chosen. */
 export function resolveName(view: ClusterView, who: string, taken: readonly string[] = []): string {
   const { leader } = view.quorum;
   const isRole = who === "leader" || (who === "follower" && !view.members.some((m) => m.name === who));

@@ -27,7 +27,7 @@ async function serve(flags: Flags): Promise<void> {
     flags,
     controllers.filter((name) => name !== ""),
   );
-  // Until here a signal ends the process by itself, and so does a second one of the same kind.
+  // Before these handlers exist, a signal ends the process immediately. So does a second signal of the same kind.
   await new Promise<void>((signalled, fail) => {
     for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => signalled());
     running.ready.catch(fail);

@@ -25,7 +25,7 @@ export interface KubeconfigFlags {
 
 const RBAC = "rbac.authorization.k8s.io";
 const DAY_MS = 86_400_000;
-/** The certificate begins this much earlier, because clocks differ. Source: Kubernetes' signer. */
+/** The certificate is backdated by this much because clocks differ, as Kubernetes' signer does. */
 const BACKDATE_MS = 5 * 60_000;
 /** A common name has at most 64 characters (RFC 5280). Without colons, no name is one of Kubernetes' own. */
 const USER = /^[A-Za-z0-9][\w.@+-]{0,63}$/;

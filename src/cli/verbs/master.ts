@@ -87,7 +87,7 @@ export async function master(flags: MasterFlags, out: Out): Promise<ExitCode> {
   return new Promise(() => {});
 }
 
-/** Why a master did not start in this process. */
+/** Converts the error of a master that failed to start in this process. */
 export async function startError(name: string, error: unknown): Promise<CliError> {
   const known = toCliError(error);
   if (known.code !== "TE0003") return known;
@@ -121,7 +121,7 @@ async function checkNextStart(dataDir: string, flags: MasterFlags): Promise<void
   await checkNewSettings({ ...spec, masters: [mine] }, undefined);
 }
 
-/** A shared directory goes on remembering what `up` made, and is not changed by one master's flags. Its protections are always recorded, for the next start to guard. */
+/** One master's flags do not change a directory that `up` made. Its protections are always recorded, so that the next start can guard them. */
 function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned): ClusterFile {
   const { spec, origin, spread, origins } = planned;
   const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();

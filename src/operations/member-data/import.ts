@@ -32,7 +32,7 @@ async function stageEtcd(options: ImportOptions): Promise<Imported> {
     if (stampOf(database, directory) !== before)
       throw new BackupUnreadable(`${options.etcdDirectory} changed meanwhile: stop the etcd that runs there`);
   };
-  // Of the contents, not of the files: those differ between members of an etcd that have the same data.
+  // The hash covers the contents instead of the files, which differ between etcd members that have the same data.
   const hash = createHash("sha256");
   for (const { data } of entries) hash.update(data);
   const records = function* (): Generator<BackupRecord> {

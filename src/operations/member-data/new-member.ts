@@ -35,10 +35,12 @@ export interface NewMember {
   readonly log: Log;
   /** The caller has marked the cluster's directory, and moves the files of all members into place when all are written. */
   readonly stageOnly?: boolean;
-  /** Id of the cluster that this one replaces. It makes the new id differ even if that cluster was restored from the same backup. All
-   *  members need the same value. */
+  /**
+   * The ID of the cluster that this one replaces. It makes the new ID differ even if that cluster was restored from the same backup. All
+   * members need the same value.
+   */
   readonly replaces?: string;
-  /** The new cluster's id, if it has one member. Default: it follows from the source, as on every machine that restores it. */
+  /** The new cluster's ID, if it has one member. By default the ID is derived from the source, so it is the same on every machine. */
   readonly clusterId?: ClusterId;
 }
 
@@ -53,7 +55,7 @@ export interface MemberSource {
   readonly records: () => AsyncIterable<BackupRecord> | Iterable<BackupRecord>;
   /** What a real etcd's log has beyond them. */
   readonly tail?: EtcdTail;
-  /** Tells this source from others; part of the new cluster's id. Called after the records were read. */
+  /** Identifies the source, and goes into the new cluster's ID. It is called after the records were read. */
   readonly checksum: () => string;
 }
 
@@ -86,8 +88,10 @@ export async function whileLocked<T>(directory: string, work: () => Promise<T>):
   return work().finally(() => lock.release());
 }
 
-/** Writes into the staging folder what a member finds at a start after a clean stop: a checkpoint that holds the records under new members,
- *  and a log that begins right behind it. */
+/**
+ * Writes into the staging folder what a member would find after a clean stop: a checkpoint with the records under new members, and a log
+ * that begins right after it.
+ */
 export async function stageMember(options: NewMember, source: MemberSource): Promise<Restored> {
   try {
     return await whileLocked(options.dataDir, () => writeFiles({ ...options, dataDir: join(options.dataDir, STAGING_FOLDER) }, source));
@@ -130,7 +134,7 @@ async function writeFiles(options: NewMember, source: MemberSource): Promise<Res
   }
 }
 
-/** The revision that a store with this pair has at least. */
+/** Returns the lowest revision that a store with this record can have. */
 export const revisionOf = ({ key, value }: Extract<BackupRecord, { kind: "pair" }>): number =>
   key === META_COMPACT ? Number(Buffer.from(value).readBigUInt64BE(0)) : (recordRevision(key)?.main ?? 0);
 

@@ -11,12 +11,12 @@ import { whileLocked } from "./new-member.js";
 import { setAside } from "./replacement.js";
 
 export interface RejoinOptions {
-  /** Another member of the cluster to join. */
+  /** A client of another member of the cluster. */
   readonly api: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove">;
   readonly master: MasterSpec;
   /** The master's own directory. */
   readonly dataDir: string;
-  /** For each request. */
+  /** This timeout applies to each request. */
   readonly timeoutMs: number;
 }
 export interface Rejoined {
@@ -43,7 +43,10 @@ export async function rejoinMember(options: RejoinOptions): Promise<Rejoined> {
 
 type Entry = Ids & { readonly replaced?: Member | undefined };
 
-/** A member that was added and never started. If it is the second voter, there is no quorum until it does, so this must not need one. */
+/**
+ * Finds a member that was added but never started. If it is the second voter there is no quorum until it starts, so this read is not
+ * linearizable.
+ */
 async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOptions): Promise<Entry | undefined> {
   const { header, members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: false });
   const entry = members.find((m) => isAt(m, master.advertisePeerUrls));
@@ -58,7 +61,7 @@ async function mayHaveLogOf(dataDir: string, { id }: Member): Promise<boolean> {
   return owner === undefined || owner.memberId === id;
 }
 
-/** Only the member at this master's address is known to be stopped, whatever its name is. */
+/** The entry is found by address instead of by name, because only the member at this master's address is known to be stopped. */
 async function replaceEntry({ api, master, timeoutMs }: RejoinOptions): Promise<Entry> {
   const peerUrls = master.advertisePeerUrls;
   const { members } = await api.memberList({ deadlineMonotonicMs: performance.now() + timeoutMs }, { linearizable: true });

@@ -33,7 +33,7 @@ export interface StoppedMaster {
   readonly log: Log;
 }
 
-/** These files do not belong to one member id. */
+/** These files stay when data is set aside, because they do not belong to one member ID. */
 const STAYS = /^(LOCK|control\.sock|images|fixtures|audit\.log.*|before-rejoin-\d+)$/;
 
 /** Moves a member's data into a folder inside the directory, which may be a mount point. */
@@ -50,7 +50,7 @@ export function setAside(dataDir: string): string | undefined {
   return folder;
 }
 
-/** From the log; or from identity.json, which a joiner has before its first start. */
+/** Reads the IDs from the log, or from identity.json, which a joining master has before its first start. */
 export async function storedIds(memberDirectory: string): Promise<Ids | undefined> {
   if (!existsSync(memberDirectory)) return undefined;
   const disk = await createNodeDisk(memberDirectory);
@@ -87,8 +87,8 @@ async function inScratch<T>(dataDir: string, name: "old" | "new", work: (directo
 const MEMBER_FILES = [WAL_DIRECTORY, "backend", "promise.1", "promise.2"];
 
 /**
- * Hands `save` a snapshot of all that the member's log has, committed or not: the lost masters may have acknowledged any of it. That takes
- * going on alone, which is done in a copy, so that the member can still return to its cluster.
+ * Passes `save` a snapshot of every entry in the member's log, committed or not, because the lost masters may have acknowledged any of
+ * them. This forces a new cluster, but in a copy, so the member can still return to its own.
  */
 export function snapshotAlone<T>(stopped: StoppedMaster, save: (chunks: AsyncIterable<SnapshotChunk>) => Promise<T>): Promise<T> {
   const directory = masterDirectory(stopped.dataDir, stopped.master.name);
@@ -119,8 +119,10 @@ export interface Recovered extends Restored {
   readonly setAside: string | undefined;
 }
 
-/** Makes the master the only member of a new cluster with the backup's data. An interrupted call can be repeated. `replaces`: the
- *  old cluster's id, if this machine knows it. */
+/**
+ * Makes the master the only member of a new cluster with the backup's data. An interrupted call can be repeated. `replaces` is the old
+ * cluster's ID, if this machine knows it.
+ */
 export function recoverMember(
   { dataDir, cluster, master, log }: StoppedMaster,
   backup: string,

@@ -30,9 +30,9 @@ export async function holdsKubernetes(file: string): Promise<boolean> {
   return false;
 }
 
-/** What a backup knows of the cluster that it was taken from. */
+/** The facts that a backup records about the cluster that it was taken from. */
 export interface BackupOrigin {
-  /** The store's, which a raise puts beyond that of the last write. */
+  /** The store's revision. After a revision bump it is higher than that of the last write. */
   readonly revision: number;
   readonly members: readonly Member[];
   readonly recovery: RecoveryRecord | undefined;

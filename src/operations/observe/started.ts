@@ -3,7 +3,7 @@ import { quoted } from "../../cluster/settings/index.js";
 import { OperationError } from "../base/index.js";
 import { clusterIn } from "./view.js";
 
-/** The processes that one command has started, by their names in cluster.json. Success means that each still runs, ready or not. */
+/** Tracks the processes that one command has started, by their names in cluster.json. The command succeeds if each still runs, ready or not. */
 export class Started {
   readonly #dataDir: string;
   readonly #names = new Set<string>();
@@ -15,13 +15,13 @@ export class Started {
   add(...names: readonly string[]): void {
     for (const name of names) this.#names.add(name);
   }
-  /** It has reported that it cannot work, and may need another moment to end. */
+  /** Marks a process that has reported a failure, but may not have exited yet. */
   addFailed(name: string): void {
     this.add(name);
     this.#failed.add(name);
   }
 
-  /** Throws if one has ended. */
+  /** Throws if one of the processes has ended. */
   check(): void {
     const file = clusterIn(this.#dataDir);
     const living = new Set([...livingMasters(file), ...livingProcesses(file)].map(({ name }) => name));

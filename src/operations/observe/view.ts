@@ -33,7 +33,10 @@ export function clusterIn(dataDir: string): ClusterFile {
 }
 const NAME_LETTERS_MIN = 4;
 
-/** The kubeconfig of a cluster that is not stopped. That of a copied directory would lead to the original's masters, which accept it. */
+/**
+ * Returns the kubeconfig's path, unless the cluster is stopped. In a copied directory it would otherwise lead to the original's masters,
+ * which accept it.
+ */
 export function runningKubeconfig(dataDir: string): string {
   const file = readClusterFile(dataDir);
   // `trimast apiserver` may serve this directory's API from a store elsewhere, so the cluster's own masters count only if they have one.
@@ -41,7 +44,7 @@ export function runningKubeconfig(dataDir: string): string {
   return kubeconfigPath(dataDir);
 }
 
-/** Says that a directory is a copy, and how to go on. `what` is the obstacle that was found. */
+/** Builds the error for a directory that is a copy of another. `what` names the obstacle that was found. */
 export const copyError = (reason: Reason, what: string, original: string): OperationError =>
   new OperationError(reason, `${what}. This directory is a copy of ${original}, with the same ports`, {
     fix: `trimast reset --yes, for a new cluster here; or stop the original: trimast down --data-dir ${quoted(original)}`,
@@ -67,7 +70,7 @@ const withoutMaster = (dataDir: string): OperationError =>
 
 export const observe = async (dataDir: string): Promise<ClusterView> => observeMembers(dataDir, clusterIn(dataDir));
 
-/** Adds what the members on other machines report. gRPC is loaded only if there is one to ask. */
+/** Adds the reports of members on other machines. gRPC is loaded only if there is such a member. */
 export async function withRemoteMembers(dataDir: string, here: ClusterView): Promise<ClusterView> {
   const untimelyUrls: string[] = [];
   const untimely = (url: string): void => void untimelyUrls.push(url);

@@ -47,17 +47,17 @@ export type Outcome =
   | { readonly kind: "timedOut"; readonly phase: Phase; readonly wait: Wait };
 
 export interface DriverOptions {
-  /** Of a master on this machine. */
+  /** The data directory of a master on this machine. */
   readonly dataDir: string;
   readonly kind: Kind;
   readonly until: Phase;
   readonly skippedNodes: readonly string[];
-  /** Default: by the kinds of nodes that the cluster has. */
+  /** By default the grace period depends on the kinds of nodes that the cluster has. */
   readonly graceMs: number | undefined;
-  /** For the confirmations of one phase. */
+  /** This limits the wait for the confirmations of one phase. */
   readonly timeoutMs: number;
   readonly endpoints: readonly string[];
-  /** Reads the credentials again. */
+  /** Each call reads the credentials again, because the rotation changes them. */
   readonly remote: (endpoints: readonly string[]) => RemoteOptions;
   readonly clock: Clock;
   readonly report: Report<RotationEvent>;
@@ -131,7 +131,7 @@ class Driver {
       etcd.close();
     }
   }
-  /** Undefined in a cluster without an API. `work` brings objects to the state of the phase, so it may run twice. */
+  /** Resolves with undefined in a cluster without an API. `work` may run twice, so it must be idempotent. */
   async #withApi<T>(work: (client: RestClient) => Promise<T>): Promise<T | undefined> {
     const { dataDir, clock } = this.#o;
     if (!new KeyRing(dataDir, "ca").isUsed) return undefined;
@@ -158,7 +158,7 @@ class Driver {
       // No remaining master has confirmed these keys, so none signs with them: they can be replaced.
     }
     const keys = rings.map((ring) => ({ ring, key: ring.generate() }));
-    // On disk first: a rotation whose keys were lost could not be resumed.
+    // The keys go to disk first, because a rotation whose keys were lost could not be resumed.
     for (const { ring, key } of keys) ring.trust(key);
     const next = Object.fromEntries(keys.map(({ ring, key }) => [ring.name, publicKeyHash(key.keyPem)]));
     const rotation: Rotation = { id: randomBytes(ID_BYTES).toString("hex"), cluster: seen.cluster, kind, phase: "trust", next };
@@ -183,7 +183,7 @@ class Driver {
         "copy it to every master first",
       );
   }
-  /** A master that does not answer is not refused: it holds the first phase until it confirms. */
+  /** A master that does not respond is no reason to refuse. It just delays the first phase until it confirms. */
   async #checkReleases(members: readonly Member[]): Promise<void> {
     const isEarlier = async ({ clientUrls }: Member): Promise<boolean> => {
       if (clientUrls.length === 0) return false;
@@ -205,12 +205,12 @@ class Driver {
     return keys.every(([, key]) => key !== undefined) ? Object.fromEntries(keys) : undefined;
   }
 
-  /** One round. */
+  /** Runs one round of the rotation. */
   async #advance(store: Store, known: Rotation): Promise<Wait | Exclude<Outcome, { kind: "timedOut" }> | Going> {
     const { record, seen } = store;
     const { rotation } = seen;
     const finished = { kind: "finished", rotated: KINDS[known.kind].filter((name) => known.next[name] !== undefined) } as const;
-    // Another command, or a write whose response was lost, may have gone on.
+    // Another command, or a write whose response was lost, may have advanced the rotation.
     if (rotation === undefined) return finished;
     if (rotation.id !== known.id) throw new RotationRefused("another command has begun a new rotation", "let that one finish");
     if (rotation.phase !== known.phase) {
@@ -247,7 +247,7 @@ class Driver {
     return this.#o.graceMs ?? (hasReal ? LIMITS.PODS_GRACE_MS : count > 0 ? LIMITS.HOLLOW_GRACE_MS : 0);
   }
 
-  /** Finds out what `decide` asks for, until it has decided. */
+  /** Gathers the facts that `decide` requests, until it has decided. */
   async #observe(store: Store, rotation: Rotation): Promise<Exclude<Decision, { readonly kind: "rewrite" | "ask" }>> {
     const { dataDir, until, skippedNodes: skipped } = this.#o;
     const bundle = (name: RingName): string => writeBundle(new KeyRing(dataDir, name).certificates());

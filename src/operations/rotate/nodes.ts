@@ -14,7 +14,7 @@ interface Asking {
   readonly rotation: Rotation;
   readonly which: "real" | "all";
   readonly skipped: readonly string[];
-  /** PEM, for a cluster in which no controller publishes it. */
+  /** The CA as PEM, for a cluster in which no controller publishes it. */
   readonly ca: string;
 }
 

@@ -17,7 +17,7 @@ async function listTokenSecrets(client: RestClient): Promise<readonly Secret[]> 
   const { items } = await secretsIn(client, "").listAll({ fieldSelector: "type=kubernetes.io/service-account-token" });
   return items.filter(({ data }) => data?.["token"]);
 }
-/** The only way to change it is to create it again. */
+/** An immutable Secret can be changed only by creating it again, so the rotation waits for the user. */
 const toImmutable = ({ metadata }: Secret): Pending => ({
   name: `Secret ${metadata.namespace}/${metadata.name}`,
   problem: "it is immutable: delete it, and create it again",
@@ -40,13 +40,13 @@ export async function renewTokenSecrets(client: RestClient, { next }: Rotation):
   return pending;
 }
 
-/** PEMs, as this master has them. */
+/** The CA bundles of this master, as PEM. */
 export interface Bundles {
   readonly ca: string;
   readonly frontProxyCa: string;
 }
 
-/** Writes the CAs into every object that publishes them. Controllers and API servers do most of that too, but nothing tells when they are done. */
+/** Writes the CAs into every object that publishes them. Controllers and API servers do most of that too, but do not report when they are done. */
 export async function publishBundles(client: RestClient, { phase, next }: Rotation, bundles: Bundles): Promise<readonly Pending[]> {
   const isCurrent = (pem: string | undefined, id = next.ca): boolean => {
     const ids = readBundle(pem ?? "").map(publicKeyHash);
@@ -79,6 +79,6 @@ export async function publishBundles(client: RestClient, { phase, next }: Rotati
   return outdated.filter((secret) => secret.immutable && lacksNew(secret)).map(toImmutable);
 }
 
-/** A removed worker has one, and a former master all of them. They would buy a node's certificate from the new CA. */
+/** A removed worker knows one join token, and a former master all of them. With one it could get a node's certificate from the new CA. */
 export const deleteJoinTokens = (client: RestClient): Promise<void> =>
   secretsIn(client, SYSTEM).deleteCollection({ fieldSelector: "type=bootstrap.kubernetes.io/token" });

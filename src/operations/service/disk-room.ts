@@ -8,7 +8,7 @@ export function isDiskFull(dataDir: string): boolean {
   return blocks > 0 && bfree * bsize < START_ROOM_BYTES_MIN;
 }
 
-/** Lasts as long as the disk is full: giving up would end the node that frees it. */
+/** Waits for as long as the disk is full, because giving up would also end the node that frees space. */
 export async function waitForRoom(dataDir: string, atLeastMs: number): Promise<void> {
   await sleep(atLeastMs);
   while (isDiskFull(dataDir)) await sleep(ROOM_LOOK_MS);

@@ -10,10 +10,10 @@ import { NODE_RESTART_MS_MAX, NODE_RESTART_MS_MIN } from "../../master/machine/i
 import { recordProcess, serviceProcesses } from "./processes.js";
 
 export const nodeRoot = (dataDir: string): string => join(dataDir, "node");
-/** A worker's: the cluster's address and CA, and the token that it joined with. */
+/** On a worker, this file has the cluster's address and CA, and the token that it joined with. */
 export const joinKubeconfigPath = (dataDir: string): string => join(dataDir, "join.kubeconfig");
 
-/** Arguments of `trimast`. `cluster`: a master's settings; a worker has none. */
+/** Returns the arguments of `trimast` that start the node. Only a master passes `cluster`. */
 export function nodeArguments(dataDir: string, { role, name, address, node }: MachineFile, cluster?: ClusterSpec): readonly string[] {
   const kubeconfig = role === "master" ? kubeconfigPath(dataDir) : joinKubeconfigPath(dataDir);
   const images = [...(node?.images ?? []), ...(cluster?.images ?? [])];

@@ -14,7 +14,7 @@ type ServiceProcesses = Partial<Record<"service" | "node", ProcessRef>>;
 const pathOf = (dataDir: string): string => join(dataDir, "run", "service.pids");
 const POLL_MS = 50;
 
-/** Those that are alive. */
+/** Returns the recorded processes that are still alive. */
 export function serviceProcesses(dataDir: string): ServiceProcesses {
   try {
     const all = JSON.parse(readFileSync(pathOf(dataDir), "utf8")) as Required<ServiceProcesses>;
@@ -34,13 +34,15 @@ export function recordProcess(dataDir: string, which: keyof ServiceProcesses, pi
     ignoreFullDisk(error);
     const existing = statSync(pathOf(dataDir), { throwIfNoEntry: false });
     if (existing === undefined) throw error;
-    // The file of the last run has its block already.
+    // Overwriting in place reuses the file's block, so it also works on a full disk.
     writeFileSync(pathOf(dataDir), text.padEnd(existing.size), { flag: "r+" });
   }
 }
 
-/** Ends the master and the node; containers go on. Another service manager than systemd starts `serve` again, so the caller first takes the
- *  machine out of the phase `ready`. */
+/**
+ * Stops the master and the node; containers keep running. A service manager other than systemd would restart `serve`, so the caller first
+ * takes the machine out of the phase `ready`.
+ */
 export async function stopService(dataDir: string): Promise<void> {
   await stopUnit(dataDir);
   const running = (): readonly ProcessRef[] => Object.values(serviceProcesses(dataDir));

@@ -9,12 +9,12 @@ export const UNIT = "trimast.service";
 export const UNIT_PATH = `/etc/systemd/system/${UNIT}`;
 const UNIT_MODE = 0o644;
 
-/** As sd_booted(3) decides it. Only root can add a system unit. */
+/** This detects systemd as sd_booted(3) does. Only root can add a system unit. */
 export const hasSystemd = (): boolean => existsSync("/run/systemd/system") && process.getuid?.() === 0;
 
 const markOf = (dataDir: string): string => `# Written by trimast for ${JSON.stringify(resolve(dataDir))}; trimast uninstall removes it.`;
 
-/** Whether the unit runs this data directory. `other`: it was written by hand, or for another directory, and is never touched. */
+/** Returns whether the unit runs this data directory. An `other` unit was written by hand or for another directory, and is never touched. */
 export function unitOf(dataDir: string): "absent" | "own" | "other" {
   if (!existsSync(UNIT_PATH)) return "absent";
   return readFileSync(UNIT_PATH, "utf8").startsWith(`${markOf(dataDir)}\n`) ? "own" : "other";
@@ -29,7 +29,7 @@ export interface UnitFacts {
   readonly stayDownCode: number;
 }
 
-/** systemd.syntax(7): quotes as in C, and `%` and `$` doubled. */
+/** Quotes a word as systemd.syntax(7) requires: as in C, with `%` and `$` doubled. */
 const quote = (word: string): string => (/^[\w/.=@-]+$/.test(word) ? word : JSON.stringify(word).replace(/[%$]/g, "$&$&"));
 
 export function unitText({ dataDir, node, program, stayDownCode }: UnitFacts): string {
@@ -77,7 +77,7 @@ export async function stopUnit(dataDir: string): Promise<void> {
   if (hasSystemd() && unitOf(dataDir) === "own") await systemctl("stop", UNIT);
 }
 
-/** False if there was none. */
+/** Returns false if this directory has no unit. */
 export async function removeUnit(dataDir: string): Promise<boolean> {
   if (!hasSystemd() || unitOf(dataDir) !== "own") return false;
   await systemctl("disable", "--now", UNIT);

@@ -3,7 +3,7 @@ import { configuredProxy, type Variables } from "../../lib/host/proxy/index.js";
 /** Version managers and snap keep each Node.js in a folder that an update or an uninstall removes. */
 const VERSIONED_FOLDER = /\/(\.nvm|\.?fnm|\.volta|\.asdf|mise|\.nodenv|snap|Cellar)\//;
 
-/** Names what the service will lack of the shell in which `init` or `join` ran. */
+/** Warns of what the service will lack compared with the shell in which `init` or `join` ran. */
 export function unitWarnings(node: string, variables: Variables): readonly string[] {
   const hasProxy = (["http", "https"] as const).some((protocol) => configuredProxy(protocol, variables) !== undefined);
   return [

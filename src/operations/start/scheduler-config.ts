@@ -21,7 +21,7 @@ export async function keepSchedulerConfig(dataDir: string, spec: ClusterSpec): P
   });
 }
 
-/** What the configuration says without effect, one sentence each. A mistake in it is reported here, not in a master's log. */
+/** Returns one sentence for each setting that has no effect. It throws for a mistake, which would otherwise show only in a master's log. */
 export async function schedulerNotes(path: string | undefined): Promise<readonly string[]> {
   if (path === undefined) return [];
   const { readSchedulerConfig } = await import("../../master/loops/index.js");

@@ -3,7 +3,10 @@ import { schedulerNotes } from "./scheduler-config.js";
 
 type Cluster = Pick<ClusterFile, "spec" | "addedNodes">;
 
-/** Names what an earlier release stored and this one would refuse as new input. The processes log it too, where few people look. */
+/**
+ * Warns of settings that an earlier release stored, but this one would refuse as new input. The processes log them too, but few people
+ * read those logs.
+ */
 export async function storedWarnings(cluster: Cluster): Promise<readonly string[]> {
   const { store, schedulerConfig } = cluster.spec;
   const isCopy = schedulerConfig !== undefined && isSchedulerCopy(schedulerConfig);

@@ -1,6 +1,6 @@
 export type Verdict = "sound" | "unsound" | "unknown";
 
-/** One line of the report. Scripts read these fields, so they only grow. */
+/** One line of the report. Scripts read these fields, so none may be removed. */
 export interface Check {
   /** A member's name, an endpoint, or "cluster". */
   readonly subject: string;
@@ -25,7 +25,7 @@ export const unknown = (part: Check["part"], detail: string, fix: string): Findi
 export const about = (subject: string, ...findings: readonly Finding[]): readonly Check[] =>
   findings.map((finding) => ({ subject, ...finding }));
 
-/** The worst of them. Nothing checked is not sound. */
+/** Returns the worst verdict. An empty list of checks does not count as sound. */
 export function verdictOf(checks: readonly Check[]): Verdict {
   if (checks.some((check) => check.verdict === "unsound")) return "unsound";
   return checks.length > 0 && checks.every((check) => check.verdict === "sound") ? "sound" : "unknown";
@@ -33,6 +33,6 @@ export function verdictOf(checks: readonly Check[]): Verdict {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** An errno says nothing about the data. */
+/** An I/O error proves nothing about the data, so the verdict is unknown. */
 export const unreadable = (part: Check["part"], error: unknown): Finding =>
   unknown(part, `cannot be read: ${messageOf(error)}`, "remove the cause, or run as the directory's owner; then verify again");

@@ -13,7 +13,7 @@ import {
 import { advise } from "../../cluster/settings/index.js";
 import { type Finding, messageOf, sound, unknown, unreadable, unsound } from "./checks.js";
 
-/** `finding` is undefined if the directory is no cluster's. */
+/** `finding` is undefined if the directory holds no cluster. */
 export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFile; readonly finding?: Finding } {
   const path = clusterFilePath(dataDir);
   let text: string | undefined;
@@ -26,7 +26,7 @@ export function inspectClusterFile(dataDir: string): { readonly file?: ClusterFi
   try {
     const file = readClusterFile(dataDir);
     if (file === undefined) return {};
-    // A file that is damaged or gone is made again in memory, from the arguments of the last start.
+    // A damaged or missing file has been rebuilt in memory from the arguments of the last start, so its text is compared.
     if (isTextOf(file, text, dataDir)) return { file, finding: sound("configuration", `${path} is intact`) };
     return {
       file,
@@ -56,14 +56,14 @@ function parsed<T>(parse: () => T): T | undefined {
   }
 }
 
-/** What these keys have signed would be refused if they were replaced. */
+/** These keys cannot be regenerated, because everything that they have signed would be refused. */
 const IRREPLACEABLE = /^(ca|etcd-ca|front-proxy-ca|sa)\.key$/;
 const fixFor = (name: string): string =>
   IRREPLACEABLE.test(name)
     ? "put it back from a backup: snapshot save writes the keys to FILE.cluster"
     : "the next start makes it again if the CA's key is here; otherwise copy it from the machine that has that key";
 
-/** The keys and certificates that are there: each parses, and each pair belongs together. */
+/** Checks that each existing key and certificate parses, and that each pair belongs together. */
 export function inspectKeys(dataDir: string): readonly Finding[] {
   const directory = pkiDirectory(dataDir);
   if (!existsSync(directory)) return [];

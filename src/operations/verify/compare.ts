@@ -4,7 +4,7 @@ import { about, type Check, CLUSTER, type Finding, messageOf, sound, unknown, un
 /** One member's data: a running member's, or the checkpoint of a stopped one. */
 export interface Replica {
   readonly name: string;
-  /** Where its files are, if that is known. */
+  /** The member's directory, if it is known. */
   readonly directory: string | undefined;
   readonly appliedIndex: number;
   /** Its revision at `appliedIndex`. */
@@ -71,7 +71,7 @@ const othersWith = (pairs: readonly Pair[], name: string, kind: Outcome["kind"])
     .map(({ a, b }) => (a.name === name ? b.name : a.name))
     .sort();
 
-/** A majority that agrees within itself and differs from this member; undefined if there is none. */
+/** Returns a majority that agrees within itself and differs from this member, or undefined if there is none. */
 function majorityAgainst(pairs: readonly Pair[], name: string, voters: number): readonly string[] | undefined {
   const against = othersWith(pairs, name, "different");
   return against
@@ -85,7 +85,7 @@ const NO_MAJORITY_FIX =
   "bring all members up and verify again. If there is still no majority: stop writing, save a snapshot of each member, and restore the cluster from the one whose data is right";
 const COMPARE_FIX = "verify again while all members run";
 
-/** `voters`: how many the cluster has, compared or not. */
+/** `voters` counts all voters of the cluster, including those that were not compared. */
 export function judge(replicas: readonly Replica[], pairs: readonly Pair[], voters: number): readonly Check[] {
   const outvoted = new Set(replicas.map(({ name }) => name).filter((name) => majorityAgainst(pairs, name, voters) !== undefined));
   const amongRest = pairs.filter(({ a, b }) => !outvoted.has(a.name) && !outvoted.has(b.name));
@@ -116,7 +116,7 @@ function agreement(name: string, pairs: readonly Pair[]): Finding {
   return sound("data", `the same as on ${othersWith(newest, name, "same").join(", ")}, up to revision ${upTo}`);
 }
 
-/** For a cluster of one. Hashing reads every record. */
+/** A single member has no peer to compare with, but hashing it still reads every record. */
 export async function readAlone(replica: Replica): Promise<readonly Check[]> {
   try {
     await replica.hashAt(0);

@@ -1,7 +1,7 @@
 import { adviceFor, type Findings, type OpenPlan, planOpen, type Survey } from "../../store/etcd/member/index.js";
 import { type Finding, sound, unknown, unsound } from "./checks.js";
 
-/* Puts into words what a survey found, and what a start would do about it. */
+/** This file turns a survey of a directory into findings, and says what a start would do about each. */
 
 export type Advised = Parameters<typeof adviceFor>[1];
 type Resume = Extract<OpenPlan, { kind: "resume" }>;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Disk, DiskError } from "../../lib/host/index.js";
 import { type Backend, withBackendCopy } from "../../store/backend/index.js";
 
-/** The code that reads a directory at a start may also repair it. Through this disk it cannot. */
+/** The code that reads a directory at a start may also repair it. This disk refuses those writes. */
 export function readOnlyDisk(disk: Disk): Disk {
   const refuse = (path: string): Promise<never> => Promise.reject(new DiskError("EROFS", path, "verify does not write to"));
   return {
@@ -41,7 +41,10 @@ export class BackendCopies {
   }
 }
 
-/** Changes when a member writes. The lock does not show a member in another network namespace, nor one that starts meanwhile. */
+/**
+ * Returns a value that changes when a member writes. The lock alone would miss a member in another network namespace, or one that starts
+ * meanwhile.
+ */
 export async function writeStamp(directory: string): Promise<string> {
   // A file that cannot be looked at is reported by the code that needs it.
   const stampOf = (path: string): Promise<string> => stat(path).then(({ size, mtimeMs }) => `${path} ${size} ${mtimeMs}`, String);

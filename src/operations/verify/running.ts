@@ -15,9 +15,9 @@ import { alarmFinding } from "./findings.js";
 import { nameIn } from "./stopped.js";
 
 export interface Reach {
-  /** A client of one member, by its addresses. The caller closes it. */
+  /** Connects to one member at its addresses. The caller closes the client. */
   connect(urls: readonly string[]): RemoteEtcd;
-  /** For one request, and for a member that is behind to catch up. */
+  /** This limits each request, and the wait for a lagging member. */
   readonly timeoutMs: number;
 }
 
@@ -35,14 +35,14 @@ export interface RunningMember extends Answering {
 
 export interface RunningCluster {
   readonly checks: readonly Check[];
-  /** The cluster's own list; undefined if no member gave it. */
+  /** The cluster's member list, or undefined if no member returned one. */
   readonly members: readonly Member[] | undefined;
   readonly clusterId: bigint | undefined;
-  /** Those that have a state to compare. */
+  /** The members that have a state to compare. */
   readonly comparable: readonly RunningMember[];
 }
 
-/** Hashing reads the whole store. */
+/** Hashing reads the whole store, so it gets at least this long. */
 const HASH_MS_MIN = 120_000;
 const CATCH_UP_POLL_MS = 50;
 const within = (ms: number): CallContext => ({ deadlineMonotonicMs: performance.now() + ms });
@@ -58,7 +58,7 @@ async function contact(urls: readonly string[], reach: Reach): Promise<Contact> 
   }
 }
 
-/** Asks the endpoints, and then every member of their cluster's list that `isStopped` does not know. */
+/** Queries the endpoints, and then every other member of their cluster that is not known to be stopped. */
 export async function inspectRunning(
   endpoints: readonly { readonly name: string; readonly url: string }[],
   reach: Reach,
@@ -113,12 +113,12 @@ const fixOf = (error: unknown): string =>
   error instanceof EtcdError && NEEDS_ROOT.has(error.code)
     ? "verify as root of the store: --user root --password-file FILE"
     : "start it, or see its log; then verify again. A member that waits for its state opens no client port";
-/** grpc-js ends its messages so. */
+/** grpc-js appends this empty note to its messages. */
 const withoutEmptyNote = (message: string): string => message.replace(/\. Resolution note: $/, "");
 const noAnswer = (urls: readonly string[], error: unknown): Finding =>
   unknown("status", `no status from ${urls.join(", ")}: ${withoutEmptyNote(messageOf(error))}`, fixOf(error));
 
-/** From the member that has applied the most. The read is not linearizable, so it works without a quorum. */
+/** Reads the list from the most up-to-date member. The read is not linearizable, so it works without a quorum. */
 async function listMembers(answering: readonly Answering[], { timeoutMs }: Reach): Promise<readonly Member[] | Error> {
   let failure = new Error("no member has a state");
   for (const { api } of answering.toSorted((a, b) => b.status.raftAppliedIndex - a.status.raftAppliedIndex)) {
@@ -172,7 +172,7 @@ async function alarmChecks(running: readonly RunningMember[], members: readonly 
   return all.filter((check, at) => all.findIndex((other) => other.subject === check.subject && other.detail === check.detail) === at);
 }
 
-/** The members' data as it is now, at one revision. A member that does not catch up in time is compared at the revision that it has. */
+/** Returns the running members' data at one common revision. A member that does not catch up in time is compared at the revision that it has. */
 export async function replicasOf(running: readonly RunningMember[], reach: Reach): Promise<readonly Omit<Replica, "directory">[]> {
   const now = await Promise.all(running.map((member) => refreshed(member, 0, reach)));
   const newest = Math.max(0, ...now.map(({ status }) => status.raftAppliedIndex));
@@ -188,7 +188,7 @@ export async function replicasOf(running: readonly RunningMember[], reach: Reach
   }));
 }
 
-/** With its status once it has applied `index`, or the last one that it gave in time. */
+/** Returns the member with its status once it has applied `index`, or with its last status at the timeout. */
 async function refreshed(member: RunningMember, index: number, { timeoutMs }: Reach): Promise<RunningMember> {
   const deadlineMs = performance.now() + timeoutMs;
   for (let last = member; ; await sleep(CATCH_UP_POLL_MS)) {
@@ -203,7 +203,8 @@ async function refreshed(member: RunningMember, index: number, { timeoutMs }: Re
 async function hashOf(api: RemoteEtcd, revision: number, timeoutMs: number): Promise<HashKvResult> {
   const result = await api.hashKv(within(timeoutMs), revision);
   if (result.header.revision !== revision) return result;
-  // At the revision of a compaction a member may answer with a hash from before it, which a restarted one has forgotten. Revision 0 never does.
+  // At the revision of a compaction, a member may return a cached hash from before it, which a restarted member no longer has. Revision 0 is
+  // never cached.
   const current = await api.hashKv(within(timeoutMs), 0);
   return current.header.revision === revision ? current : result;
 }

@@ -28,7 +28,7 @@ import { type BackendCopies, readOnlyDisk, writeStamp } from "./read-only.js";
 export interface MemberDirectory {
   readonly name: string;
   readonly directory: string;
-  /** Undefined for a member's directory by itself. */
+  /** This is undefined for a member's directory that is verified without its cluster. */
   readonly configured?: { readonly cluster: ClusterSpec; readonly master: MasterSpec } | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface StoppedMember {
   readonly name: string;
   readonly findings: readonly Finding[];
   readonly ids?: Ids;
-  /** From a sound state. */
+  /** This is set only if the state is sound. */
   readonly loaded?: { readonly replica: Replica; readonly members: readonly Member[] };
 }
 
@@ -115,7 +115,7 @@ function configuredIds({ configured }: MemberDirectory): Ids | undefined {
   return { id: memberIdOf(master.advertisePeerUrls, cluster.store.token), clusterId: clusterIdOf(foundersOf(cluster).map((m) => m.id)) };
 }
 
-/** The ids that a start would open the directory with. Founders on one machine are held to their configuration. */
+/** Returns the IDs with which a start would open the directory. Founders on one machine must match their configuration. */
 async function idsOf(at: MemberDirectory, disk: Disk): Promise<Ids | undefined> {
   const hasOwnIds = (await disk.readFile(IDENTITY_FILE)) !== undefined;
   const identityFromData = at.configured === undefined || isSpread(at.configured.cluster, at.configured.master) || hasOwnIds;

@@ -15,7 +15,7 @@ import { inspectStopped, looksLikeMember, type MemberDirectory, type StoppedMemb
 export interface VerifyOptions extends Reach {
   /** A cluster's directory or one member's. */
   readonly dataDir: string | undefined;
-  /** Instead of the addresses in the cluster's file. */
+  /** These replace the addresses in the cluster's file. */
   readonly endpoints: readonly string[] | undefined;
 }
 
@@ -29,7 +29,7 @@ interface Layout {
   readonly directories: readonly MemberDirectory[];
   /** Masters on other machines. */
   readonly elsewhere: readonly Endpoint[];
-  /** The directory is one member's: the others are not expected in it. */
+  /** The directory belongs to a single member, so the others are not expected in it. */
   readonly isOneMember: boolean;
 }
 interface Endpoint {
@@ -38,10 +38,13 @@ interface Endpoint {
 }
 const NOTHING: Layout = { checks: [], directories: [], elsewhere: [], isOneMember: false };
 
-/** A compaction during a comparison spoils it, and etcd's status may show a revision before its index. */
+/** A comparison is tried this often, because a compaction can invalidate it, and etcd's status may show a revision older than its index. */
 const COMPARISONS_MAX = 3;
 
-/** Checks stopped members on disk and running ones over the network, and compares them. No checks: there is nothing of Trimast's. */
+/**
+ * Checks stopped members on disk and running ones over the network, and compares them. A report without checks means that no data of
+ * Trimast was found.
+ */
 export async function verifyStore(options: VerifyOptions): Promise<VerifyReport> {
   const layout = options.dataDir === undefined ? NOTHING : layoutOf(options.dataDir);
   const copies = new BackendCopies();
@@ -108,7 +111,7 @@ const unasked = ({ name, directory }: MemberDirectory): readonly Check[] =>
     unknown("directory", `${directory} is in use, so it was not read`, "ask the member: trimast verify --endpoints URL; or stop it first"),
   );
 
-/** One after the other: each reads a whole store. */
+/** The directories are inspected one at a time, because each reads a whole store. */
 async function inspectDirectories(directories: readonly MemberDirectory[], copies: BackendCopies) {
   const stopped: StoppedMember[] = [];
   const inUse: MemberDirectory[] = [];

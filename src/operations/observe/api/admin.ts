@@ -7,7 +7,10 @@ import { placeOfUrl } from "../../../lib/base/index.js";
 import { OperationError } from "../../base/index.js";
 import { clusterIn, observeEverywhere, refuseBesideOriginal } from "../index.js";
 
-/** A master that has joined is in no configuration, and has the port of the others. Undefined if the cluster serves no API. */
+/**
+ * Returns a master's API address, or undefined if the cluster serves no API. A master that joined later is in no configuration, but uses
+ * the same port as the others.
+ */
 export function apiUrlOf({ masters }: ClusterSpec, { name, clientUrl }: MemberView): string | undefined {
   const own = masters.find((m) => m.name === name && m.advertiseClientUrls.includes(clientUrl));
   if (own !== undefined) return apiAddress({}, own);
@@ -22,7 +25,7 @@ export function readAdmin(dataDir: string): HttpsOptions {
   return readKubeconfig(kubeconfigPath(dataDir));
 }
 
-/** The administrator's access through one of these masters that is ready: this machine's if it is. Default: any master. */
+/** Returns the administrator's access through a ready master, preferably one on this machine. `among` restricts the choice. */
 export async function adminOf(dataDir: string, among?: readonly MemberView[]): Promise<HttpsOptions> {
   const { spec } = clusterIn(dataDir);
   const access = readAdmin(dataDir);

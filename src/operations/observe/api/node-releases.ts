@@ -6,7 +6,7 @@ import { httpsTransport, RestClient } from "../../../kube/client/index.js";
 import { createNodeClock } from "../../../lib/host/node/index.js";
 import { apiUrlOf, readAdmin } from "./admin.js";
 
-/** null: unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
+/** A null field is unknown. Without a quorum nodes cannot report, so it is unknown whether they are ready. */
 export interface NodeReleases {
   readonly real: readonly { readonly name: string; readonly ready: boolean | null; readonly release: string | null }[];
   readonly hollow: readonly { readonly count: number; readonly release: string | null }[];
@@ -14,7 +14,7 @@ export interface NodeReleases {
 
 const LIST_MS_MAX = 2_000;
 export const REAL_NODES = "trimast.dev/hollow!=true";
-/** Releases before 0.5.0 all report these. */
+/** All releases before 0.5.0 report one of these runtime versions, so they do not identify a release. */
 const PLACEHOLDERS = ["trimast://0.1.0", "hollow://1"];
 
 function releaseOfRuntime(runtime: string, annotated?: string): string | null {

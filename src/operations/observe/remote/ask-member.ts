@@ -6,10 +6,13 @@ import { type CallContext, GRPC, RemoteError } from "../../../store/etcd/api/ind
 import { RemoteAdmin, RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 import { tlsFor } from "../../store-tls/index.js";
 
-/** OpenSSL's words: grpc-js passes on no code of a failed handshake. */
+/** This matches OpenSSL's message, because grpc-js passes on no error code of a failed handshake. */
 const UNTIMELY = /certificate (has expired|is not yet valid)/;
 
-/** Asks at a member's client port, with the certificates of the data directory. `untimely`: its certificate is not valid by this clock. */
+/**
+ * Returns a function that queries a member's client port with the data directory's certificates. `untimely` is called if the member's
+ * certificate is not valid by this clock.
+ */
 export function askMemberOf(dataDir: string, file: ClusterFile, untimely?: (url: string) => void): AskMember {
   return async (url) => {
     const context = { deadlineMonotonicMs: performance.now() + STATUS_TIMEOUT_MS };
@@ -22,7 +25,7 @@ export function askMemberOf(dataDir: string, file: ClusterFile, untimely?: (url:
       });
     } catch (error) {
       if (UNTIMELY.test(String(error))) untimely?.(url);
-      // Whatever kept it from answering, also credentials that are missing here: its state is unknown.
+      // After any failure, including credentials that are missing here, the member's state is unknown.
       return undefined;
     }
   };
@@ -37,7 +40,7 @@ async function ownStatus(options: RemoteOptions, context: CallContext): Promise<
   }
 }
 
-/** What etcd's own calls tell, for releases before 0.4.0. */
+/** Builds a status from etcd's own calls, because releases before 0.4.0 lack the admin service. */
 async function etcdStatus(options: RemoteOptions, context: CallContext): Promise<MasterStatus> {
   const api = new RemoteEtcd(options);
   try {

@@ -2,7 +2,7 @@ import { majority } from "../../../cluster/members/index.js";
 import type { CallContext, Member } from "../../../store/etcd/api/index.js";
 import { RemoteEtcd, type RemoteOptions } from "../../../store/etcd/rpc/client/index.js";
 
-/** After a request has failed, each member gets so long to say whether it has a leader. */
+/** After a request has failed, each member gets this long to report whether it has a leader. */
 const DIAGNOSIS_TIMEOUT_MS = 1_000;
 
 type Remotes = (endpoints: readonly string[]) => RemoteOptions;
@@ -12,7 +12,7 @@ interface Asking {
 }
 type Finding = "hasLeader" | "noLeader" | "down" | "unknown";
 
-/** True only with evidence: so many voters have no leader, or do not listen, that the rest is no majority. Silence is no evidence. */
+/** Returns true only if so many voters report no leader, or refuse connections, that the rest is no majority. A silent member is no evidence. */
 export async function isQuorumLost(endpoints: readonly string[], remotes: Remotes, timeoutMs = DIAGNOSIS_TIMEOUT_MS): Promise<boolean> {
   const asking = { remotes, timeoutMs: Math.max(timeoutMs, DIAGNOSIS_TIMEOUT_MS) };
   const lists = endpoints.map((url) => ask([url], asking, (api, context) => api.memberList(context, { linearizable: false })));
