@@ -13,8 +13,8 @@ import {
 } from "../cluster/members/index.js";
 import { advise } from "../cluster/settings/index.js";
 import { filled } from "../lib/base/index.js";
-import { inDirectory } from "./hints.js";
 import type { NodeReleases } from "../operations/observe/api/index.js";
+import { inDirectory } from "./hints.js";
 import { useKubeconfig } from "./platform.js";
 import { bad, fromHome, ok, paint, type Style, sign, table, warn } from "./style.js";
 

@@ -1,8 +1,8 @@
 import { dashboardLink, type Supervisor } from "../../cluster/processes/index.js";
 import type { ClusterSpec } from "../../cluster/settings/index.js";
-import { openInBrowser } from "../terminal/index.js";
 import type { Out } from "../out.js";
 import { bad, ok, warn } from "../style.js";
+import { openInBrowser } from "../terminal/index.js";
 import type { Report } from "./report.js";
 
 export interface KeyContext {

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { addContext, type Context } from "../../cluster/context/index.js";
 import {
   type ClusterFile,
   claimName,
@@ -29,7 +30,6 @@ import {
   rememberedCluster,
   schedulerNotes,
 } from "../../operations/start/index.js";
-import { addContext, type Context } from "../../cluster/context/index.js";
 import { CliError, EXIT, type ExitCode, toCliError } from "../errors.js";
 import { inDirectory, quoted } from "../hints.js";
 import { changeNumber, startMissing } from "../nodes/container-nodes.js";

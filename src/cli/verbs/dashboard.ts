@@ -1,10 +1,10 @@
 import { dashboardLink } from "../../cluster/processes/index.js";
 import { fixFor } from "../../cluster/settings/index.js";
 import { clusterIn, observe } from "../../operations/observe/index.js";
-import { openInBrowser } from "../terminal/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import type { Out } from "../out.js";
 import { dataDirOf } from "../resolve.js";
+import { openInBrowser } from "../terminal/index.js";
 
 export interface DashboardFlags {
   readonly dataDir?: string;

@@ -1,9 +1,9 @@
+import { removeContext } from "../../cluster/context/index.js";
 import { clusterKindOf, type LocalVolume, listVolumes } from "../../cluster/directory/index.js";
 import { advise } from "../../cluster/settings/index.js";
 import { escapeControls } from "../../lib/base/index.js";
 import { type DeleteOptions, deleteClusterFiles, resetCluster, startCluster, stopCluster } from "../../operations/lifecycle/index.js";
 import { isConfirmed } from "../confirm.js";
-import { removeContext } from "../../cluster/context/index.js";
 import { CliError, EXIT, type ExitCode } from "../errors.js";
 import { inDirectory } from "../hints.js";
 import { printLifeEvents } from "../life-events.js";

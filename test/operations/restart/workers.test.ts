@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { whyNotRestartable } from "../../../src/operations/restart/workers.js";
-import { releaseOf } from "../../../src/operations/observe/api/node-releases.js";
 import type { Node, PersistentVolume } from "../../../src/kube/api/index.js";
 import { findStrandedClaims } from "../../../src/node/process/drain.js";
+import { releaseOf } from "../../../src/operations/observe/api/node-releases.js";
+import { whyNotRestartable } from "../../../src/operations/restart/workers.js";
 
 const RUN = { "trimast.dev/run": "1" };
 test.each([
