@@ -39,7 +39,7 @@ interface Paths {
 const within = ({ from, to }: Paths, name: string): Paths => ({ from: join(from, name), to: join(to, name) });
 const readIfPresent = (path: string): Promise<Buffer | undefined> => ifPresent(path, "read", () => readFile(path));
 const copy = ({ from, to }: Paths): Promise<void> => onDisk(to, "copy to", () => copyFile(from, to));
-/** LevelDB never writes to a finished table, and deleting one only deletes the link. Windows reserves links for administrators. */
+/** Links are safe: LevelDB never writes to a finished table, and deleting one only deletes the link. Windows allows links only to administrators. */
 const link = process.platform === "win32" ? copy : ({ from, to }: Paths): Promise<void> => onDisk(to, "link", () => symlink(from, to));
 
 async function copyBackend(backend: Paths): Promise<void> {

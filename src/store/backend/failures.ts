@@ -22,7 +22,7 @@ export async function ifPresent<T>(path: string, operation: string, call: () => 
   }
 }
 
-/** Like `onDisk`, for a file that the database names: its absence is the only errno that is damage. */
+/** Like `onDisk`, for a file that the database refers to. A missing file is reported as damage; no other errno is. */
 export async function mustExist<T extends object>(path: string, operation: string, call: () => Promise<T>): Promise<T> {
   const result = await ifPresent(path, operation, call);
   if (result === undefined) throw new BackendDamaged(`${path} is missing`);
@@ -72,7 +72,7 @@ const ERRNO_TEXTS = [
   ["write protected", "EROFS"],
 ] as const;
 
-/** "IO error: FILE: TEXT", or "IO error: lock FILE: TEXT". */
+/** Parses "IO error: FILE: TEXT" or "IO error: lock FILE: TEXT". */
 function parseIoError(message: string): { readonly path: string | undefined; readonly text: string } {
   const rest = message.replace(/^IO error: (lock |LockFile )?/, "");
   const colon = rest.lastIndexOf(": ");
@@ -80,8 +80,8 @@ function parseIoError(message: string): { readonly path: string | undefined; rea
 }
 
 /**
- * Translates an error of LevelDB: its own finding of corruption and a missing table are damage, every other IO error is a DiskError.
- * Errors that do not come from the files, such as a use after close, pass through.
+ * Translates a LevelDB error. Corruption and a missing table become BackendDamaged; every other IO error becomes a DiskError. Errors that
+ * do not come from the files, such as a use after close, pass through.
  */
 export function levelFailure(error: unknown, location: string, operation: "open" | "read" | "checkpoint"): unknown {
   if (error instanceof BackendDamaged || error instanceof DiskError) return error;

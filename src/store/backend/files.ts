@@ -2,7 +2,10 @@ import { type Bytes, crc32c, fromLatin1, latin1 } from "../../lib/base/index.js"
 import type { Disk } from "../../lib/host/index.js";
 import { BackendDamaged, BackendTooNew } from "./types.js";
 
-/** 1 stored one pair per key. `barring` has the layout of `packs`; its number alone stops releases that would misread the member's state. */
+/**
+ * Format 1 stored one pair per key. `barring` has the same layout as `packs`: its higher number locks out releases that would misread the
+ * member's state.
+ */
 export const FORMAT = { packs: 2, barring: 3 } as const;
 export const CURRENT = "CURRENT";
 

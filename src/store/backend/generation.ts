@@ -95,7 +95,7 @@ export class Generation {
     return this.#meta;
   }
 
-  /** A read or write has thrown BackendDamaged. */
+  /** True once a read or write has thrown BackendDamaged. */
   get hasMetDamage(): boolean {
     return this.#hasMetDamage;
   }
@@ -204,7 +204,7 @@ export class Generation {
     }
   }
 
-  /** Damage must show on a second scan too. If it does not, the first still fails: its caller may have received too few pairs. */
+  /** Rescans to confirm damage. The first scan fails even if the second succeeds, because its caller may have received too few pairs. */
   async #scanAgain(range: Range, pin: Pin, first: BackendDamaged): Promise<unknown> {
     try {
       for await (const _ of this.#scan(range, pin));
@@ -286,7 +286,7 @@ export class Generation {
     return stored;
   }
 
-  /** Reads and verifies one value. Damage must show on a second read too. */
+  /** Reads and verifies one value. Damage is reported only if a second read confirms it. */
   #read(key: SpaceKey, verify: (key: SpaceKey, stored: Buffer) => void, snapshot?: Pin["snapshot"]): Buffer | undefined {
     for (let isFirst = true; ; isFirst = false) {
       try {
@@ -343,7 +343,7 @@ export class Generation {
     return pairs;
   }
 
-  /** Verified packs; undefined for a key that is undefined or has no pack. */
+  /** Reads and verifies packs. The result is undefined for a key that is undefined or has no pack. */
   async #readPacks(keys: readonly (SpaceKey | undefined)[]): Promise<readonly (Buffer | undefined)[]> {
     try {
       const packs = await this.#db.getMany(keys.map((key) => key ?? ""));

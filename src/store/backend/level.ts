@@ -11,17 +11,17 @@ import { SerialQueue } from "./serial-queue.js";
 import type { Backend, BackendOptions, BackendSnapshot, CheckpointMeta, Replacement, SpaceKey } from "./types.js";
 
 interface Opened {
-  /** It says `suspect`. */
+  /** The marker is in the state `suspect` at this point. */
   readonly marker: RunningMarker;
   readonly current: Current;
   readonly generation: Generation;
 }
 
-/** A replacement's database. From `committing` on CURRENT may name it, even if the commit fails, so it is never removed. */
+/** The database that a replacement fills. Once it is `committing`, CURRENT may name it even if the commit fails, so it is never removed. */
 interface Successor {
   readonly number: number;
   readonly generation: Generation;
-  /** After a failed write its log may end in half a record, which no further record may follow. */
+  /** Stops at the first failed write: the log may then end in half a record, and no further record may follow that. */
   readonly writes: SerialQueue;
   phase: "filling" | "committing" | "abandoned";
 }
@@ -149,7 +149,7 @@ export class LevelBackend implements Backend {
     if (this.#closed) return;
     this.#closed = true;
     await this.#queue.idle();
-    // The caller of `beginReplace` gets its failure.
+    // A failure is reported to the caller of `beginReplace`, not here.
     const [replacing] = await Promise.allSettled([this.#replacing]);
     const successor = replacing.status === "fulfilled" ? replacing.value : undefined;
     await successor?.writes.idle();
@@ -173,7 +173,7 @@ export class LevelBackend implements Backend {
     await this.#generation.write(layer.settle(), meta);
     this.#overlay.drop(layer);
     await this.#proved();
-    // One write of CURRENT per checkpoint: the barring format already says that the database exists, so `used` can wait for the next.
+    // Write CURRENT at most once per checkpoint. The barring format already implies that the database exists, so `used` can wait.
     if (!this.#current.used && !raisesBar) await this.#setCurrent({ ...this.#current, used: true, format });
   }
 

@@ -28,7 +28,7 @@ export const SCAN_SLICE_BYTES = 256 * 1024;
 export const OPEN_SLICE_KEYS = 10_000;
 /** Metas of earlier checkpoints that may remain. Deleting them all over the database makes LevelDB rewrite it. */
 export const STALE_METAS_MAX = 16 * 1024;
-/** Tables whose data blocks every start verifies before LevelDB opens them: some 50 ms. The packs' checksums cover the others. */
+/** Bytes of tables whose data blocks are verified at every start, which takes about 50 ms. The packs' checksums cover the rest. */
 export const OPEN_VERIFY_BYTES = 32 * 1024 * 1024;
 /** A pack stores a key's length in two bytes. mvcc only stores revisions and leases, whose keys take less than twenty. */
 export const KEY_BYTES_MAX = 0xffff;

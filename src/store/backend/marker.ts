@@ -10,7 +10,7 @@ export const MARKER = "RUNNING";
  */
 export type Stop = "clean" | "killed" | "suspect";
 
-/** Earlier releases count unfinished starts in this file and discard the database at 3, so it never says more than 1. */
+/** Earlier releases count unfinished starts in this file and discard the database at 3, so the value never exceeds 1. */
 export const MARKER_TEXT = { killed: "0\n", suspect: "1\n" } as const;
 
 export function parseMarker(bytes: Bytes | undefined): Stop {
@@ -33,7 +33,7 @@ export class RunningMarker {
     return parseMarker(await this.#disk.readFile(this.#path));
   }
 
-  /** Sets what the next start finds. Writes happen in call order, because they share a temporary file. */
+  /** Records the state that the next start will read. Writes happen in call order, because they share a temporary file. */
   write(stop: Stop): Promise<void> {
     const run = (): Promise<void> =>
       stop === "clean" ? removeScratch(this.#disk, this.#path) : this.#disk.replaceFile(this.#path, fromLatin1(MARKER_TEXT[stop]));

@@ -43,7 +43,7 @@ export async function openLevelBackend(given: BackendOptions): Promise<LevelBack
   } catch (error) {
     try {
       await opened?.close();
-      // A failure of the machine says nothing about the blocks.
+      // An error other than damage is no evidence against the blocks, so the previous marker is restored.
       await marker.write(error instanceof BackendDamaged ? "suspect" : stop);
     } catch (second) {
       log.warn("cannot close the backend after a failed open", { why: String(second) });
@@ -58,7 +58,7 @@ export function inspectionFor(current: Current, stop: Stop): InspectOptions {
   return { expects: current.used ? "checkpoint" : unused, wasClosed: stop === "clean", everything: stop === "suspect" };
 }
 
-/** CURRENT is created before the first database. A directory with a database but without it was not created by us, or lost the file. */
+/** CURRENT is created before the first database. A directory with a database but no CURRENT is not Trimast's, or has lost the file. */
 export function refuseOrphans(names: readonly string[], nativeDirectory: string): void {
   if (names.some((name) => generationOf(name) !== undefined)) {
     throw new BackendDamaged(`${nativeDirectory} holds a database, but the file ${CURRENT}, which says which, is missing`);
@@ -91,7 +91,7 @@ async function removeStale(disk: Disk, directory: string, current: Current): Pro
   }
 }
 
-/** Converts the backend to packs, as a replacement of itself: a crash meanwhile leaves the old one. */
+/** Converts the backend to packs by replacing it with a copy of itself, so that a crash leaves the old one intact. */
 async function rewrite(backend: LevelBackend, log: BackendOptions["log"]): Promise<void> {
   const meta = backend.checkpointed;
   check(meta !== undefined, "a used backend has a checkpoint");

@@ -59,7 +59,7 @@ export interface Replacement {
   abandon(): Promise<void>;
 }
 
-/** The stored state is damaged. A checksum failed on two reads, a file is missing, or files contradict each other; never an errno. */
+/** The stored state is damaged: a checksum failed on two reads, a file is missing, or files contradict each other. I/O errors do not count. */
 export class BackendDamaged extends Error {
   override readonly name = "BackendDamaged";
 }

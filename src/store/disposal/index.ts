@@ -3,10 +3,10 @@ import type { Disk, DiskFile } from "../../lib/host/index.js";
 
 /** Files that hold no data of the store: unfinished files, markers, temporary copies, and files that are rewritten at the next start. */
 const SCRATCH = /(^|\/)(blank-\d+\.tmp|rewrite\.tmp|RUNNING|rebuilding|disk-full|forced|removed|trimast-copy-\w{6})$/;
-/** Damaged data gets this ending, followed by a number, until a successor is verified. */
+/** Damaged data is kept under this suffix until its replacement is verified. */
 const SET_ASIDE = /\.damaged-\d+$/;
 
-/** Removes a file that never held the only copy of anything. Its name is the proof. */
+/** Removes a file that never held the only copy of any data. The file name must match SCRATCH. */
 export async function removeScratch(disk: Disk, path: string): Promise<void> {
   check(SCRATCH.test(path), `${path} is not a scratch file`);
   await disk.remove(path);
@@ -15,7 +15,7 @@ export async function removeScratch(disk: Disk, path: string): Promise<void> {
 export interface LogSegment {
   readonly path: string;
   readonly sequence: number;
-  /** Highest index of its entries; 0 if it has none or is not part of the log. */
+  /** The highest entry index in the segment, or 0 if it has no entries or is not part of the log. */
   readonly maxIndex: number;
 }
 
@@ -23,7 +23,7 @@ export interface LogSegment {
 export type SegmentProof =
   /** The log durably starts after this index, which a durable checkpoint covers. */
   | { readonly kind: "checkpointed"; readonly startIndex: number }
-  /** The log was read, or written, whole from this durable segment on. */
+  /** The complete log was read or written starting from this durable segment. */
   | { readonly kind: "superseded"; readonly firstSequence: number };
 
 /** Removes a segment of the log, or renames it to `reuseAs`, after which its contents are overwritten. */
@@ -34,7 +34,7 @@ export async function retireSegment(disk: Disk, segment: LogSegment, proof: Segm
   else await disk.rename(segment.path, reuseAs);
 }
 
-/** Overwrites the remains of an incomplete last batch. `wholeUpTo`: the offset at which the last complete batch ends. */
+/** Overwrites the remains of an incomplete last batch. `wholeUpTo` is the offset at which the last complete batch ends. */
 export async function eraseTornTail(
   file: DiskFile,
   torn: { readonly from: number; readonly to: number },
@@ -69,23 +69,23 @@ export async function setAside(disk: Disk, path: string): Promise<string> {
   return `${path}.damaged-${number}`;
 }
 
-/** The paths of what `setAside` left in a directory. */
+/** Returns the paths that `setAside` created in a directory. */
 export async function listSetAside(disk: Disk, directory: string): Promise<readonly string[]> {
   const names = (await disk.list(directory)).filter((name) => SET_ASIDE.test(name));
   return names.map((name) => (directory === "." ? name : `${directory}/${name}`));
 }
 
-/** What shows that all writes of a member's damaged states are readable elsewhere. */
+/** Evidence that all writes in a member's damaged states are readable elsewhere. */
 export interface SourceProof {
-  /** A whole snapshot has arrived, or the log goes back to the cluster's birth: either has every entry up to here. */
+  /** Every entry up to this index is available, from a complete snapshot or from a log that goes back to the cluster's bootstrap. */
   readonly readableUpTo: number;
   /** The log has every applied entry after this one. */
   readonly logStartsAfter: number;
 }
 
 /**
- * Removes the damaged states that failed repairs have left in a directory. The first stays until a repair is verified, so with the next
- * failure there are two. Returns the paths.
+ * Removes the damaged states that failed repairs have left in a directory, and returns their paths. A damaged state is kept until a repair
+ * is verified, so each failed repair adds another.
  */
 export async function removeFailedRepairs(disk: Disk, directory: string, proof: SourceProof): Promise<readonly string[]> {
   check(proof.readableUpTo >= proof.logStartsAfter, "a damaged state stays while it may hold the only copy of a write");
@@ -95,7 +95,7 @@ export async function removeFailedRepairs(disk: Disk, directory: string, proof: 
   return later;
 }
 
-/** What shows that a member is whole again. */
+/** Evidence that a member is fully repaired. */
 export interface RepairProof {
   /** Its stored state was read back from the disk and passed every check. */
   readonly isStateVerified: boolean;

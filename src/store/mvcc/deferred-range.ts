@@ -6,8 +6,8 @@ import { revisionToRead } from "./range.js";
 import type { Store } from "./store.js";
 
 /**
- * A long range in a transaction that writes. Apply only notes what it would have seen, and only the member that has the client reads it,
- * afterwards and in steps. Its fields read it in one piece, for callers that need no steps.
+ * A long range in a transaction that writes. Apply only records which revision it sees. Afterwards, only the member that serves the client
+ * reads it, in steps. Accessing a field reads it in one piece, for callers that need no steps.
  */
 export class DeferredRange implements RangeResult {
   readonly kind = "range";
@@ -16,7 +16,7 @@ export class DeferredRange implements RangeResult {
 
   constructor(store: Store, request: RangeRequest) {
     const at = revisionToRead(store, request);
-    // It sees the writes of the transaction before it, and not those after it.
+    // The range sees the transaction's earlier writes, but not its later ones.
     const subs = at > store.current ? store.pendingSubs : undefined;
     this.steps = () => longRange(store, request, at, new WorkMeter(LONG_STEP_WORK), subs);
   }
@@ -37,7 +37,7 @@ export class DeferredRange implements RangeResult {
 
 export const hasDeferred = (op: OpResult): boolean => (op.kind === "txn" ? op.responses.some(hasDeferred) : op instanceof DeferredRange);
 
-/** The result with all its ranges read. Throws EtcdError compacted. */
+/** Returns the result with all deferred ranges read. Throws EtcdError compacted. */
 export function* readDeferred(txn: TxnResult): Steps<TxnResult> {
   const responses: OpResult[] = [];
   for (const op of txn.responses) {

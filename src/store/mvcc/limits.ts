@@ -15,10 +15,10 @@ export const VALUE_CACHE_BYTES_MAX = 8 * 1024 * 1024;
 export const READ_STEP_WORK = 40_000;
 /** Steps of a range that is known to be long are shorter: a put needs about ten loop turns, and waits for a step in each. */
 export const LONG_STEP_WORK = READ_STEP_WORK / 4;
-/** Work of reading a record, and the bytes that cost one unit more. A page of 500 small values is still one step. */
+/** The work of reading a record, and the number of bytes that add one unit. A page of 500 small values still fits in one step. */
 export const RECORD_WORK = 64;
 export const BYTES_PER_WORK = 128;
-/** Short ranges of several keys that apply reads for one transaction; further ones are read afterwards, like long ones. */
+/** Maximum number of short multi-key ranges that apply reads for one transaction. Further ones are deferred, like long ones. */
 export const APPLY_SPANS_MAX = 8;
 
 /** Keys in a leaf or children in a branch of the key tree: an insert moves half of one on average. */

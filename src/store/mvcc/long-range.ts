@@ -50,7 +50,7 @@ class RangeRun {
     const request = this.#request;
     if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: yield* this.#count(from, to) };
     const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
-    // For a sort target without an order too, etcd takes the first limit + 1 keys in key order, and sorts only those.
+    // Even with a sort target, if no order is given, etcd takes the first limit + 1 keys in key order and sorts only those.
     const wanted = isDefaultOrder(request) && !hasRevisionFilters(request) ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
     const rest = yield* this.#scan(from, to, (slot) => slots.push(slot) < wanted);
@@ -72,7 +72,7 @@ class RangeRun {
     return pos === NONE || log.isTombstone(pos) ? NONE : pos;
   }
 
-  /** Visits the keys that live at the revision until `visit` returns false. Returns where the rest begins, if it was stopped. */
+  /** Visits the keys that exist at the revision until `visit` returns false. If it was stopped, returns the key at which to continue. */
   *#scan(start: string, to: string | undefined, visit: (slot: number) => boolean): Steps<string | undefined> {
     const store = this.#store;
     const state = { wantsMore: true, next: start as string | undefined };
@@ -165,5 +165,5 @@ class RangeRun {
 }
 
 const INDEX_READ_WORK = RECORD_WORK / 8;
-/** A comparison of values calls into Node. */
+/** Comparing values costs more, because it calls into Node's native code. */
 const COMPARE_BYTES_WORK = 4;

@@ -28,7 +28,7 @@ export class ReadOnlyTxn {
     this.#now = store.readRevision;
   }
 
-  /** Throws EtcdError; compacted also if a command between two steps compacts what it reads. */
+  /** Throws EtcdError, including `compacted` if a command between two steps compacts the revision that it reads. */
   *run(request: TxnRequest): Steps<TxnResult> {
     let succeeded = true;
     for (const compare of request.compare) succeeded &&= yield* this.#holds(compare);
@@ -44,7 +44,7 @@ export class ReadOnlyTxn {
     const fault = rangeFault(this.#store, request);
     if (fault !== undefined) throw new EtcdError(fault);
     const result = yield* longRange(this.#store, request, revisionToRead(this.#store, request, this.#now), this.#meter);
-    // A single key is read without a look at the meter, but a transaction may read many large ones.
+    // Reading a single key does not use the meter, so charge it here: a transaction may read many large keys.
     if (this.#meter.spend(RECORD_WORK + (result.kvs[0]?.encoded?.length ?? 0) / BYTES_PER_WORK)) yield;
     return result;
   }

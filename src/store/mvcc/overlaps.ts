@@ -5,7 +5,7 @@ import type { DeleteRangeRequest, RequestOp } from "../etcd/api/index.js";
 interface Write {
   readonly from: string;
   readonly to: string | undefined;
-  /** In which order etcd looks at it within the branch being checked: own deletes, then each nested transaction, then each own put. */
+  /** The position at which etcd checks this write within its branch: direct deletes first, then each nested transaction, then each direct put. */
   turn: number;
 }
 const OWN_DELETES = -1;
@@ -21,7 +21,7 @@ export function hasOverlap(ops: readonly RequestOp[]): boolean {
   return writesOf(ops) === "overlap";
 }
 
-/** All writes of the branch and of what is nested in it. */
+/** Collects all writes of the branch, including those of nested transactions. */
 function writesOf(ops: readonly RequestOp[]): Write[] | "overlap" {
   const writes: Write[] = [];
   for (const [at, op] of ops.entries()) {
@@ -30,7 +30,7 @@ function writesOf(ops: readonly RequestOp[]): Write[] | "overlap" {
     else if (op.kind === "txn" && (addNested(writes, op.success, at) === "overlap" || addNested(writes, op.failure, at) === "overlap"))
       return "overlap";
   }
-  // What a single nested transaction writes was checked there.
+  // A lone nested transaction has already been checked by the recursion.
   return ops.length > 1 && overlaps(writes.sort(byKey)) ? "overlap" : writes;
 }
 

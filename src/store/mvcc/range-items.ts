@@ -5,7 +5,7 @@ import { encodeRecord, IndexKeyValue } from "./record.js";
 import type { Store } from "./store.js";
 import { hasRevisionFilters } from "./validate.js";
 
-/* What short and long ranges share: single keys, and counts from the index. */
+/** Helpers that short and long ranges share: reading single keys, and counting from the index. */
 
 export const NO_KVS: readonly KeyValue[] = [];
 
@@ -22,8 +22,8 @@ export function pointRange(store: Store, request: RangeRequest, at: number): Ran
 }
 
 /**
- * Keys that lived at a revision: those that live now, corrected by the records since. Each page of a long list counts all that follow it, so
- * this must be cheap. Returns undefined if it takes more than one step, or more than a look at each key.
+ * Counts the keys that existed at a revision, by correcting the current count with the records since. Each page of a long list counts all
+ * remaining keys, so this must be cheap. Returns undefined if it would take more than one step, or more than visiting each key.
  */
 export function countFromLog(store: Store, from: string, to: string | undefined, at: number): number | undefined {
   const { log, table, tree } = store;

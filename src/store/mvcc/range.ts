@@ -11,7 +11,7 @@ import { hasRevisionFilters, isSorted, keySpan, validateRange } from "./validate
 export const range = (store: Store, request: RangeRequest): RangeResult =>
   shortRange(store, request) ?? runAll(longRange(store, request, revisionToRead(store, request), new WorkMeter(READ_STEP_WORK)));
 
-/** The same, but undefined if it is more than one step of work. */
+/** Reads a range, or returns undefined if that takes more than one step of work. */
 export function shortRange(store: Store, request: RangeRequest): RangeResult | undefined {
   const at = revisionToRead(store, request);
   if (request.rangeEnd.length === 0) return pointRange(store, request, at);
@@ -21,7 +21,7 @@ export function shortRange(store: Store, request: RangeRequest): RangeResult | u
 const oneStep = (store: Store, request: RangeRequest, at: number): RangeResult | undefined =>
   runIfShort(longRange(store, request, at, new WorkMeter(READ_STEP_WORK)));
 
-/** `now`: the revision that a request without one reads. Throws EtcdError. */
+/** `now` is the revision to use if the request names none. Throws EtcdError. */
 export function revisionToRead(store: Store, request: RangeRequest, now = store.readRevision): number {
   const fault = validateRange(request);
   if (fault !== undefined) throw new EtcdError(fault);
@@ -31,7 +31,7 @@ export function revisionToRead(store: Store, request: RangeRequest, now = store.
   return at;
 }
 
-/** Positions of the range that is being read: nothing is read before it is known to be short. */
+/** Collects the positions of the current range, because no record is read until the range is known to be short. */
 const positions = new Uint32Array(Math.ceil(READ_STEP_WORK / RECORD_WORK));
 
 /** Returns keys up to the limit and only counts the rest. */

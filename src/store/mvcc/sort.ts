@@ -1,12 +1,12 @@
 import type { Steps, WorkMeter } from "../../lib/base/index.js";
 
-/** Compares two elements by their indexes, and says how much work that is at most. */
+/** Compares two elements by their indexes, and gives an upper bound for the work of a comparison. */
 export interface Ordering {
   compare(a: number, b: number): number;
   readonly work: number;
 }
 
-/** The indexes 0 .. length - 1 in order; equal elements keep theirs. A merge sort, because the built-in sort cannot pause. */
+/** Returns the indexes 0 .. length - 1 in stable sorted order. It is a merge sort, because the built-in sort cannot pause. */
 export function* sortedIndexes(length: number, ordering: Ordering, meter: WorkMeter): Steps<Uint32Array> {
   const merge = new Merge(length, ordering);
   const batch = Math.ceil(BATCH_WORK / ordering.work);

@@ -49,7 +49,7 @@ export function executeDelete(store: Store, request: DeleteRangeRequest): Delete
   return { kind: "deleteRange", deleted: slots.length, prevKvs };
 }
 
-/** Indexes into `slots`, in the order in which the backend packs their records: in key order, each could cost a read of its whole pack. */
+/** Returns indexes into `slots`, in the order in which the backend packs their records. In key order, each could cost a read of its whole pack. */
 function writeOrder({ table }: Store, slots: readonly number[]): number[] {
   const positions = slots.map((slot) => table.head[slot] as number);
   return slots.map((_, index) => index).sort((a, b) => (positions[a] as number) - (positions[b] as number));
@@ -102,7 +102,7 @@ export function planFault(store: Store, plan: Plan): EtcdCode | undefined {
   return undefined;
 }
 
-/** Ranges of several keys that the running transaction may still read. */
+/** The number of multi-key ranges that the running transaction may still read. */
 let spansLeft = 0;
 
 export function executePlan(store: Store, plan: Plan): TxnResult {

@@ -47,7 +47,7 @@ export type ApplyOutcome =
 
 /** The settings that decide the outcome of a command. They are replicated state: members with different ones would diverge. */
 export interface ClusterLimits {
-  /** 0: no quota. */
+  /** 0 means no quota. */
   readonly quotaBytes: number;
   readonly leaseTtlMinSeconds: number;
 }
@@ -71,7 +71,7 @@ export interface Mvcc {
 
   /** Serves from the present state. Throws EtcdError compacted / futureRevision / emptyKey / invalidSortOption. */
   range(request: RangeRequest): RangeResult;
-  /** The same if it is one step of work; otherwise undefined, and the caller uses `rangeSteps`. */
+  /** Like `range`, but returns undefined if it takes more than one step of work. The caller then uses `rangeSteps`. */
   shortRange(request: RangeRequest): RangeResult | undefined;
   /**
    * Reads at the revision of this call. The first step must follow immediately; commands may be applied between the others. A step throws
@@ -80,7 +80,7 @@ export interface Mvcc {
   rangeSteps(request: RangeRequest): Steps<RangeResult>;
   /** A transaction without writes, read in place. */
   readTxn(request: TxnRequest): TxnResult;
-  /** The same in steps, like `rangeSteps`. */
+  /** Runs a read-only transaction in steps, like `rangeSteps`. */
   readTxnSteps(request: TxnRequest): Steps<TxnResult>;
 
   revision(): Revision;
@@ -108,7 +108,7 @@ export interface Mvcc {
   /** Hash over `revision` (0: present) in steps, etcd's HashKV byte for byte. Throws EtcdError compacted / futureRevision. */
   beginHash(revision: number): HashRun;
 
-  /** Checksum of the records after one revision, which is not compacted, up to another; it stops when it has read `bytesMax`. */
+  /** Returns a checksum of the records after revision `after`, which must not be compacted, up to `upTo`. Stops after reading `bytesMax`. */
   hashRevisions(window: { readonly after: number; readonly upTo: number; readonly bytesMax: number }): number;
 
   /** Since the start, of this member alone. */

@@ -91,7 +91,7 @@ function judgeLog(s: State, m: VoteRequest): Ballot {
   const candidate = { term: m.lastTerm, index: m.lastIndex, hasWholeTerm: m.hasWholeTerm };
   if (s.log.isUpToDate(m) || s.faults.grantAnyLog === true) return floorObjection(s, candidate) ?? true;
   if (!s.isStateLost) return false;
-  // Our log is better, but we cannot lead with it. A plain refusal would leave a cluster of two without a leader for good.
+  // This log is better, but the member cannot lead without a state. A plain refusal would leave a cluster of two leaderless forever.
   s.config.onRule?.("objectionWithoutState");
   return "loss";
 }
@@ -100,7 +100,7 @@ export function onVoteRequest(s: State, m: VoteRequest): void {
   const free = s.vote === m.from || (s.vote === NO_MEMBER && s.leader === NO_MEMBER) || (m.preVote && m.term > s.term);
   const ballot = free && judgeLog(s, m);
   if (m.preVote) return answerPreVote(s, m, ballot);
-  // A vote with an objection may count, so it is this term's one vote too.
+  // A vote with an objection may count, so it also uses up this term's vote.
   if (ballot === true || (ballot !== false && s.faults.objectionKeepsVote !== true)) castVote(s, m.from);
   if (typeof ballot === "string") s.config.onRule?.("objectionSpendsVote");
   if (ballot === true) resetRandomizedElectionTimeout(s);
@@ -108,7 +108,7 @@ export function onVoteRequest(s: State, m: VoteRequest): void {
     // The candidate raised our term but cannot win our vote: a member with a more complete log must campaign soon.
     s.campaignAt = Math.min(s.campaignAt, s.now + retryDelay(s, 0));
   } else if (s.role.kind === "candidate" && m.from < s.id && s.log.isUpToDate(m)) {
-    // The vote may be split. Over long links random timeouts collide every second time, so the lower id gets the next try to itself.
+    // The vote may be split. On high-latency links random timeouts collide half of the time, so the lower ID gets the next attempt alone.
     s.campaignAt = Math.max(s.campaignAt, s.now + 2 * retryDelay(s, s.lostElections));
   }
   // The vote must survive a crash, so the answer waits for the sync.
@@ -157,7 +157,7 @@ export function onVoteAnswer(s: State, m: VoteAnswer): void {
   countVotes(s);
 }
 
-/** The votes of this term's election still count while the next one is prepared: a slow link or disk must not cost a term. */
+/** Votes for this term still count during the pre-vote for the next one, so that a slow link or disk does not cost a term. */
 function onLateVote(s: State, votes: Map<MemberId, Ballot> | undefined, m: VoteAnswer): void {
   if (votes === undefined || votes.has(m.from)) return;
   votes.set(m.from, m.granted || (m.objection ?? false));

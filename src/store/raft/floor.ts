@@ -8,14 +8,14 @@ import type { Floor, LogPosition, Message, Objection } from "./types.js";
  * has all committed entries. The floor bounds what it may have acknowledged, and stands in for the lost entries in elections.
  */
 
-/** The index of a floor whose term is all that is known. */
+/** The index of a floor for which only the term is known. */
 export const UNKNOWN_INDEX = index(Number.MAX_SAFE_INTEGER);
 
 /** Orders logs as elections do (paper 5.4.1). */
 export const reaches = (log: LogPosition, floor: LogPosition): boolean =>
   log.term === floor.term ? log.index >= floor.index : log.term > floor.term;
 
-/** The floor after one more loss: it never falls. */
+/** Returns the floor after another loss. A floor never decreases. */
 export function raiseFloor(existing: Floor | undefined, loss: Floor): Floor {
   if (existing === undefined) return loss;
   return { ...(reaches(loss, existing) ? loss : existing), isProven: existing.isProven || loss.isProven };
@@ -45,7 +45,7 @@ export function clearReachedFloor(s: State): void {
   s.floorWriteDue = true;
 }
 
-/** The leader holds an acknowledgement from us for `acknowledged`. If our log ends before it, we lost entries without noticing. */
+/** The leader has this member's acknowledgement for `acknowledged`. If the log ends before that, entries were lost unnoticed. */
 export function checkAcknowledged(s: State, acknowledged: Index): void {
   if (acknowledged <= s.log.last || s.installing !== null || s.faults.revealedLossIgnored === true) return;
   if (s.floor?.isProven === true && reaches(s.floor, { term: s.term, index: acknowledged })) return;
@@ -55,8 +55,8 @@ export function checkAcknowledged(s: State, acknowledged: Index): void {
 }
 
 /**
- * No entry of our own term reaches a floor without an index, so ask the leader where its log ends: we acknowledged nothing beyond that. The
- * request is a read with a random context, so that an answer to an earlier process is not taken for one to this.
+ * No entry of the current term reaches a floor without an index, so request the end of the leader's log: this member acknowledged nothing
+ * beyond it. The request is a read with a random context, so that a response to an earlier process cannot be mistaken for its response.
  */
 export function askLeaderForFloor(s: State): void {
   if (s.floor?.index !== UNKNOWN_INDEX || s.floor.term !== s.term || s.now < s.floorRequest.notBefore) return;

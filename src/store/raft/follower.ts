@@ -117,7 +117,7 @@ export function onHeartbeat(s: State, m: Heartbeat): void {
   // A heartbeat's commit index is never beyond what we acknowledged.
   checkAcknowledged(s, index(Math.max(m.commit, m.acknowledged ?? 0)));
   askLeaderForFloor(s);
-  // An idle leader sends no append that we could reject.
+  // Request the snapshot here, because an idle leader sends no append to reject.
   if (wantsSnapshot(s, m.commit)) requestSnapshot(s, index(s.log.last + 1));
   s.commitWriteDue = true;
   s.out.send({ kind: "heartbeatAnswer", from: s.id, to: m.from, term: s.term, round: m.round });
@@ -148,7 +148,7 @@ export function onSnapshot(s: State, m: SnapshotMessage): void {
   beginInstall(s, snapshot, { keepsLog: false });
 }
 
-/** The log continues the snapshot. One that is older than what we applied is of no use, and the leader sends another. */
+/** Handles a snapshot that the log continues. If it is older than the applied entries it is ignored, and the leader sends another. */
 function restoreState(s: State, snapshot: SnapshotMeta): void {
   if (snapshot.index < s.log.delivered || snapshot.index > s.log.persisted) return;
   s.log.skipTo(snapshot.index);
@@ -170,7 +170,7 @@ function acknowledgeSnapshot(s: State, match: Index): void {
 export function onSnapshotInstalled(s: State, snapshot: SnapshotMeta): void {
   if (s.installing === null || s.installing.index !== snapshot.index) return;
   s.installing = null;
-  // The host starts from this commit index at least.
+  // After a restart, the host's commit index is at least the snapshot's.
   s.written = { ...s.written, commit: snapshot.index };
   acknowledgeSnapshot(s, snapshot.index);
 }

@@ -9,7 +9,7 @@ export const DEFAULT_RAFT_LIMITS: RaftLimits = {
   inflightAppendsMax: 512,
   /** Bytes sent to one follower and not acknowledged. They stay in memory while it stalls. */
   inflightBytesMax: 16 * 1024 * 1024,
-  /** A sixth of a second at 200 kB/s. */
+  /** This takes a sixth of a second at 200 kB/s. */
   inflightBytesMin: 32 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
   applyBytesMax: 8 * 1024 * 1024,
@@ -27,7 +27,7 @@ export const TERM_MAX = 2 ** 52;
 /** A snapshot beyond this index is invalid: at a million entries a second it takes a century to get there. */
 export const INDEX_MAX = 2 ** 52;
 
-/** Contexts of reads from here on are the core's own; a host's stay below. */
+/** Read contexts from this value on are reserved for the core. A host must use lower ones. */
 export const FLOOR_CONTEXT_MIN = 2 ** 52;
 
 /** Forwarded proposals that a leader holds back until it can append them. */

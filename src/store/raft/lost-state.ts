@@ -17,8 +17,8 @@ export function onStateLost(s: State): void {
 }
 
 /**
- * Only a snapshot that reaches our applied entries will do. A new leader may need our acknowledgements before it can commit that far, so we
- * follow it as usual until it has.
+ * The snapshot must reach the entries that this member had applied. A new leader may need this member's acknowledgements to commit that
+ * far, so the member follows it as usual until then.
  */
 export const wantsSnapshot = (s: State, leaderCommit: Index): boolean => s.isStateLost && leaderCommit >= s.log.delivered;
 

@@ -18,7 +18,7 @@ export class Outbox {
   #refused: Refused[] = [];
   #install: SnapshotMeta | null = null;
   #keepsLog = false;
-  /** A committed index at which the leader has another entry; 0 for none. */
+  /** A committed index at which the leader has a different entry, or 0 for none. */
   contradicted = 0 as Index;
   /** Proposals for the leader, in one message at the end of the step. */
   forward: Proposal[] = [];

@@ -6,20 +6,20 @@ const UNQUEUED_FACTOR = 1.5;
 export interface PaceLimits {
   readonly bytesMin: number;
   readonly bytesMax: number;
-  /** How much longer than the fastest one an acknowledgement may take. */
+  /** How much longer than the fastest acknowledgement any other may take. */
   readonly queueingMax: number;
 }
 
 export interface Acknowledged {
   readonly bytes: number;
-  /** Unacknowledged before this acknowledgement. */
+  /** The bytes that were in flight before this acknowledgement. */
   readonly bytesInFlight: number;
   readonly sentAt: number;
 }
 
 /**
- * How many bytes may be on their way to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a
- * dead leader. The allowance grows while acknowledgements come about as fast as they ever did, and halves when they do not.
+ * Limits the bytes in flight to one peer. Heartbeats share the link, so a queue that is longer than an election timeout looks like a dead
+ * leader. The allowance grows while acknowledgements are about as fast as the fastest so far, and halves when they are not.
  */
 export class Pace {
   readonly #limits: PaceLimits;
@@ -36,7 +36,7 @@ export class Pace {
     return this.#bytes;
   }
 
-  /** For one message. A long link is only kept full by several that are on their way at once. */
+  /** The size limit of one message. A high-latency link is only kept full by several messages in flight. */
   get messageBytes(): number {
     const isLong = Number.isFinite(this.#fastest) && this.#fastest > this.#limits.queueingMax / 2;
     return isLong ? this.#bytes / MESSAGES_ON_A_LONG_LINK : this.#bytes;
@@ -45,10 +45,10 @@ export class Pace {
   acknowledged({ bytes, bytesInFlight, sentAt }: Acknowledged, now: number): void {
     const { bytesMin, bytesMax, queueingMax } = this.#limits;
     const delay = now - sentAt;
-    // With so little under way the delay is the link's own: a link that became slower must not count as a queue for ever.
+    // With so little in flight, the delay is the link's latency. A link that has become slower must not count as congested forever.
     const isUnqueued = bytesInFlight <= bytesMin * UNQUEUED_FACTOR;
     this.#fastest = isUnqueued && delay > this.#fastest + queueingMax ? delay - queueingMax / 2 : Math.min(this.#fastest, delay);
-    // What was sent before the last cut says nothing about the present allowance.
+    // Ignore data that was sent before the allowance was last reduced.
     if (sentAt < this.#shrunkAt) return;
     if (delay > this.#fastest + queueingMax) {
       this.#bytes = Math.max(bytesMin, Math.min(this.#bytes, bytesInFlight) / 2);

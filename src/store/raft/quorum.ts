@@ -9,7 +9,7 @@ export function reachedByMajority(values: number[]): number {
   return values[majority(values.length) - 1] ?? 0;
 }
 
-/** Granted, refused, or granted but for an objection. */
+/** A vote is granted (true), refused (false), or granted subject to an objection. */
 export type Ballot = boolean | Objection;
 export type Outcome = "won" | "lost" | "pending";
 
@@ -27,9 +27,9 @@ export function decideElection({ voters, next }: Electorate, votes: ReadonlyMap<
 }
 
 /**
- * A majority of votes without objection wins. So do the votes of all voters, if fewer than `lossesMax` of them object with a proven loss: a
- * committed entry was on a majority, so one of its holders still has it and found the candidate's log complete. This takes torn tails for
- * what they seem to be. Without voters the election is lost: an empty membership has no leader.
+ * A majority of votes without objection wins. So do the votes of all voters, if fewer than `lossesMax` of them object with a proven loss:
+ * a committed entry was on a majority, so one of its holders still has it and found the candidate's log complete. This assumes that a tail
+ * that looks torn really is. Without voters the election is lost: an empty membership has no leader.
  */
 export function tally(voters: readonly MemberId[], votes: ReadonlyMap<MemberId, Ballot>, lossesMax = majority(voters.length)): Outcome {
   if (voters.length === 0) return "lost";

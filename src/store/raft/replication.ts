@@ -24,7 +24,7 @@ export function sendAppends(s: State, leading: Leading): void {
   }
 }
 
-/** A probe is repeated with each heartbeat until it is answered. The first may still be on its way, so only that one carries entries. */
+/** A probe is repeated with each heartbeat until there is a response. Only the first carries entries, because it may still be in flight. */
 function sendProbe(s: State, leading: Leading, peer: Peer, next: Index): boolean {
   const isRepeated = peer.askAgain;
   peer.askAgain = false;
@@ -144,7 +144,7 @@ export function onAppendRejected(
   const progress = onRejected(peer.progress, message.rejected, retryFrom);
   if (progress === "stale") return;
   if (progress.match < peer.progress.match) {
-    // The follower may not know that it lost entries, and must not vote as if it had them: the heartbeat tells it.
+    // The follower may not know that it lost entries, and must not vote as if it had them. The heartbeat notifies it.
     peer.retracted = index(Math.max(peer.retracted, peer.progress.match));
     leading.heartbeatDue = true;
   }
@@ -220,7 +220,7 @@ export function tryHandOver(s: State, leading: Leading): void {
   sendTimeoutNow(s, transfer.to);
 }
 
-/** The voter with the most complete log among those that answer. */
+/** Returns the responsive voter with the most complete log. */
 export function bestHeir(s: State, leading: Leading): Peer | undefined {
   let heir: Peer | undefined;
   for (const id of s.membership.voters) {

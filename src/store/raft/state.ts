@@ -83,7 +83,7 @@ export interface Leading {
 
 export type RoleState =
   | { readonly kind: "follower" }
-  /** `election`: the votes so far, if this member has been a candidate in the present term. */
+  /** `election` holds the votes so far, if this member has been a candidate in the current term. */
   | { readonly kind: "preCandidate"; readonly votes: Map<MemberId, Ballot>; readonly election: Map<MemberId, Ballot> | undefined }
   | { readonly kind: "candidate"; readonly votes: Map<MemberId, Ballot> }
   | Leading;
@@ -115,14 +115,14 @@ export interface State {
   installing: SnapshotMeta | null;
   isStateLost: boolean;
   isDiskStalled: boolean;
-  /** To a majority, as the host last measured it. */
+  /** The round-trip time to a majority, as the host last measured it. */
   roundTripTicks: number;
   floor: Floor | undefined;
-  /** The floor was raised or cleared in this step. */
+  /** True if the floor was raised or cleared in this step. */
   floorWriteDue: boolean;
   /** The request that lowers a floor without an index: its context (0 before the first), and the tick of the next try. */
   floorRequest: { readonly context: number; readonly notBefore: number };
-  /** The end of the log when this process last stopped leading. Never stored: a leader sends entries that its crash may take from it. */
+  /** The end of the log when this process last stopped leading. It is never stored, because a leader sends entries that it may lose in a crash. */
   ledUpTo: LogPosition | undefined;
   readonly forwardedReads: Set<number>;
   /** Newest read round. Never reused, not even in a later term, so that a late answer cannot confirm a newer round. */

@@ -23,7 +23,7 @@ function runLeaderTimers(s: State, leading: Leading): void {
   s.commitWriteDue = true;
 }
 
-/** Followers may still hear us. Without the word they would begin their own timeouts only now. */
+/** Steps down with a final heartbeat. Followers may still hear this member, and would otherwise only now begin their election timeouts. */
 function giveUp(s: State, leading: Leading): void {
   const last = { kind: "heartbeat", from: s.id, term: s.term, commit: index(0), round: 0, isLast: true } as const;
   if (leading.termDurable) for (const to of leading.peers.keys()) s.out.send({ ...last, to });

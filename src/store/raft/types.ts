@@ -80,7 +80,7 @@ export type Message = Addressed &
         readonly transfer: boolean;
         readonly lastIndex: Index;
         readonly lastTerm: Term;
-        /** The candidate led `lastTerm`, and still has every entry that it made: no log has more of that term. */
+        /** True if the candidate led `lastTerm` and still has every entry that it created, so that no log has more of that term. */
         readonly hasWholeTerm?: boolean;
       }
     | {
@@ -90,7 +90,7 @@ export type Message = Addressed &
         /** With a refusal: the voter's commit index and the term of that entry; 0 or absent for none. */
         readonly commit?: Index;
         readonly commitTerm?: Term;
-        /** With a refusal: it is the voter's only reason. */
+        /** Set on a refusal if this objection is the voter's only reason. */
         readonly objection?: Objection;
       }
     | {
@@ -113,13 +113,13 @@ export type Message = Addressed &
         readonly round: number;
         /** The follower once acknowledged this index, and has since rejected an append at or before it. */
         readonly acknowledged?: Index;
-        /** The sender hears no majority, and leads no more. */
+        /** True if the sender has lost contact with the majority and is stepping down. */
         readonly isLast?: boolean;
       }
     | { readonly kind: "heartbeatAnswer"; readonly round: number }
     /** `context` is the sender's own number for the read; the answer returns it. */
     | { readonly kind: "readIndex"; readonly context: number }
-    /** `lastIndex`: the end of the leader's log, for a follower that asks because of its floor. */
+    /** `lastIndex` is the end of the leader's log, for a follower that requests it to lower its floor. */
     | { readonly kind: "readIndexAnswer"; readonly context: number; readonly index: Index; readonly lastIndex?: Index }
     | { readonly kind: "readIndexRefused"; readonly context: number }
     | { readonly kind: "propose"; readonly entries: readonly Proposal[] }
@@ -154,11 +154,11 @@ export type RaftEvent =
   | { readonly kind: "compact"; readonly index: Index }
   /** Ask for a linearizable read; the answer comes in Effects.reads or Effects.readsRefused with this number. */
   | { readonly kind: "readIndex"; readonly context: number }
-  /** `isEager`: the heir is told right behind its last entry, without waiting for the acknowledgement. */
+  /** With `isEager`, the transferee is notified right after its last entry is sent, without waiting for the acknowledgement. */
   | { readonly kind: "transferLeadership"; readonly to: MemberId; readonly isEager?: boolean }
-  /** While a write of the log does not end, this member does not campaign: it could raise the term, but never ask for a vote. */
+  /** A member does not campaign while a log write is stalled: it could raise the term, but never request a vote. */
   | { readonly kind: "diskStalled"; readonly isStalled: boolean }
-  /** How long a majority takes to answer. Candidates wait for each other, and for their votes, at least twice as long. */
+  /** Reports the round-trip time to a majority. Candidates wait at least twice that long for each other and for their votes. */
   | { readonly kind: "roundTrip"; readonly ticks: number }
   /** Our connection to `peer` closed. If it was the leader, check-quorum no longer protects it from a new election. */
   | { readonly kind: "connectionLost"; readonly peer: MemberId }
@@ -174,7 +174,7 @@ export interface Effects {
     readonly entries: readonly Entry[];
     readonly hardState: HardState | null;
     readonly mustSync: boolean;
-    /** The floor changed; null: there is none any more. To be passed as `RaftStart.floor` at the next start. */
+    /** Present if the floor changed; null means that it was cleared. The host must pass it as `RaftStart.floor` at the next start. */
     readonly floor?: Floor | null;
   } | null;
   /** A leader's appends and heartbeats: may be sent before its own sync (Raft thesis 10.2.1). */
@@ -191,9 +191,9 @@ export interface Effects {
   readonly sendSnapshots: readonly MemberId[];
   /** Replace the state machine by this received snapshot, then report `snapshotInstalled`. Nothing is applied until then. */
   readonly installSnapshot: SnapshotMeta | null;
-  /** With `installSnapshot`: the log continues the snapshot and must be kept. Only after the state was lost. */
+  /** Set with `installSnapshot` if the log continues the snapshot and must be kept. That happens only after the state was lost. */
   readonly keepsLog?: boolean;
-  /** The leader has another entry at this committed index: the two logs are not of one history, and this member must stop. */
+  /** The leader has a different entry at this committed index. The two logs have diverged, and this member must stop. */
   readonly contradicted?: Index;
   /** Entries of `propose` events that were refused, with the reason. */
   readonly refused: readonly { readonly entry: Proposal; readonly why: ProposalRefusal }[];
@@ -230,7 +230,7 @@ export type Progress =
 /** The members whose votes decide an election. */
 export interface Electorate {
   readonly voters: readonly MemberId[];
-  /** While the log has a membership change that is not applied: the voters after it. "unknown" if there are several such changes. */
+  /** The voters after the log's unapplied membership change, if there is one. It is "unknown" if there are several. */
   readonly next?: readonly MemberId[] | "unknown" | undefined;
 }
 
@@ -249,9 +249,9 @@ export interface RaftConfig {
   /** Serve reads from the leader's lease, without a round. Off by default: unsafe under clock drift or pauses. Turns fast failover off. */
   readonly leaseReads: boolean;
   readonly limits: RaftLimits;
-  /** What a membership entry changes unless it is refused; null if nothing. Without it, an election during a change is stricter. */
+  /** Returns the change that an entry makes unless it is refused, or null for none. Without this function, elections during a change are stricter. */
   readonly decodeChange?: (entry: Entry) => MembershipChange | null;
-  /** Told when a rule decides. It must not call back into the core. */
+  /** Called when a rule decides. It must not call back into the core. */
   readonly onRule?: ((rule: ElectionRule) => void) | undefined;
 }
 
@@ -260,7 +260,7 @@ export interface RaftLimits {
   readonly appendBytesMax: number;
   readonly inflightAppendsMax: number;
   readonly inflightBytesMax: number;
-  /** The window begins here, and grows as far as the link carries it (pace.ts). Default: `inflightBytesMax`. */
+  /** The initial window, which grows with the link's capacity (pace.ts). Default: `inflightBytesMax`. */
   readonly inflightBytesMin?: number;
   /** Proposed and not yet committed at the leader. */
   readonly uncommittedBytesMax: number;
@@ -286,9 +286,9 @@ export interface RaftStart {
   readonly firstStart: boolean;
   /** A restarted process: it asks for pre-votes soon instead of waiting for a full election timeout. Not with lease reads. */
   readonly returning?: boolean;
-  /** Entries may be missing from the end of the log. */
+  /** Set if entries may be missing from the end of the log. */
   readonly floor?: Floor | undefined;
-  /** There is no state machine: `snapshot` is only the start of the log. As after the event `stateLost`. */
+  /** True if there is no state machine, as after the event `stateLost`. `snapshot` then only marks the start of the log. */
   readonly isStateLost?: boolean;
 }
 
@@ -301,7 +301,7 @@ export interface Raft {
   /** Ticks until the core next needs a `tick` event; Infinity without a pending deadline. */
   ticksUntilDeadline(): number;
   membership(): Membership;
-  /** Whose votes this member would count as a candidate. */
+  /** Returns the members whose votes this member would count as a candidate. */
   electorate(): Electorate;
   /** The leader's view of each peer; empty on other members. */
   progress(): ReadonlyMap<MemberId, Progress & { readonly recentlyActive: boolean }>;

@@ -31,7 +31,7 @@ export interface SegmentHeader {
   readonly fresh: boolean;
   /** Older segments do not belong to the log: it was created or reset here. */
   readonly chainStart: boolean;
-  /** With `chainStart`: the older segments are damaged, and are set aside instead of removed. */
+  /** Set with `chainStart` if the older segments are damaged. They are then set aside instead of removed. */
   readonly afterDamage?: boolean;
   /** Sequence number of the first batch, and the checksum of the batch before it. */
   readonly firstBatch: number;

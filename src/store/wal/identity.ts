@@ -4,8 +4,8 @@ import { SECTOR_BYTES } from "./limits.js";
 import { WalCorrupt, type WalIdentity, WalTooNew } from "./types.js";
 
 /**
- * Returns the cluster and member that the log belongs to, from the newest segment whose header can be read; undefined if there is no log.
- * Opens nothing for writing. Throws WalCorrupt if every header is damaged: that is a log all the same.
+ * Returns the cluster and member that the log belongs to, from the newest segment whose header can be read, or undefined if there is no
+ * log. Opens nothing for writing. Throws WalCorrupt if every header is damaged, because a log does exist then.
  */
 export async function readIdentity(disk: Disk, directory: string): Promise<WalIdentity | undefined> {
   const names = (await disk.list(directory)).filter((name) => segmentSequence(name) !== undefined);

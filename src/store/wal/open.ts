@@ -69,7 +69,7 @@ export const openWal: OpenWal = async (options) => {
   wal.resumeLater(active, at, () => settle(options, recovered));
   if (options.deferRepair !== true) await wal.hint();
   const tornBytes = torn.to - torn.from;
-  // Where the old hint still stands, the batch's first sector was never written.
+  // If the old hint is still there, the batch's first sector was never written.
   return { wal, contents: { identity, start, hardState, entries, tornBytes, isTailInDoubt: tornBytes > 0 && !hinted } };
 };
 

@@ -43,7 +43,7 @@ export class Replay {
     return skip === 0 ? this.#entries : this.#entries.slice(skip);
   }
 
-  /** Every entry that was read, also those up to `start`. */
+  /** Returns every entry that was read, including those up to `start`. */
   all(): readonly WalEntry[] {
     return this.#entries;
   }

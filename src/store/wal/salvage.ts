@@ -21,7 +21,7 @@ import type { SalvagedWal, WalIdentity, WalOptions, WalRun, WalStart } from "./t
 interface Segment {
   readonly sequence: number;
   readonly bytes: Bytes;
-  /** undefined: it is damaged, or another log's. */
+  /** Undefined if the header is damaged or belongs to another log. */
   readonly header: SegmentHeader | undefined;
 }
 
@@ -49,7 +49,7 @@ function headerOf(bytes: Bytes, sequence: number, identity: WalIdentity): Segmen
   return isOurs && header.sequence === sequence ? header : undefined;
 }
 
-/** Looks at every sector. The salt follows from the file's name, so batches are found without the segment's header too. */
+/** Scans every sector. The salt is derived from the file name, so batches can be found even without the segment's header. */
 function scan({ sequence, bytes, header }: Segment, identity: WalIdentity, runs: Runs): void {
   const seed = saltSeed(header?.salt ?? saltOf(identity, sequence));
   runs.beginSegment(header);
@@ -95,7 +95,7 @@ class Runs {
   #current: { readonly replay: Replay; readonly before: WalStart | undefined } | undefined;
   #start: WalStart | undefined;
   awaited: Awaited | undefined;
-  /** One above the highest number of a whole batch. */
+  /** One more than the highest number of a complete batch. */
   nextBatch = 0;
   isEndKnown = false;
 

@@ -38,11 +38,11 @@ export interface WalContents {
   readonly entries: readonly WalEntry[];
   /** Bytes of the torn last batch that was cut off, for the log line. 0 when the tail was clean. */
   readonly tornBytes: number;
-  /** The torn batch may also be an acknowledged one that was damaged later. */
+  /** True if the torn batch may instead be an acknowledged one that was damaged later. */
   readonly isTailInDoubt?: boolean;
 }
 
-/** Entries of batches that follow each other without a gap: what the log ended with when the last of them was written. */
+/** The entries of consecutive batches without a gap. They were the end of the log when the last of these batches was written. */
 export interface WalRun {
   /** The entry before the first one, if a segment's header names it. */
   readonly before: WalStart | undefined;
@@ -50,13 +50,13 @@ export interface WalRun {
   readonly hardState: WalHardState;
 }
 
-/** What can be read of a damaged log. */
+/** The readable parts of a damaged log. */
 export interface SalvagedWal {
   /** The newest start that was found. */
   readonly start: WalStart | undefined;
   /** Oldest first. */
   readonly runs: readonly WalRun[];
-  /** Nothing was written to these files after the last run. */
+  /** True if nothing was written to these files after the last run. */
   readonly isEndKnown: boolean;
   readonly position: WalPosition;
 }
@@ -102,7 +102,7 @@ export interface WalOptions {
   readonly disk: Disk;
   readonly directory: string;
   readonly log: Log;
-  /** Opening writes nothing: a torn tail is repaired by the first `append`, `cut` or `reset`. */
+  /** If set, opening writes nothing. A torn tail is then repaired by the first `append`, `cut` or `reset`. */
   readonly deferRepair?: boolean;
   /** Called when a further segment is durable, and awaited before anything is written to it. */
   readonly onSegment?: ((position: WalPosition) => Promise<void>) | undefined;

@@ -10,7 +10,7 @@ import { verifyTable } from "./tables.js";
 export interface InspectOptions {
   /** `nothing`: the database may not have been created yet. `checkpoint`: it cannot be empty. */
   readonly expects: "nothing" | "database" | "checkpoint";
-  /** No write was interrupted, so a last record with a wrong checksum is damage too. */
+  /** True if no write was interrupted. A last record with a wrong checksum then counts as damage too. */
   readonly wasClosed: boolean;
   /** Verify every data block, instead of OPEN_VERIFY_BYTES of them. */
   readonly everything: boolean;
@@ -50,7 +50,7 @@ async function inspectOnce(location: string, options: InspectOptions): Promise<D
 const fileName = (number: number, ending: "ldb" | "log"): string => `${String(number).padStart(6, "0")}.${ending}`;
 const readWhole = (path: string): Promise<Buffer> => mustExist(path, "read", () => readFile(path));
 
-/** LevelDB writes its CURRENT before any data. Without the file it would create a new database, and delete what is there. */
+/** LevelDB writes its CURRENT file before any data. If that file is lost, it would create a new database and delete the existing data. */
 async function hasData(location: string, names: readonly string[]): Promise<boolean> {
   for (const name of names.filter((each) => /\.(ldb|log)$/.test(each))) {
     const path = join(location, name);
@@ -67,22 +67,22 @@ async function readManifestName(path: string): Promise<string> {
 
 async function readRecordFile(path: string, { wasClosed }: InspectOptions): Promise<RecordFile> {
   const file = readRecords(await readWhole(path), path);
-  // A cut is allowed even then: earlier releases close normally after a write has failed on a full disk.
+  // A truncated record is allowed even after a clean close: earlier releases close normally after a write has failed on a full disk.
   if (wasClosed && (file.tail === "zeroed" || file.tail === "garbled")) throw lastRecordDamaged(path);
   return file;
 }
 
 const lastRecordDamaged = (path: string): Error => new BackendDamaged(`${path}: checksum of the last record does not match`);
 
-/** If edits are lost that had taken effect, the earlier ones name a log or a table that LevelDB has deleted since, which is noticed. */
+/** Lost edits that had taken effect are detected later: the remaining edits then name a log or a table that LevelDB has deleted. */
 async function readManifest(path: string, options: InspectOptions): Promise<Manifest> {
   const { records, tail } = await readRecordFile(path, options);
-  // LevelDB would refuse it.
+  // LevelDB would refuse to open a MANIFEST with a garbled tail.
   if (tail === "garbled") throw lastRecordDamaged(path);
   return replayManifest(records, path);
 }
 
-/** Oldest first. The one that the MANIFEST names must exist: it is created, and its directory synced, before that edit. */
+/** Returns the live logs, oldest first. The log that the MANIFEST names must exist: LevelDB creates and syncs it before writing that edit. */
 function liveLogs(names: readonly string[], { logNumber }: Manifest): readonly string[] {
   const later = names.filter((name) => /^\d+\.log$/.test(name)).map((name) => Number.parseInt(name, 10));
   const numbers = [logNumber, ...later.filter((number) => number > logNumber).sort((a, b) => a - b)];
@@ -102,7 +102,7 @@ async function countLogRecords(location: string, logs: readonly string[], option
   return count;
 }
 
-/** The lowest levels come first, because LevelDB may merge them as soon as it has opened; then the newest tables, which have the meta. */
+/** Verifies the lowest levels first, because LevelDB may compact them as soon as it opens, and then the newest tables, which hold the meta. */
 async function verifyTables(location: string, tables: readonly LiveTable[], { everything }: InspectOptions): Promise<void> {
   let budget = everything ? Number.POSITIVE_INFINITY : OPEN_VERIFY_BYTES;
   for (const { number, bytes } of [...tables].sort((a, b) => a.level - b.level || b.number - a.number)) {

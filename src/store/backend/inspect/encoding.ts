@@ -36,7 +36,7 @@ export class FieldReader {
     return this.#bytes.subarray(this.#at - length, this.#at);
   }
 
-  /** Bytes that follow their length. */
+  /** Reads a length-prefixed field. */
   prefixed(): Buffer {
     return this.take(this.varint());
   }

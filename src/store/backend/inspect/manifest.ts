@@ -20,7 +20,7 @@ const TAG = { comparator: 1, log: 2, nextFile: 3, lastSequence: 4, compactPointe
 
 interface Edited {
   logNumber: number | undefined;
-  /** By level and number: one edit moves a table by deleting it from one level and adding it to the next. */
+  /** Tables are keyed by level and number, because one edit moves a table by deleting it from one level and adding it to the next. */
   readonly tables: Map<string, LiveTable>;
 }
 
@@ -47,7 +47,7 @@ function applyField(edited: Edited, fields: FieldReader, path: string): void {
     case TAG.newTable: {
       const table = { level: fields.varint(), number: fields.varint(), bytes: fields.varint() };
       edited.tables.set(`${table.level}/${table.number}`, table);
-      // Its lowest and highest key.
+      // Skip the table's lowest and highest key.
       fields.prefixed();
       fields.prefixed();
       return;

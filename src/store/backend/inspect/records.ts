@@ -15,7 +15,7 @@ const [FULL, FIRST, MIDDLE, LAST] = [1, 2, 3, 4];
 export type Tail = "none" | "cut" | "zeroed" | "garbled";
 
 export interface RecordFile {
-  /** Each record as its fragments. */
+  /** Each record is a list of its fragments. */
   readonly records: readonly (readonly Buffer[])[];
   readonly tail: Tail;
 }

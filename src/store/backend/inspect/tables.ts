@@ -15,7 +15,7 @@ const MAGIC = 0xdb4775248b80fb57n;
 const TRAILER_BYTES = 5;
 const UNCOMPRESSED = 0;
 
-/** Where a block is, without its trailer. */
+/** The position and size of a block, excluding its trailer. */
 interface Handle {
   readonly offset: number;
   readonly size: number;
@@ -23,7 +23,7 @@ interface Handle {
 
 export interface Table {
   readonly path: string;
-  /** Its size according to the MANIFEST. */
+  /** The file size that the MANIFEST records. */
   readonly bytes: number;
 }
 
@@ -53,7 +53,7 @@ const readHandle = (fields: FieldReader): Handle => ({ offset: fields.varint(), 
 const withTrailer = ({ offset, size }: Handle): Handle => ({ offset, size: size + TRAILER_BYTES });
 const sliceOf = (bytes: Buffer, { offset, size }: Handle): Buffer => bytes.subarray(offset, offset + size);
 
-/** `block` includes its trailer, and is returned. */
+/** Verifies and returns `block`, which includes its trailer. */
 function verifyBlock(block: Buffer, path: string, handle: Handle): Buffer {
   const isWhole = block.length === handle.size + TRAILER_BYTES;
   if (isWhole && block.readUInt32LE(handle.size + 1) === maskCrc(crc32c(block, 0, 0, handle.size + 1))) return block;
@@ -73,8 +73,8 @@ async function readRange(file: FileHandle, { path, bytes }: Table, { offset, siz
 }
 
 /**
- * The values of a verified index or metaindex block. An entry is three lengths (shared key, rest of the key, value), the rest of the key
- * and the value. After the entries come u32 offsets, and their u32 count.
+ * Yields the values of a verified index or metaindex block. An entry is three lengths (shared key, rest of the key, value), the rest of
+ * the key and the value. The entries are followed by u32 offsets and their u32 count.
  */
 function* handlesIn(block: Buffer, path: string): Generator<Handle> {
   const size = block.length - TRAILER_BYTES;

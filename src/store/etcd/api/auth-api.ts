@@ -17,7 +17,7 @@ export interface Credentials {
   readonly password: string;
 }
 export interface PasswordChange extends Credentials {
-  /** A bcrypt hash in base64, which is stored as it is. It counts only if `password` is empty. */
+  /** A bcrypt hash in base64, which is stored unchanged. It is used only if `password` is empty. */
   readonly hashedPassword?: string;
 }
 export interface UserAddRequest extends Credentials {

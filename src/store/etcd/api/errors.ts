@@ -109,7 +109,7 @@ const MORE = "; ";
 export class EtcdError extends Error {
   override readonly name = "EtcdError";
   readonly code: EtcdCode;
-  /** The write is in no log, although the error's text does not say so. Ask `outcomeOf`. */
+  /** Set if the write reached no log, which the error message does not show. Callers should use `outcomeOf`. */
   declare readonly isUnsent?: true;
   /** `more`: what to do about it. Clients know an error by its whole text, so this is for errors that only people read. */
   constructor(code: EtcdCode, { more, ...options }: ErrorOptions & { readonly more?: string } = {}) {
@@ -131,7 +131,7 @@ export const etcdCodeOf = (text: string): EtcdCode | undefined => BY_TEXT.get(te
 export class RemoteError extends Error {
   override readonly name = "RemoteError";
   readonly code: number;
-  /** As in `EtcdError`. */
+  /** See `EtcdError.isUnsent`. */
   declare readonly isUnsent?: true;
   constructor(code: number, message: string) {
     super(message);

@@ -47,8 +47,8 @@ export interface EtcdApi {
   leaseRevoke(context: CallContext, id: LeaseId): Promise<OnlyHeader>;
   leaseKeepAlive(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>>;
   /**
-   * A server calls it for each stream of renewals. Throws if the stream is refused. `end` is called if it requires a leader and the member
-   * becomes sick, until `stop`. Only a member has it: elsewhere the next renewal is refused instead.
+   * Servers call this for each keep-alive stream. Throws if the stream is refused. Until `stop`, `end` is called if the stream requires a
+   * leader and the member becomes unhealthy. Only a member implements this; other implementations refuse the next renewal instead.
    */
   openKeepAlive?(context: CallContext, end: (error: Error) => void): { stop(): void } | undefined;
   leaseTimeToLive(

@@ -54,7 +54,7 @@ export class Later<T> implements Promise<T> {
     this.#early = error;
   }
 
-  /** A change has to wait for something after all. */
+  /** Goes back to waiting, because a `change` function has returned a promise. */
   #follow(answer: Promise<T>): void {
     this.#state = WAITING;
     this.#change = undefined;
@@ -72,8 +72,8 @@ export class Later<T> implements Promise<T> {
   }
 
   /**
-   * The same answer as `change` makes it: this object from now on. Call it before `tell`. What `change` throws is the answer's error. It may
-   * return a native promise, but no Later.
+   * Maps the result with `change`, in place, and returns this object. Call it before `tell`. If `change` throws, that error becomes the
+   * result. It may return a native promise, but not a Later.
    */
   as<B>(change: (value: T) => B | Promise<B>): Later<B> {
     check(this.#listener === undefined, "an answer is changed before it is told");

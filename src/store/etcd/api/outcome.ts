@@ -1,10 +1,13 @@
 import { EtcdError, GRPC, RemoteError } from "./errors.js";
 import type { CallContext } from "./types.js";
 
-/** What a failed write did. A write that is stored does not fail. */
+/** The outcome of a write that returned an error. A write that is known to be stored never returns one. */
 export type FailedOutcome = "notStored" | "unknown";
 
-/** Statuses of requests that were judged and refused. Not `resourceExhausted`: etcd applies a write that exceeds its quota, and then reports it. */
+/**
+ * Statuses that mean that the request was rejected. `resourceExhausted` is not one: etcd applies a write that exceeds its quota, and then
+ * reports it.
+ */
 const REFUSALS: ReadonlySet<number> = new Set([
   GRPC.invalidArgument,
   GRPC.notFound,
@@ -14,20 +17,20 @@ const REFUSALS: ReadonlySet<number> = new Set([
   GRPC.unauthenticated,
 ]);
 
-/** "notStored" needs a reason: the write never left, was refused, or cannot commit any more. Only then is it safe to send it again. */
+/** Returns "notStored" only if the write was never sent, was refused, or can no longer commit. Only then is it safe to retry. */
 export function outcomeOf(error: unknown): FailedOutcome {
   if (error instanceof RemoteError) return error.isUnsent || REFUSALS.has(error.code) ? "notStored" : "unknown";
   if (!(error instanceof EtcdError)) return "unknown";
-  // Members, and etcd, report these two before they propose.
+  // Trimast and etcd both return these two errors before they propose.
   const isRefused = REFUSALS.has(error.grpc) || error.code === "noLeader" || error.code === "tooManyRequests";
   return isRefused || error.isUnsent ? "notStored" : "unknown";
 }
 
-/** True if the request must start nothing more. Its deadline is not considered, because that needs a clock. */
+/** True if no further work may be started for the request. The deadline is not checked, because that needs a clock. */
 export const hasEnded = ({ signal, caller }: Pick<CallContext, "signal" | "caller">): boolean =>
   caller?.hasEnded === true || signal?.aborted === true;
 
-/** The same error, for a write that is known to be in no log. */
+/** Marks the error of a write that is known to have reached no log. */
 export function asUnsent<E>(error: E): E {
   return error instanceof EtcdError || error instanceof RemoteError ? Object.assign(error, { isUnsent: true }) : error;
 }

@@ -14,13 +14,13 @@ export interface CallContext {
   /** On the host's monotonic clock. */
   readonly deadlineMonotonicMs?: number;
   readonly signal?: AbortSignal;
-  /** Reports the request's end as `signal` does. Servers use it for writes, because a signal for each would cost more than a put. */
+  /** A cheaper alternative to `signal`. Servers use it for writes, because creating a signal would cost more than the put itself. */
   readonly caller?: Caller | undefined;
   /** `hasleader: true` in the metadata: fail with noLeader instead of waiting for one. */
   readonly requireLeader?: boolean;
   /** The client's own protobuf bytes of this very request: what goes into the log, so that nothing is encoded twice. */
   readonly encoded?: Bytes;
-  /** Back pressure: a read that turns out to be long calls this once, and begins when it resolves. */
+  /** Provides backpressure: a read that turns out to be long calls this once, and starts when it resolves. */
   readonly admitLongRead?: () => Promise<void>;
 }
 

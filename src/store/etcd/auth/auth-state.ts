@@ -193,7 +193,7 @@ export class AuthState {
   }
 }
 
-/** A name becomes a key of the backend. Logs of earlier releases may hold longer ones, and applying those must not end the member. */
+/** Names become backend keys. Logs of earlier releases may hold names that are too long for that, and applying them must not crash the member. */
 const isStorable = (name: string): boolean => utf8(name).length <= STORED_NAME_BYTES_MAX;
 
 function isRange({ key, rangeEnd }: KeyRange): boolean {

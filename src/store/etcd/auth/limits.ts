@@ -1,15 +1,15 @@
 import { check } from "../../../lib/base/index.js";
 
-/** Longest name of a new user or role, bytes: the largest key of etcd's database, into which a store can be exported. */
+/** Maximum name length of a new user or role. It is the largest key of etcd's database, because a store can be exported to that. */
 export const NAME_BYTES_MAX = 32_768;
 /**
- * Longest name that apply accepts, bytes: the backend's largest key, less the record's prefix. Earlier releases stored names up to this and
- * logged longer ones, so it is part of the log's format and never changes.
+ * Maximum name length that apply accepts: the backend's largest key, less the record's prefix. Earlier releases stored names up to this
+ * length and logged longer ones, so the limit is part of the log's format and must never change.
  */
 export const STORED_NAME_BYTES_MAX = 0xffff - 2;
-/** All permissions of a role, or all role names of a user, bytes. Each is one record, which must fit one message of a snapshot. */
+/** Maximum size of a role's permissions, or of a user's role names. Each set is one record, which must fit in one snapshot message. */
 export const GRANTS_BYTES_MAX = 4 * 1024 * 1024;
-/** Tags and lengths of one permission or role name in its record, bytes; an upper estimate. */
+/** An upper estimate for the protobuf tags and lengths of one permission or role name in its record. */
 export const GRANT_OVERHEAD_BYTES = 16;
 
 check(NAME_BYTES_MAX <= STORED_NAME_BYTES_MAX, "what is proposed can be stored");

@@ -4,15 +4,15 @@ import type { AuthState } from "./auth-state.js";
 import { GRANT_OVERHEAD_BYTES, GRANTS_BYTES_MAX, NAME_BYTES_MAX } from "./limits.js";
 import type { AuthCommand } from "./types.js";
 
-/** What the command adds to the record of an existing user or role, bytes. */
+/** Returns the number of bytes that the command adds to the record of an existing user or role. */
 export function grantedBytes(command: AuthCommand): number {
   if (command.kind === "userGrantRole") return roleBytes(command.role);
   return command.kind === "roleGrantPermission" && command.permission !== undefined ? permissionBytes(command.permission) : 0;
 }
 
 /**
- * Returns the limit that the command exceeds, as a message, or undefined. Asked before a command is proposed and not at apply, where members
- * of earlier releases would decide otherwise. `pendingBytes`: of grants that are proposed and not applied yet.
+ * Returns a message if the command exceeds a limit. This is checked before proposing and not at apply, where members of earlier releases
+ * would decide differently. `pendingBytes` is the size of the grants that are proposed but not yet applied.
  */
 export function exceededLimit(state: AuthState, command: AuthCommand, pendingBytes: number): string | undefined {
   const isFull = (storedBytes: number): boolean => storedBytes + pendingBytes + grantedBytes(command) > GRANTS_BYTES_MAX;

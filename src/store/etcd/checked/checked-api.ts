@@ -7,7 +7,7 @@ import { checkedWatch } from "./watch.js";
 
 const nothing: Read<undefined> = () => undefined;
 
-/** Returns a function that wraps a method of `target`: it checks both arguments, and rejects for whatever goes wrong. */
+/** Returns a function that wraps a method of `target`. The wrapper validates both arguments, and reports every failure as a rejection. */
 function methodsOf<T extends object>(target: T, lifetime: Lifetime) {
   return <K extends keyof T & string>(name: K, read: Read<ArgumentOf<T[K]>>, what = "request") => {
     const method = target[name] as (context: CallContext, argument: ArgumentOf<T[K]>) => Promise<ResultOf<T[K]>>;
@@ -18,7 +18,7 @@ function methodsOf<T extends object>(target: T, lifetime: Lifetime) {
 type ArgumentOf<M> = M extends (...args: infer A) => unknown ? A[1] : never;
 type ResultOf<M> = M extends (...args: never) => Promise<infer R> ? R : never;
 
-/** Checks the arguments of every call before `api` sees them. After the end of `lifetime`, waiting and later calls reject. */
+/** Validates the arguments of every call to `api`. Once `lifetime` has ended, pending and later calls reject. */
 export function checkedApi(api: EtcdApi, lifetime: Lifetime): KvApi {
   const method = methodsOf(api, lifetime);
   return {
@@ -87,7 +87,7 @@ async function* chunksOf<T>(lifetime: Lifetime, open: () => AsyncIterable<T>): A
     }
   } finally {
     const released = chunks.return?.();
-    // After a failure the source may wait for ever, and `return` queues behind that.
+    // After a failure the source may block forever, and its `return` would block with it.
     if (lifetime.error === undefined) await released;
     else released?.catch(() => {});
   }

@@ -1,4 +1,4 @@
-/** Whether a store can still be used. Its end fails what is waiting, because a member that has failed answers nothing any more. */
+/** Tracks whether a store is usable. When it ends, pending calls are rejected, because a failed member never responds to them. */
 export class Lifetime {
   readonly #listeners = new Set<(error: Error) => void>();
   #error: Error | undefined;
@@ -8,7 +8,7 @@ export class Lifetime {
     return this.#error;
   }
 
-  /** Only the first call counts. */
+  /** Calls after the first are ignored. */
   end(error: Error): void {
     if (this.#error !== undefined) return;
     this.#error = error;
@@ -22,7 +22,7 @@ export class Lifetime {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Settles as `call` does, or rejects when the store ends. What `call` throws is a rejection too. */
+  /** Settles as `call` does, or rejects when the store ends. A synchronous throw also becomes a rejection. */
   async run<T>(call: () => Promise<T>): Promise<T> {
     if (this.#error !== undefined) throw this.#error;
     let forget = (): void => {};

@@ -14,11 +14,11 @@ export function refuse(path: string, expected: string, value: unknown): never {
   throw new TypeError(`${path} must be ${expected}, not ${describe(value)}`);
 }
 
-/** A lone surrogate has no UTF-8: it would be stored as another string. */
+/** Rejects lone surrogates, which have no UTF-8 encoding and would be stored as a different string. */
 export const text: Read<string> = (value, path) =>
   typeof value === "string" && value.isWellFormed() ? value : refuse(path, "a well-formed string", value);
 
-/** By its tag, because test runners and `node:vm` have a Uint8Array class of their own. */
+/** Checks the tag instead of using `instanceof`, because test runners and `node:vm` have their own Uint8Array class. */
 const isBytes = (value: unknown): value is Bytes => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === "Uint8Array";
 export const bytes: Read<Bytes> = (value, path) => {
   if (typeof value === "string") return utf8(text(value, path));
@@ -30,13 +30,13 @@ export const flag: Read<boolean> = (value, path) => (typeof value === "boolean" 
 export const number: Read<number> = (value, path) =>
   typeof value === "number" && !Number.isNaN(value) ? value : refuse(path, "a number", value);
 
-/** Infinity and other numbers beyond 2^53 mean "more than any", and become the largest that the log can hold exactly. */
+/** Infinity and other numbers beyond 2^53 mean "unlimited", and are clamped to the largest number that the log can hold exactly. */
 export const integer: Read<number> = (value, path) => {
   if (typeof value !== "number" || Math.trunc(value) !== value) return refuse(path, "a whole number", value);
   return Math.min(Math.max(value, -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
 };
 
-/** Signed or unsigned: the wire has the same 64 bits for both. */
+/** Accepts signed and unsigned IDs, because both are the same 64 bits on the wire. */
 export const id: Read<bigint> = (value, path) =>
   typeof value === "bigint" && value >= -(2n ** 63n) && value < 2n ** 64n
     ? BigInt.asIntN(64, value)
@@ -68,7 +68,7 @@ export function fieldsOf(value: unknown, path: string): Readonly<Record<string, 
 
 export type Shape<T> = { readonly [K in keyof T]-?: Read<T[K]> };
 
-/** An object with these fields. The README says what becomes of others. */
+/** Reads an object with the given fields. The README describes how unknown fields are handled. */
 export function record<T>(shape: Shape<T>): Read<T> {
   const fields = Object.entries<Read<unknown>>(shape);
   return (value, path) => {
@@ -91,7 +91,7 @@ export function record<T>(shape: Shape<T>): Read<T> {
   };
 }
 
-/** Options that may be omitted altogether. An unknown one is refused: a misspelt condition would make a write unconditional. */
+/** Reads optional options. An unknown option is rejected, because a misspelt condition would make a write unconditional. */
 export function optionsOf<T>(shape: Shape<T>): Read<T> {
   return (value, path) => {
     const input = fieldsOf(value === undefined ? {} : value, path);
@@ -102,7 +102,7 @@ export function optionsOf<T>(shape: Shape<T>): Read<T> {
   };
 }
 
-/** Names of unknown fields that a process is warned of. */
+/** Maximum number of unknown field names that a process warns about. */
 const WARNINGS_MAX = 100;
 const warned = new Set<string>();
 function warnOnce(name: string, message: string): void {

@@ -67,7 +67,7 @@ export const context = record({
   signal: optional(signal),
   caller: optional(caller),
   requireLeader: optional(flag),
-  // It only saves encoding the request, and would enter the log unchecked: the checked request is encoded instead.
+  // Drop the caller's encoding, which would enter the log unvalidated. It is only an optimization: the validated request is encoded instead.
   encoded: (): CallContext["encoded"] => undefined,
 }) as Read<CallContext>;
 
@@ -132,7 +132,7 @@ const txnFields = record({
 });
 
 export const txn: Read<TxnRequest> = (value, path) => txnAt(value, path, 1);
-/** The depth also ends a transaction that contains itself. */
+/** The depth limit also stops the recursion for a transaction that contains itself. */
 function txnAt(value: unknown, path: string, depth: number): TxnRequest {
   if (depth > TXN_DEPTH_MAX) throw new EtcdError("tooManyOps", { more: `transactions nest at most ${TXN_DEPTH_MAX} levels deep` });
   const fields = txnFields(value, path);

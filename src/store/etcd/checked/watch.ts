@@ -74,7 +74,7 @@ class CheckedStream implements KvWatchStream {
     }
   }
 
-  /** After the current task: the member may be in the middle of a delivery, and the caller may not have its stream yet. */
+  /** Reports the error after the current task: the member may be in the middle of a delivery, and the caller may not have its stream yet. */
   #fail(error: Error): void {
     this.#isOpen = false;
     queueMicrotask(() => {

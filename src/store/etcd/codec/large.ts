@@ -5,9 +5,9 @@ import { bytesFieldSize, putBytesField, putVarint, varintSize } from "../../../l
 import type { KeyValue, OpResult, TxnResult, WithHeader } from "../api/index.js";
 import { hasWritten } from "./responses.js";
 
-/* Large results, encoded in steps. The bytes are those of the generated codecs. */
+/** Encodes large results incrementally. The output is identical to that of the generated codecs. */
 
-/** Bytes of a result that is encoded in one piece, of one step of a larger one, and what a key counts besides its own. */
+/** These are the largest result that is encoded in one piece, the step size for larger results, and the overhead counted for each key. */
 const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
 const STEP_BYTES = 1024 * 1024;
 const KEY_BYTES = 1_024;
@@ -40,13 +40,13 @@ interface Keys {
 }
 interface Run {
   readonly meter: WorkMeter;
-  /** The revision in the header of the next operation: the one before the transaction until something is written. */
+  /** The revision for the next operation's header. Until the first write, it is the revision before the transaction. */
   revision: number;
   readonly finalRevision: number;
 }
 const encoded = (kv: KeyValue): Bytes => kv.encoded ?? PbKeyValue.bytes(kv);
 
-/** The response for a result for which `isLargeResult` holds. */
+/** Encodes the response for a result for which `isLargeResult` is true. */
 export function* largeResultBytes(result: WithHeader<OpResult>): Steps<Bytes> {
   const meter = new WorkMeter(STEP_BYTES);
   const { header } = result;
@@ -97,7 +97,7 @@ function layoutOf(result: OpResult, header: pb.ResponseHeaderInit, run: Run): St
   }
 }
 
-/** As in `fromTxnResult`: an operation's header has the revision alone, a nested transaction's is empty. */
+/** As in `fromTxnResult`, an operation's header has only the revision, and a nested transaction's header is empty. */
 function* txnLayout(txn: TxnResult, header: pb.ResponseHeaderInit, run: Run): Steps<Layout> {
   const head = pb.TxnResponse.bytes({ header, succeeded: txn.succeeded });
   const parts: Layout["parts"][number][] = [head];

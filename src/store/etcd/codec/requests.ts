@@ -139,7 +139,7 @@ export const toTxn = (m: pb.TxnRequest): TxnRequest => ({
   success: m.success.map(toOp),
   failure: m.failure.map(toOp),
 });
-/** A transaction from the log. One that is too deep to decode, which earlier releases could log, becomes one that every member refuses. */
+/** Decodes a transaction from the log. Earlier releases could log one that is too deep to decode; it is replaced by one that every member refuses. */
 export const readLoggedTxn = (r: Reader): TxnRequest => (nestsTooDeeply(r) ? REFUSED_TXN : toTxn(pb.TxnRequest.decode(r)));
 const REFUSED_TXN: TxnRequest = { kind: "txn", compare: [], success: [{ kind: "empty" }], failure: [] };
 export const fromTxn = (r: TxnRequest): pb.TxnRequestInit => ({

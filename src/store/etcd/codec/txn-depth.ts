@@ -4,12 +4,12 @@ import { TXN_DEPTH_MAX } from "../api/index.js";
 /** Tags of TxnRequest.success and .failure, and of RequestOp.request_txn. */
 const BRANCH_TAGS: readonly number[] = [18, 26];
 const NESTED_TAGS: readonly number[] = [34];
-/** Two tags and two lengths. */
+/** Each nesting level takes at least two tags and two lengths. */
 const LEVEL_BYTES_MIN = 4;
 
 /**
- * Whether the TxnRequest that `reader` is about to read nests deeper than TXN_DEPTH_MAX. The generated decoder recurses without a limit, so
- * this is asked first. `reader` is not moved. Throws RangeError for bytes that are no message.
+ * Whether the TxnRequest that `reader` is about to read nests deeper than TXN_DEPTH_MAX. Call this first, because the generated decoder
+ * recurses without a limit. Does not advance `reader`. Throws RangeError for a malformed message.
  */
 export function nestsTooDeeply({ buf, pos, len }: Reader): boolean {
   if (len - pos < TXN_DEPTH_MAX * LEVEL_BYTES_MIN) return false;

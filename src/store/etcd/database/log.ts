@@ -127,7 +127,7 @@ function parseHeader(bytes: Bytes): { readonly user: string; readonly authRevisi
   return { user, authRevision };
 }
 
-/** What an etcd's log has beyond its database, and the alarms under which the first of these entries was applied. */
+/** The entries in an etcd's log that its database lacks, and the alarms that were active when the first of them was applied. */
 export interface EtcdTail {
   readonly entries: readonly EtcdEntry[];
   readonly alarms: readonly AlarmMember[];

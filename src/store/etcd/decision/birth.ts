@@ -4,8 +4,9 @@ import { type Objection, refuse } from "./outcome.js";
 import { askUnasked, hasStarted, knownPeers, listsMember, listsOf, questionsTo, urlsOf } from "./peers.js";
 
 /**
- * Decides before a member's log is first made. A member that lost its log would vote again in terms in which it has voted, and elect a
- * leader that lacks acknowledged writes. A founder beside a running cluster would begin a second one. Without evidence of either, it goes.
+ * Decides whether a member may create its log. A member that lost its log would vote twice in a term, and could elect a leader that lacks
+ * acknowledged writes. A founder next to a running cluster would bootstrap a second one. The start is allowed if there is no evidence of
+ * either.
  */
 export function objectToBirth(identity: Identity, evidence: Evidence): Objection {
   return (
@@ -29,7 +30,7 @@ function objectToSiblings({ founder, clusterId }: Identity, { siblings }: Eviden
   return other && refuse({ rule: "otherClusterExists", at: other, clusterId: other.clusterId });
 }
 
-/** Asks every known peer for its members too. etcd's members and Trimast's do not understand each other, and would try for ever. */
+/** Also requests the member list of every known peer. etcd and Trimast members cannot talk to each other, and would retry forever. */
 export function objectToEtcd(evidence: Evidence): Objection {
   const { replies } = evidence;
   const peers = knownPeers(evidence);

@@ -3,16 +3,16 @@ export interface RecordedStart {
   readonly count: number;
   readonly nonce: number;
 }
-/** A start as a hello states it, with the nonces of the starts before it, newest first. */
+/** A start as it is sent in a hello, with the nonces of the earlier starts, newest first. */
 export interface StatedStart extends RecordedStart {
   readonly earlierNonces: readonly number[];
-  /** All starts of its directory have had the same tag. */
+  /** True if all starts of the directory have had the same tag. */
   readonly hasOneTag?: boolean;
 }
 
 const TAG_BITS = 16;
 
-/** The upper half of a nonce names the directory, and its copies. So peers of every release keep that name on record with the nonce. */
+/** The upper half of a nonce is a tag that identifies the directory and its copies. Peers of every release thus record it with the nonce. */
 export const tagOf = (nonce: number): number => nonce >>> TAG_BITS;
 export const nextNonce = (last: number | undefined, random: number): number =>
   last === undefined ? random : tagOf(last) * 2 ** TAG_BITS + (random % 2 ** TAG_BITS);
@@ -25,7 +25,7 @@ export type Descent = "continues" | "contradicts" | "unknown";
 
 export function descentOf(recorded: RecordedStart | undefined, { count, nonce, earlierNonces, hasOneTag }: StatedStart): Descent {
   if (recorded === undefined) return "unknown";
-  // An empty directory that has restarted often enough would otherwise pass for one whose past is too long ago.
+  // Otherwise an emptied directory that has restarted often enough would look like one whose recorded start is too old to be listed.
   if (hasOneTag === true && tagOf(nonce) !== tagOf(recorded.nonce)) return "contradicts";
   if (count < recorded.count) return "contradicts";
   const stated = [nonce, ...earlierNonces][count - recorded.count];
@@ -35,27 +35,27 @@ export function descentOf(recorded: RecordedStart | undefined, { count, nonce, e
 
 /** A peer refuses this member's start, because it has seen another start of the same member. */
 export interface Denial {
-  /** The descent of the witness itself. If it continues a start that this directory has seen, both are of one founding. */
+  /** How the witness's own start relates to this member's record of it. "continues" proves that both come from the same bootstrap. */
   readonly witness: Descent;
-  /** The start that the witness has seen had this directory's tag, which proves the same. */
+  /** True if the start that the witness has seen had this directory's tag, which also proves a common bootstrap. */
   readonly hasSeenThisDirectory: boolean;
   /** The witness is a member of this member's cluster. */
   readonly isListed: boolean;
-  /** This member has acknowledged no client's write. */
+  /** True if this member has never acknowledged a client's write. */
   readonly holdsNothing: boolean;
 }
 
 export type DenialVerdict =
-  /** `isFinal`: the verdict is stored, and refuses later starts without a witness. */
+  /** If `isFinal` is set, the verdict is stored, and later starts are refused even without a witness. */
   | { readonly kind: "stop"; readonly rule: "ranBefore" | "oldCopy"; readonly isFinal: boolean }
   | { readonly kind: "goOn"; readonly rule: "otherFounding" };
 
 /**
- * Ids follow from flags, so members that lost their disks can found their cluster a second time, and then each founding refuses the other.
- * Only a witness of the same founding proves that this directory is out of date.
+ * IDs are derived from flags, so members that lost their disks can bootstrap their cluster a second time. The two clusters then refuse
+ * each other. Only a witness from the same bootstrap proves that this directory is out of date.
  */
 export function judgeDenial({ witness, hasSeenThisDirectory, isListed, holdsNothing }: Denial): DenialVerdict {
-  // An empty founder must not come back while its peers are away. If both sides have a past, either may be the one that was there first.
+  // An empty founder must not restart while its peers are down. If the histories contradict each other, either side may be the original.
   if (holdsNothing) return { kind: "stop", rule: "ranBefore", isFinal: witness !== "contradicts" };
   if (witness === "continues" || hasSeenThisDirectory) return { kind: "stop", rule: "oldCopy", isFinal: true };
   if (witness === "unknown" && isListed) return { kind: "stop", rule: "oldCopy", isFinal: false };

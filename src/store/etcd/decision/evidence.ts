@@ -9,7 +9,7 @@ export interface Ids {
 
 /** The contents of identity.json. Every release takes the ids from it, so earlier ones start a restored directory too. */
 export interface StoredIds extends Ids {
-  /** Set for a restored member: the cluster id that its configuration gives a new cluster. */
+  /** Set for a restored member. It is the cluster ID that the member's configuration would give a new cluster. */
   readonly founders?: ClusterId;
   /** Set by `rejoin`: the learner promotes itself when it has caught up. */
   readonly wantsVote?: boolean;
@@ -18,7 +18,7 @@ export interface StoredIds extends Ids {
 /** A member's identity, and the members that it knows at its first start. */
 export interface Identity extends Ids {
   readonly members: readonly Member[];
-  /** True if it is one of the members that the cluster is born with. */
+  /** True for the cluster's initial members. */
   readonly founder: boolean;
   readonly isRestored: boolean;
 }
@@ -28,10 +28,10 @@ export interface Flags extends Ids {
   readonly members: readonly Member[];
   readonly peerUrls: readonly string[];
   readonly initialState: "new" | "existing";
-  /** Existing data identifies the member, whatever the flags say. */
+  /** If true, existing data identifies the member, regardless of the flags. */
   readonly identityFromData: boolean;
   readonly forceNewCluster: boolean;
-  /** Trimast's own commands refuse a force that has acted already. With etcd's flags it is a warning. */
+  /** Trimast's own commands refuse a force flag that has already taken effect. With etcd's flags, that only causes a warning. */
   readonly refusesSpentForce: boolean;
 }
 
@@ -49,25 +49,25 @@ export interface Directory {
   /** The member that the promise record or the log names. */
   readonly owner: Ids | undefined;
   readonly identityFile: StoredIds | "absent" | "damaged";
-  /** There is something of a log or a state, sound or not. */
+  /** True if any part of a log or a state exists, even a damaged one. */
   readonly hasData: boolean;
   readonly hasLog: boolean;
-  /** The log belongs on another disk, which may not be mounted. */
+  /** True if the log is configured to be on a separate disk, which may not be mounted. */
   readonly hasLogDisk: boolean;
   readonly isRemoved: boolean;
-  /** A peer has seen this member with another directory, before this one was begun. */
+  /** True if a peer saw this member with another directory before this one was created. */
   readonly wasEmptied: boolean;
   readonly hasForceActed: boolean;
   /** Marks that the operator or another member has overruled are left out. */
   readonly replacedBy: readonly ReplacedMark[];
 }
 
-/** What reading the log and the state shows. "blank": an interrupted first start has left nothing that counts. */
+/** The result of reading the log and the state. "blank" means that an interrupted first start has left no relevant data. */
 export type Surveyed =
   | { readonly kind: "blank" }
   | {
       readonly kind: "used";
-      /** Undefined without a sound state. */
+      /** Undefined if there is no intact state. */
       readonly members: readonly Member[] | undefined;
       /** The members that the log names after the checkpoint, and the founders if there is no state. Force queries them too, because they may complete a quorum. */
       readonly logged?: readonly Member[];
@@ -75,13 +75,13 @@ export type Surveyed =
       readonly gone?: readonly MemberId[];
       /** Undefined if the member would refuse to open. */
       readonly loss: Loss | undefined;
-      /** The log has a membership change that is not known to be committed. */
+      /** True if the log has a membership change that is not known to be committed. */
       readonly isChanging: boolean;
-      /** The log may have had entries that are gone. */
+      /** True if the log may have lost entries. */
       readonly lacksEntries: boolean;
     };
 
-/** The machine's record that this member has had a log. It lies outside the directory. Ids are hexadecimal, and absent if it is damaged. */
+/** The machine's record that this member has had a log, kept outside the data directory. IDs are hexadecimal, and absent if the record is damaged. */
 export interface MachineRecord {
   readonly id?: string;
   readonly clusterId?: string;
@@ -94,20 +94,20 @@ export interface Sibling {
   readonly hasIdentityFile: boolean;
 }
 
-/** The members that a peer knows. All releases answer this on their peer ports. */
+/** The members that a peer knows. All releases serve this list on their peer ports. */
 export interface MemberList {
   readonly clusterId: ClusterId;
   readonly memberId: MemberId;
   readonly members: readonly Member[];
 }
 
-/** What each question to a peer's address can yield. */
+/** The response type of each query to a peer. */
 export interface Answers {
   readonly members: MemberList;
-  /** The list after a linearizable read. Only a peer whose cluster has a quorum answers, and its list is current. */
+  /** The member list after a linearizable read, which is therefore current. Only a peer whose cluster has a quorum responds. */
   readonly quorum: MemberList;
   readonly standing: Standing;
-  /** The version of an etcd that listens there. */
+  /** The etcd version, if etcd listens at the address. */
   readonly etcd: string;
 }
 export type Topic = keyof Answers;
@@ -116,7 +116,7 @@ export interface Question {
   readonly url: string;
 }
 
-/** The replies so far, by topic and URL. Undefined is silence, which is no evidence of anything. */
+/** The replies so far, by topic and URL. Undefined means that the peer did not respond, which is no evidence of anything. */
 export type Replies = { readonly [T in Topic]: ReadonlyMap<string, Answers[T] | undefined> };
 
 export interface Evidence {
@@ -127,6 +127,6 @@ export interface Evidence {
   readonly survey?: Surveyed;
   readonly siblings?: readonly Sibling[];
   readonly replies: Replies;
-  /** False once the start has waited as long as it may. */
+  /** False once the start has reached its time limit for waiting. */
   readonly mayWait: boolean;
 }

@@ -1,5 +1,5 @@
-/** In a member's directory: it was removed from its cluster. */
+/** This file in a member's directory records that the member was removed from its cluster. */
 export const REMOVED_FILE = "removed";
-/** In a member's directory, if its ids do not follow from the flags: it joined later, or was restored. */
+/** This file holds a member's IDs if they cannot be derived from the flags, because the member joined later or was restored. */
 export const IDENTITY_FILE = "identity.json";
 export const WAL_DIRECTORY = "wal";

@@ -9,7 +9,7 @@ const othersIn = (survey: Surveyed, { id }: Identity): readonly Member[] =>
 const eachOnce = (members: readonly Member[]): readonly Member[] =>
   members.filter((member) => members.find(({ id }) => id === member.id) === member);
 
-/** Force removes the other members, unless that would split a cluster that works or can work. */
+/** A forced start removes the other members. It is refused if that would split a cluster that has a quorum or can regain one. */
 export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const { survey, replies } = evidence;
   if (survey?.kind !== "used") return { kind: "survey", identity };
@@ -27,9 +27,9 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   );
   if (ask !== undefined) return ask;
   const goOn = led.filter((list) => !listsMember(list, identity.id));
-  // The flag may be in every unit. It is spent here, or a restart would found a second cluster as soon as the forced one is away.
+  // The flag may be in every member's unit. Mark it as used, or a restart would create a second cluster whenever the forced one is down.
   if (goOn.length > 0) return refuse({ rule: "quorumNotLost", finding: "goesOnWithout", names: namesOf(goOn) }, { kind: "spendForce" });
-  // A start with an absent log might not take part. Trying one would vote, which retires the original if this directory is a copy.
+  // Without its log this member might not vote. A trial start is no option: its vote would retire the original if this directory is a copy.
   const own = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
   if (canElectWith(replies, lists, own)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: namesOf(lists) });
   const askForLeader = askUnasked(replies, questionsAfter(lists, "quorum"));
@@ -40,7 +40,7 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent }] : [] };
 }
 
-/** For a flag that has acted already. The member itself ignores it, with a warning. */
+/** Handles a force flag that has already taken effect. The member itself would ignore it with a warning. */
 export function objectToSpentForce(identity: Identity, { flags, survey }: Evidence): Objection {
   if (!flags.forceNewCluster || !flags.refusesSpentForce) return undefined;
   if (survey === undefined) return { kind: "survey", identity };

@@ -13,7 +13,7 @@ interface Identified {
 const identified = (identity: Identity, ...effects: readonly Effect[]): Identified => ({ kind: "identified", identity, effects });
 const asFounder = ({ id, clusterId, members }: Flags): Identity => ({ id, clusterId, members, founder: true, isRestored: false });
 
-/** A founder's ids follow from the flags. A member that was added later got its id from the cluster: it asks once, and stores the answer. */
+/** A founder's IDs are derived from the flags. A member that was added later requests its ID from the cluster once, and stores it. */
 export function identify(evidence: Evidence): Identified | Inquiry | Refuse {
   const { flags, directory } = evidence;
   const { owner, identityFile: file } = directory;
@@ -37,8 +37,8 @@ export function identify(evidence: Evidence): Identified | Inquiry | Refuse {
 }
 
 /**
- * Finds the entry that `member add` has made for this address. That must not need a quorum, which may need this member. So the peers' own
- * lists are enough if they agree, and a linearizable list only settles what they leave open.
+ * Finds the entry that `member add` has created for this address. That must work without a quorum, because the quorum may need this
+ * member. The peers' local lists are therefore enough if they agree; a linearizable list is used only if they are inconclusive.
  */
 function findEntry(evidence: Evidence): Identified | Inquiry | Refuse {
   const { flags, replies, mayWait } = evidence;
@@ -59,7 +59,7 @@ function findEntry(evidence: Evidence): Identified | Inquiry | Refuse {
     return entry === undefined ? [] : [{ entry, list }];
   });
   const unstarted = entries.filter(({ entry }) => isUnstarted(entry));
-  // An entry that has started is taken only to be refused for that reason.
+  // An entry that has already started is selected only so that the refusal can give that reason.
   const [found, ...others] = unstarted.length > 0 ? unstarted : entries;
   if (found !== undefined && others.every(({ entry }) => entry.id === found.entry.id)) {
     const ids = { id: found.entry.id, clusterId: found.list.clusterId };

@@ -4,18 +4,18 @@ import type { Identity, Replies } from "./evidence.js";
 import type { Ask } from "./outcome.js";
 import { askUnasked, hasMajorityWithout, listsOf, type PeerList, questionsAfter } from "./peers.js";
 
-/** What a member that is open knows of the voters that have no link to it. */
+/** The information that a running member has about the voters that are not connected to it. */
 export interface Neighbourhood {
   readonly identity: Identity;
-  /** All voters, this member among them. */
+  /** All voters, including this member. */
   readonly voters: readonly Member[];
-  /** Voters whose state has this member's removal. Those of another founding are left out. */
+  /** Voters that have applied this member's removal. Voters from another bootstrap are excluded. */
   readonly removedBy: readonly MemberId[];
-  /** This member's data is no more than its birth or a backup gave it. */
+  /** True if this member has no data beyond what it got at bootstrap or from a backup. */
   readonly isDispensable: boolean;
-  /** No client has been served yet, and no peer has stated a later incarnation. */
+  /** True while no client has been served and no peer has reported a later incarnation. */
   readonly isStarting: boolean;
-  /** The unlinked voters have been asked for their members. */
+  /** The replies include the member lists of the disconnected voters. */
   readonly replies: Replies;
 }
 
@@ -26,25 +26,25 @@ export type NeighbourVerdict =
   /** `foreign` are members of other clusters, to be reported. */
   | { readonly kind: "goOn"; readonly foreign: readonly PeerList[] };
 
-/** Neither stop is stored, so the next start asks again. */
+/** Neither "stop" verdict is stored, so the next start queries the peers again. */
 export function judgeNeighbours(at: Neighbourhood): NeighbourVerdict {
   const { identity, voters, replies } = at;
   const lists = listsOf(replies, "members", voters);
   const foreign = lists.filter(({ clusterId }) => clusterId !== identity.clusterId);
   const displacing = hasMajorityWithout(voters.length, foreign.length) ? [] : foreign;
-  // A peer that was forced under a release before 0.5.0 states no incarnation. A proven removal stops the member as any removal does.
+  // A peer that was forced under a release before 0.5.0 sends no incarnation. A proven removal is handled like any other removal.
   const removers = at.isStarting && !isRemovalProven(at) ? lists.filter(({ memberId }) => at.removedBy.includes(memberId)) : [];
   const ask = askUnasked(replies, questionsAfter([...displacing, ...removers], "quorum"), questionsAfter(displacing, "standing"));
   if (ask !== undefined) return ask;
   const isLed = ({ url }: PeerList): boolean => replies.quorum.get(url) !== undefined;
   const working = displacing.find(isLed);
-  // Members that lost their disks may have founded that cluster, and then this one has the data.
+  // The other cluster may have been bootstrapped by members that lost their disks, in which case this member has the data.
   const isSuccessor = displacing.some(({ url }) => replies.standing.get(url)?.isRestored !== false);
   if (working !== undefined && (isSuccessor || at.isDispensable)) return { kind: "stop", rule: "missedRestore", foreign, working };
   const by = removers.filter(isLed);
   return by.length > 0 ? { kind: "stop", rule: "leftBehind", by } : { kind: "goOn", foreign };
 }
 
-/** One peer's word may come from a force, while the others kept their majority. So the rest of the voters must be no majority. */
+/** A peer may report the removal after a force, while the others kept their majority. It is proven only if the remaining voters are no majority. */
 export const isRemovalProven = ({ voters, removedBy }: Pick<Neighbourhood, "voters" | "removedBy">): boolean =>
   removedBy.length > 0 && !hasMajorityWithout(voters.length, removedBy.length);

@@ -2,7 +2,7 @@ import type { Member } from "../api/index.js";
 import type { Identity, Ids, Question, ReplacedMark, Sibling } from "./evidence.js";
 import type { StartRule } from "./rules.js";
 
-/** The peer whose word a refusal rests on. */
+/** The peer whose reply caused a refusal. */
 interface Source {
   readonly name: string;
   readonly url: string;
@@ -15,7 +15,7 @@ type Refusals =
   | { readonly rule: "etcdAmongMembers"; readonly at: Source; readonly version: string }
   | { readonly rule: "ranBefore"; readonly id: Ids["id"]; readonly says: "machine" | "restore" | "peer" | "directory" }
   | { readonly rule: "otherClusterExists"; readonly at: Source | Sibling; readonly clusterId: bigint }
-  /** Without a `current` list, the entry may exist on a member that does not answer. */
+  /** Without a `current` list, the entry may exist on an unreachable member. */
   | { readonly rule: "notAdded"; readonly lists: "none" | "stale" | "current" }
   | { readonly rule: "logAbsent"; readonly id: Ids["id"] }
   | { readonly rule: "olderDirectory"; readonly own: Ids; readonly sibling: Sibling }
@@ -23,10 +23,10 @@ type Refusals =
   | { readonly rule: "quorumNotLost"; readonly finding: "goesOnWithout" | "canElect" | "hasLeader"; readonly names: string }
   | { readonly rule: "replaced"; readonly mark: ReplacedMark };
 
-/** Why a member does not start. The guard puts it into words. */
+/** The reason why a member does not start. The guard turns it into an error message. */
 export type Refusal = Refusals & { readonly rule: StartRule };
 
-/** What a decision changes in the directory, or reports, before the member opens or the start ends. */
+/** A change to the directory, or a report, that is carried out before the member opens or the start fails. */
 export type Effect =
   | { readonly kind: "storeIdentity"; readonly ids: Ids }
   | { readonly kind: "spendForce" }
@@ -39,7 +39,7 @@ export interface Ask {
   readonly questions: readonly Question[];
 }
 
-/** The decision needs more evidence. After "wait", the peers' replies are forgotten and they are asked again. */
+/** A request for more evidence. After "wait", the peers' replies are discarded and the peers are queried again. */
 export type Inquiry =
   | Ask
   | { readonly kind: "survey"; readonly identity: Identity }
@@ -52,7 +52,10 @@ export interface Refuse {
   readonly effects: readonly Effect[];
 }
 
-/** "birth" founds a cluster, "join" begins an empty member of one, "restart" opens existing data, and "force" goes on alone with it. */
+/**
+ * "birth" bootstraps a cluster, "join" starts an empty member of one, "restart" opens existing data, and "force" makes it a single-member
+ * cluster.
+ */
 export interface Go {
   readonly kind: "birth" | "join" | "restart" | "force";
   readonly identity: Identity;

@@ -6,7 +6,7 @@ import { canElect, decodeNextVoters, type Loss } from "./standing.js";
 
 export type Peer = Pick<Member, "name" | "peerUrls">;
 
-/** A peer's list of members, and where it answered. */
+/** A peer's member list, with the address that returned it. */
 export interface PeerList extends MemberList {
   readonly name: string;
   readonly url: string;
@@ -19,13 +19,13 @@ export const questionsTo = (urls: readonly string[], topic: Topic): readonly Que
   [...new Set(urls)].map((url) => ({ topic, url }));
 export const questionsAfter = (lists: readonly PeerList[], topic: Topic): readonly Question[] => lists.map(({ url }) => ({ topic, url }));
 
-/** Undefined if all these questions have been asked. */
+/** Returns an inquiry for the questions that have not been sent yet, or undefined if there are none. */
 export function askUnasked(replies: Replies, ...asked: readonly (readonly Question[])[]): Ask | undefined {
   const questions = asked.flat().filter(({ topic, url }) => !replies[topic].has(url));
   return questions.length === 0 ? undefined : { kind: "ask", questions };
 }
 
-/** One list for each peer that has given one. */
+/** Returns one list for each peer that has responded. */
 export function listsOf(replies: Replies, topic: "members" | "quorum", peers: readonly Peer[]): readonly PeerList[] {
   return peers.flatMap(({ name, peerUrls }) =>
     peerUrls
@@ -37,7 +37,7 @@ export function listsOf(replies: Replies, topic: "members" | "quorum", peers: re
   );
 }
 
-/** The flags may be out of date and so may any one list, so the peers are all members that any of them names. */
+/** Returns every member that the flags or any list names, because each of these sources may be out of date. */
 export function knownPeers({ flags, replies }: Pick<Evidence, "flags" | "replies">, stored: readonly Peer[] = []): readonly Peer[] {
   const named = [...replies.members.values()].flatMap((list) => list?.members ?? []);
   const seen = new Set(flags.peerUrls);
@@ -59,18 +59,18 @@ export const hasMajorityWithout = (voters: number, lost: number): boolean => vot
 
 export const namesOf = (lists: readonly PeerList[]): string => lists.map(({ name, url }) => name || url).join(", ");
 
-/** How this member would take part in an election. Without a `loss` it would not. */
+/** How this member would take part in an election. If `loss` is undefined, it would not take part. */
 export interface OwnPart {
   readonly id: MemberId;
   readonly loss: Loss | undefined;
   readonly isChanging: boolean;
 }
 
-/** Goes by the peers' lists, which may be newer than this member's. A peer that states no loss is of an earlier release, and votes. */
+/** Uses the peers' member lists, which may be newer than the local one. A peer that reports no loss runs an earlier release, and votes. */
 export function canElectWith(replies: Replies, lists: readonly PeerList[], own: OwnPart): boolean {
   const losses = new Map(lists.map(({ memberId, url }) => [memberId, replies.standing.get(url)?.loss ?? "none"]));
   if (own.loss !== undefined) losses.set(own.id, own.loss);
-  // A member that has lost the end of its log may have lost a change with it, so any member's knowledge of one counts.
+  // A member that lost the end of its log may have lost a membership change with it, so a change that any member reports counts.
   const stated = lists.flatMap(({ url }) => [replies.standing.get(url)?.nextVoters]).find((voters) => voters !== undefined);
   const next = decodeNextVoters(stated ?? (own.isChanging ? "unknown" : undefined));
   return lists.some(({ members }) => canElect({ voters: voterIds(members), next }, losses));

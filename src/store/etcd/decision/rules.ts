@@ -1,4 +1,4 @@
-/** Every rule that decides whether a member starts or goes on. RULES.md names the history that needs each one. */
+/** The rules that decide whether a member starts or keeps running. RULES.md describes the scenario that needs each one. */
 export const START_RULES = {
   removed: "a member that was removed does not start",
   identityUnknown: "a damaged identity file needs a log that names its member",

@@ -6,20 +6,20 @@ export const STANDING_BYTES_MAX = 64 * 1024;
 /** Whether a member lacks entries that it acknowledged. */
 export type Loss = "none" | "possible" | "proven";
 
-/** What a member says of itself to one that it has no link with. Ids are hexadecimal. Releases before 0.5.0 say nothing. */
+/** The status that a member reports to a peer that it has no link with. IDs are hexadecimal. Releases before 0.5.0 do not report it. */
 export interface Standing {
   readonly name: string;
   readonly clusterId: string;
   readonly memberIds: readonly string[];
   readonly quorumAgeMs: number;
   readonly loss: Loss;
-  /** Ids of the successors in spite of which it goes on. */
+  /** The IDs of the successors in spite of which the member keeps running. */
   readonly overruled: readonly string[];
-  /** Present if `recover` made its cluster. */
+  /** Present if the member's cluster was created by `recover`. */
   readonly recovery?: { readonly ageMs: number; readonly ancestors: readonly string[] } | undefined;
-  /** Present during a change of members: `next` of Raft's `Electorate`. */
+  /** During a membership change, this is `next` of Raft's `Electorate`. */
   readonly nextVoters?: readonly string[] | "unknown" | undefined;
-  /** False if its cluster was founded empty, as far as it knows. Release 0.5.0 does not say. */
+  /** False if the cluster was bootstrapped empty, as far as the member knows. Release 0.5.0 omits the field. */
   readonly isRestored?: boolean;
 }
 
@@ -28,7 +28,7 @@ export const encodeStanding = (standing: Standing | undefined): Uint8Array => ut
 const isId = (value: unknown): boolean => typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value);
 const areIds = (value: unknown): boolean => Array.isArray(value) && value.every(isId);
 
-/** Ids become file names, so they are checked. */
+/** IDs are validated because they become file names. */
 export function decodeStanding(bytes: Uint8Array): Standing | undefined {
   if (bytes.length > STANDING_BYTES_MAX) return undefined;
   try {
@@ -52,7 +52,7 @@ export const decodeNextVoters = (next: Standing["nextVoters"]): Electorate["next
 
 const BALLOTS = { none: true, possible: "doubt", proven: "loss" } as const satisfies Record<Loss, Ballot>;
 
-/** Whether the best log wins an election in which just these members vote, each with the objection that its loss may cause. */
+/** Whether the member with the best log wins an election in which only these members vote. A member's loss may make it object. */
 export function canElect(electorate: Electorate, losses: ReadonlyMap<MemberId, Loss>): boolean {
   return decideElection(electorate, new Map([...losses].map(([id, loss]) => [id, BALLOTS[loss]]))) === "won";
 }

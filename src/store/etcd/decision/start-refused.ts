@@ -1,7 +1,7 @@
 export interface StartRefusal {
   readonly reason: "restoring" | "lostData" | "otherCluster" | "force";
   readonly what: string;
-  /** The command that is right. */
+  /** The command that the operator should run instead. */
   readonly fix: string;
 }
 

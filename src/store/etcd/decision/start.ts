@@ -7,7 +7,10 @@ import { type Decision, type Effect, type Objection, refuse } from "./outcome.js
 import { askUnasked, canElectWith, knownPeers, listsOf, questionsAfter, questionsTo, urlsOf } from "./peers.js";
 import { isFellow } from "./standing.js";
 
-/** Decides how a member starts. The caller gathers what an inquiry asks for and calls again, until the member goes or is refused. */
+/**
+ * Decides how a member starts. If the result is an inquiry, the caller gathers that evidence and calls again, until the start is allowed
+ * or refused.
+ */
 export function decideStart(evidence: Evidence): Decision {
   const { flags, directory } = evidence;
   const mayForce = flags.forceNewCluster && !directory.hasForceActed;
@@ -36,7 +39,7 @@ function decideAs(identity: Identity, evidence: Evidence, mayForce: boolean): De
   return objectToSpentForce(identity, evidence) ?? objectToAbsentLog(identity, evidence) ?? restartUnlessReplaced(identity, evidence);
 }
 
-/** One master's directory from before a restore was put back beside restored ones. Putting all of them back is allowed. */
+/** Refuses a directory from before a restore that was put back next to restored ones. Putting all of them back is allowed. */
 function objectToOlderDirectory(identity: Identity, { directory, record, siblings }: Evidence): Objection {
   const recorded = record?.clusterId;
   // With a wrong configuration the log is not of this cluster, and the member reports that.
@@ -62,7 +65,7 @@ function objectToAbsentLog(identity: Identity, evidence: Evidence): Objection {
   return evidence.mayWait ? { kind: "wait", rule: "logAbsent" } : refusal;
 }
 
-/** If one of the others has a torn write, they need this member's vote. One that waits for its own log does not answer. */
+/** If a peer has a torn write, the election needs this member's vote. A peer that is waiting for its own log does not respond. */
 function findLeader(identity: Identity, evidence: Evidence, survey: Extract<Surveyed, { kind: "used" }>): Objection | "none" {
   const { replies } = evidence;
   const peers = knownPeers(evidence, survey.members);

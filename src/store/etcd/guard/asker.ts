@@ -14,18 +14,18 @@ import {
 import type { PeerCall, PeerCalls } from "./ports.js";
 
 export const MEMBER_LIST_PATH = ClusterService.memberList.path;
-/** Request and response are a `Standing` as JSON. An empty request only asks. */
+/** Request and response are each a `Standing` as JSON. The request may be empty. */
 export const STANDING_PATH = "/trimast.Master/Standing";
 
-/** Covers a TLS handshake on a busy machine. A closed port answers immediately, so only a silent peer costs this time. */
+/** Allows for a TLS handshake on a busy machine. A closed port fails immediately, so only an unresponsive peer takes this long. */
 const LIST_MS_MAX = 5_000;
 export const STANDING_MS_MAX = 3_000;
 const ETCD_MS_MAX = 400;
 const LIST_BYTES_MAX = 1024 * 1024;
 
-/** Asks peers over their ports. Silence and an answer that cannot be read are both undefined. */
+/** Queries peers on their peer ports. The result is undefined if there is no response or it cannot be decoded. */
 export class Asker {
-  /** The last reason for silence at any address, for a refusal to name. */
+  /** The error of the last failed request to any address, for use in a refusal's message. */
   lastFailure: string | undefined;
   readonly #calls: PeerCalls;
 
@@ -39,14 +39,14 @@ export class Asker {
     return bytes && decodeList(bytes);
   }
 
-  /** With `own`, the peer learns this member's standing too. */
+  /** If `own` is given, it is sent to the peer with the request. */
   async standing(url: string, own?: Standing): Promise<Standing | undefined> {
     const call = { path: STANDING_PATH, request: encodeStanding(own), timeoutMs: STANDING_MS_MAX, answerBytesMax: STANDING_BYTES_MAX };
     const bytes = await this.#call(url, call);
     return bytes && decodeStanding(bytes);
   }
 
-  /** Asks all questions at the same time, and returns the replies with theirs added. */
+  /** Sends all questions concurrently, and returns `replies` with the new ones added. */
   async gather(replies: Replies, questions: readonly Question[], listMs?: number): Promise<Replies> {
     const add = async <T extends Topic>(topic: T, ask: (url: string) => Promise<Answers[T] | undefined>) => {
       const urls = new Set(questions.flatMap((question) => (question.topic === topic ? [question.url] : [])));
@@ -77,7 +77,7 @@ function decodeList(bytes: Bytes): MemberList | undefined {
     const ids = header && { clusterId: clusterId(header.clusterId), memberId: memberId(header.memberId) };
     return ids && { ...ids, members: members.map((m) => ({ ...m, id: memberId(m.id) })) };
   } catch {
-    // Another program has the port.
+    // Another program is listening on the port.
     return undefined;
   }
 }

@@ -19,7 +19,7 @@ interface Open {
   readonly watch: PeerWatch;
 }
 
-/** Keeps a start from founding a cluster by accident or splitting one. Its methods are in the order of a start. */
+/** Keeps a start from accidentally bootstrapping or splitting a cluster. The methods appear in the order in which a start calls them. */
 export class StartGuard {
   readonly asker: Asker;
   readonly #start: Identified;
@@ -57,12 +57,12 @@ export class StartGuard {
     const { asker } = this;
     const succession = new Succession(start, { member, asker, overruled: marksIn(await start.host.disk.list("."), "overruled") });
     const watch = new PeerWatch(start, { member, succession, asker, pauses: this.#pauses });
-    // A learner answers its peers too, because it may be the only one that has seen a member start.
+    // A learner also serves its peers' queries, because it may be the only member that has seen another one start.
     this.#open = { member, api: new MemberApi(member, member.parts.config), succession, watch };
     if (this.#isRemovalPending) this.removed();
   }
 
-  /** Serves a request to the peer port. Undefined for a path that is not served, or not yet. */
+  /** Serves a request on the peer port. Returns undefined if the path is unknown or not served yet. */
   answer(path: string, request: Bytes): Promise<Bytes> | undefined {
     const open = this.#open;
     if (open === undefined) return undefined;
@@ -70,13 +70,16 @@ export class StartGuard {
     return path === MEMBER_LIST_PATH && this.#isAdmitting ? listMembers(open.api, request) : undefined;
   }
 
-  /** Runs before clients are served. A leader ends the wait for silent peers; the checks go on, and end the process if they must. */
+  /**
+   * Runs before clients are served. It stops waiting for unresponsive peers once there is a leader. The checks then continue, and may
+   * still end the process.
+   */
   async admit(): Promise<void> {
     const { member, succession, watch } = present(this.#open, "an open member");
     this.#isAdmitting = true;
-    // A member that was just born has asked its peers already.
+    // A new member has already queried its peers.
     const checked = this.#kind === "birth" || this.#kind === "join" ? Promise.resolve() : watch.checkAtStart();
-    // If a verdict ends the start first, no caller is left for this one.
+    // If a verdict ends the start first, nothing awaits this promise.
     checked.catch(() => {});
     await unlessLed(member, checked);
     await succession.settled();
@@ -85,7 +88,7 @@ export class StartGuard {
     );
   }
 
-  /** The member has heard of its removal. The others tell it so, but they may be away at its next start, so a proven one is stored. */
+  /** Called when the member learns of its removal. A proven removal is stored, because the peers that report it may be down at the next start. */
   removed(): void {
     const { host, machine, removed, onRule } = this.#start;
     const open = this.#open;

@@ -1,4 +1,4 @@
-// Verdicts about a successor are files in the member's directory, named by the successor's id, because they must hold while it is away.
+// Verdicts about a successor must hold while it is unreachable, so they are stored as files in the member's directory, named by its ID.
 import { utf8, utf8Text } from "../../../lib/base/index.js";
 import type { Disk } from "../../../lib/host/index.js";
 import type { ReplacedMark } from "../decision/index.js";

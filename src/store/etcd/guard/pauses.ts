@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../../lib/host/index.js";
 
-/** The waits of a guard's loops. After `stop` none of them ends, so the loops do nothing more and keep no process alive. */
+/** Timers for the guard's loops. After `stop` no wait resolves, so the loops halt and do not keep the process alive. */
 export class Pauses {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();

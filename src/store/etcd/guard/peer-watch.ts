@@ -20,7 +20,7 @@ import type { Pauses } from "./pauses.js";
 import type { Identified } from "./ports.js";
 import type { Succession } from "./succession.js";
 
-/** How long silent peers may delay a start. Later checks wait longer. */
+/** How long unresponsive peers may delay a start. Later checks wait longer. */
 const FIRST_ANSWER_MS_MAX = 2_000;
 const FIRST_DIALS_POLL_MS = 10;
 const CHECK_EVERY_MS = 2_000;
@@ -35,13 +35,13 @@ export interface WatchParts {
   readonly pauses: Pauses;
 }
 
-/** Finds out why voters have no link to this member: they may belong to another cluster now, or have gone on without it. */
+/** Finds out why voters are not connected to this member: they may belong to another cluster now, or have removed it. */
 export class PeerWatch {
   readonly #start: Identified;
   readonly #with: WatchParts;
-  /** Addresses and cluster ids that the log has reported already. */
+  /** Addresses and cluster IDs that have already been logged. */
   readonly #reported = new Set<string>();
-  /** The members of another founding at the last check. */
+  /** The members that came from another bootstrap at the last check. */
   #suspects: readonly MemberId[] = [];
 
   constructor(start: Identified, parts: WatchParts) {
@@ -53,7 +53,7 @@ export class PeerWatch {
   async checkAtStart(): Promise<void> {
     const { member, pauses } = this.#with;
     const endMs = member.nowMs() + FIRST_ANSWER_MS_MAX;
-    // A peer states its incarnation, and this member's removal, in its answer to the first dial.
+    // A peer reports its incarnation, and this member's removal, in its response to the first dial.
     const isDialling = (): boolean => member.peers.views().some(({ state, dials }) => state === "dialling" && dials === 1);
     while (isDialling() && member.nowMs() < endMs) await pauses.wait(FIRST_DIALS_POLL_MS);
     await this.#check({ isStarting: true, listMs: Math.max(endMs - member.nowMs(), FIRST_DIALS_POLL_MS) });
@@ -69,7 +69,7 @@ export class PeerWatch {
     }
   }
 
-  /** Resolves when a member that was told of its removal should stop, with true if that is final. A force is for `Succession` to judge. */
+  /** Resolves when a member that was notified of its removal should stop, with true if the removal is final. `Succession` handles forced removals. */
   async awaitRemoval(): Promise<boolean> {
     const { member, succession, pauses } = this.#with;
     const { host, wording } = this.#start;
@@ -107,13 +107,13 @@ export class PeerWatch {
     const linked = new Set(member.peers.views().flatMap((view) => (view.up ? [view.id] : [])));
     const unlinked = this.#voters().filter(({ id }) => id !== member.id && !linked.has(id));
     let replies = await asker.gather(NO_REPLIES, questionsTo(urlsOf(unlinked), "members"), listMs);
-    // Masters that return after a force or a recovery may be a majority, and must not go on as a second cluster.
+    // Masters that return after a force or a recovery may be a majority, and must not continue as a second cluster.
     succession.pollForce();
     const lists = listsOf(replies, "members", unlinked);
     const strangers = lists.filter((list) => list.clusterId !== identity.clusterId || !listsMember(list, identity.id));
     await Promise.all(strangers.map((list) => succession.meet(list)));
     for (;;) {
-      // One hello states both the incarnation and the removal, and it can arrive at any await, so the two are read together.
+      // One hello carries both the incarnation and the removal, and it can arrive at any await, so the two are read together.
       const [isForceKnown, removal] = [succession.pollForce(), this.#removal()];
       await succession.settled();
       const isDispensable = member.denials.holdsNothing || this.#isFreshlyRestored();
@@ -170,7 +170,7 @@ export class PeerWatch {
     }
   }
 
-  /** An empty member or an old copy stops as soon as it is refused, so only one that outlasts two checks is a second cluster. */
+  /** An empty member or an old copy stops as soon as it is refused, so only a peer that is still there after two checks is a second cluster. */
   #reportOtherFounding(): void {
     const { member, succession } = this.#with;
     const denied = member.peers.views().flatMap(({ id, isDenied }) => (isDenied ? [id] : []));

@@ -13,7 +13,7 @@ export interface PeerCall {
 /** Single requests to a peer's port, which need no link. Neither method rejects. */
 export interface PeerCalls {
   ask(url: string, call: PeerCall): Promise<Bytes | { readonly why: string }>;
-  /** Undefined unless an etcd listens there. */
+  /** Resolves with undefined unless etcd listens at the URL. */
   askEtcdVersion(url: string, timeoutMs: number): Promise<string | undefined>;
 }
 
@@ -34,19 +34,19 @@ export interface Machine {
   /** Called after force has removed the other members. */
   recordForce(): void;
   recordRemoval(): void;
-  /** Undefined unless `recover` made this very cluster. Rejects while the member serves no reads. */
+  /** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
   readRecovery(member: StoreMember): Promise<Recovery | undefined>;
-  /** False if a peer's notice of a recovery proves nothing, or if this member may lack the record of its own. */
+  /** False if a peer's notice of a recovery proves nothing, or if this member may lack the record of its own recovery. */
   trustsRecoveries(): boolean;
   /** Release 0.4.0 shows a recovery only in the new cluster's id. */
   isRecoveredId(id: ClusterId, old: ClusterId): boolean;
 }
 
-/** Messages name the commands and paths that are right for this kind of cluster. */
+/** Supplies the commands and paths for error messages, which depend on the kind of cluster. */
 export interface Wording {
   readonly name: string;
   readonly dataDir: string;
-  /** A file of the member's directory, as it is typed in a shell. */
+  /** Returns the path of a file in the member's directory, as it would be typed in a shell. */
   pathOf(file: string): string;
   readonly rejoinFix: string;
   readonly forceFix: string;
@@ -61,18 +61,18 @@ export interface GuardParts {
   readonly calls: PeerCalls;
   readonly machine: Machine;
   readonly wording: Wording;
-  /** The means to read the directory as that member would, without force. */
+  /** Returns the parts that read the directory as that member would, without force. */
   surveyParts(identity: Identity): SurveyParts;
-  /** The simulator plants bugs here. Default: `decideStart`. */
+  /** The simulator injects bugs here. Default: `decideStart`. */
   readonly decide?: (evidence: Evidence) => Decision;
   readonly onRule?: MemberParts["onRule"];
-  /** The member must stop, and the process end. */
+  /** Called if the member must stop and the process must exit. */
   readonly fatal: (error: unknown) => void;
-  /** The member was removed from its cluster, and its host should stop it. */
+  /** Called when the member was removed from its cluster. The host should stop it. */
   readonly removed?: (() => void) | undefined;
 }
 
-/** The parts of a member that has its identity. */
+/** The guard's parts once the member's identity is known. */
 export interface Identified extends GuardParts {
   readonly identity: Identity;
 }

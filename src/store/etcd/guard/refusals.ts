@@ -13,7 +13,7 @@ export class EtcdAmongMembers extends Error {
   override readonly name = "EtcdAmongMembers";
 }
 
-/** A new member does not find its entry in the cluster. */
+/** Thrown if a new member does not find its entry in the cluster. */
 export class CannotJoin extends Error {
   override readonly name = "CannotJoin";
 }
@@ -23,7 +23,7 @@ export const FORCE_FLAG = "--force-new-cluster";
 type Of<R extends Refusal["rule"]> = Extract<Refusal, { readonly rule: R }>;
 type Parts = Pick<GuardParts, "flags" | "wording">;
 
-/** Puts a refusal into words. `silence` is the error of the last request to a peer that got no response. */
+/** Turns a refusal into an error. `silence` is the error of the last request to a peer that got no response. */
 export function errorOf(refusal: Refusal, parts: Parts, silence: string | undefined): Error {
   const { name, dataDir, rejoinFix, pathOf } = parts.wording;
   switch (refusal.rule) {
@@ -74,7 +74,7 @@ function ranBeforeError({ id, says }: Of<"ranBefore">, parts: Parts): Error {
   if (says === "machine") return parts.wording.ranBefore();
   if (says === "directory") return emptiedRefusal(advised(id, parts));
   if (says === "peer") {
-    // The first words are etcd's.
+    // The message starts like etcd's.
     const what = `member ${hexId(id)} has already been bootstrapped, but ${dataDir} holds no data`;
     return new StartRefused({ reason: "lostData", what, fix: `mount its disk or put its directory back, or: ${rejoinFix}` });
   }
@@ -88,7 +88,7 @@ function otherClusterError({ at, clusterId }: Of<"otherClusterExists">, { flags,
     return new StartRefused({ reason: "otherCluster", what, fix: rejoinFix });
   }
   const what = `${at.directory} belongs to cluster ${hexId(clusterId)}, not ${hexId(flags.clusterId)}, which ${name} would found`;
-  // Without that file its id came from a configuration, so this start has another one.
+  // Without an identity file, the member's ID was derived from a configuration, so this start must be using a different configuration.
   if (!at.hasIdentityFile) return new WrongDirectory(`${what}: use the configuration it was made with; to add a master: ${rejoinFix}`);
   const fix = `restore the same backup with --name ${name} too; or, while the others run: ${rejoinFix}`;
   return new StartRefused({ reason: "otherCluster", what, fix });

@@ -19,11 +19,11 @@ import { writeMark } from "./marks.js";
 import type { Identified } from "./ports.js";
 import { replacedError } from "./refusals.js";
 
-/** Another cluster is reported for so long after it was last heard. */
+/** Another cluster is still reported for this long after the last contact with it. */
 const RIVAL_SILENT_MS_MAX = 10_000;
 const RIVALS_MAX = 16;
 
-/** A member of a second cluster: one that was made of this one, the one that this one was made of, or another founding of its ID. */
+/** A member of a second cluster: a successor of this one, its predecessor, or another bootstrap with the same ID. */
 export interface Rival {
   readonly kind: "successor" | "predecessor" | "founding";
   readonly at: string;
@@ -39,16 +39,16 @@ const SPLITS = {
   },
 } as const satisfies Record<Rival["kind"], { readonly what: string; readonly fix: string }>;
 
-/** A cluster that force or `recover` made of this one. */
+/** A cluster that was created from this one by force or by `recover`. */
 interface Descendant {
   readonly id: string;
-  /** A master of it. */
+  /** One of that cluster's masters. */
   readonly at: string;
   readonly madeBy: "force" | "recover";
   readonly ageMs: number | undefined;
 }
 
-/** Ends a master whose cluster was replaced, unless that cluster has kept its quorum since before: a drill must not stop production. */
+/** Stops a master whose cluster was replaced, unless it has had a quorum since before that: a recovery drill must not stop production. */
 export class Succession {
   /** Rejects with StartRefused when this master must stop. */
   readonly replaced: Promise<never>;
@@ -56,7 +56,7 @@ export class Succession {
   readonly #member: StoreMember;
   readonly #asker: Asker;
   readonly #overruled: Set<string>;
-  /** Verdicts that are awaited, or have ended the master. */
+  /** Verdicts that are pending or have stopped the master. */
   readonly #judging = new Map<string, Promise<void>>();
   readonly #rivals = new Map<string, Rival & { readonly heardMs: number }>();
   #stop: (error: unknown) => void = () => {};
@@ -79,12 +79,12 @@ export class Succession {
   get isInDoubt(): boolean {
     return this.#judging.size > 0;
   }
-  /** Resolves when all verdicts so far let this master go on. */
+  /** Resolves when all verdicts so far allow this master to keep running. */
   async settled(): Promise<void> {
     await Promise.all(this.#judging.values());
   }
 
-  /** Takes up what the member has heard in hellos. True if a forced descendant has ever answered this process. */
+  /** Processes the incarnations received in hellos. Returns true if a forced descendant has ever responded to this process. */
   pollForce(): boolean {
     const { successor } = this.#member.incarnation;
     if (successor === undefined) return this.#hasHeardOfForce;
@@ -101,7 +101,7 @@ export class Succession {
     return encodeStanding({ ...own, overruled: [...this.#overruled] });
   }
 
-  /** Exchanges standings with a master that is not of this cluster, or no longer. */
+  /** Exchanges standings with a master that does not belong to this cluster, or no longer does. */
   async meet(peer: PeerList): Promise<Standing | undefined> {
     const { machine, identity } = this.#start;
     const own = await this.standing().catch(() => undefined);
@@ -148,7 +148,7 @@ export class Succession {
 
   #hear(theirs: Standing, own: Standing): void {
     const { incarnations = [] } = this.#member.incarnation.describeTo(this.#member.id);
-    // An earlier drill goes on beside a real recovery too, and must not take the front from it.
+    // An earlier drill also keeps running next to a real recovery, and must not take over the front's address from it.
     const isAncestor = theirs.recovery === undefined || own.recovery?.ancestors.includes(theirs.clusterId) === true;
     const ownIds = [...(isAncestor ? [own.clusterId] : []), ...incarnations.map(({ id = 0n }) => hexId(id))];
     if (ownIds.some((id) => theirs.overruled.includes(id))) this.report({ kind: "predecessor", at: theirs.name });
@@ -167,7 +167,7 @@ export class Succession {
     verdict.catch(this.#stop);
   }
 
-  /** Asks over the peer port, because a member that has just started has no links yet. */
+  /** Uses requests to the peer port, because a member that has just started has no links yet. */
   async #askFellows(descendant: Descendant): Promise<void> {
     const [start, member, heardMs] = [this.#start, this.#member, this.#member.nowMs()];
     const { id, ageMs } = descendant;
@@ -186,13 +186,16 @@ export class Succession {
     throw replacedError(start.wording, id, what);
   }
 
-  /** Releases before 0.5.0 state no age, and no notice stops them. If they are a working majority, stopping this master would only halt their upgrade. */
+  /**
+   * Releases before 0.5.0 report no age and do not stop on a notice. If they are a working majority, stopping this master would only halt
+   * their upgrade.
+   */
   async #isLedByEarlierRelease(): Promise<boolean> {
     const { identity } = this.#start;
     const asker = this.#asker;
     const voters = this.#member.state.members.list().filter(({ isLearner }) => !isLearner);
     const isEarlierAndLed = async (url: string): Promise<boolean> => {
-      // A master serves its standing before its members, so one that answers only this is of an earlier release.
+      // A master serves its standing before its member list, so one that serves only the list runs an earlier release.
       if ((await asker.list(url, "members", STANDING_MS_MAX)) === undefined || (await asker.standing(url)) !== undefined) return false;
       const led = await asker.list(url, "quorum");
       return led?.clusterId === identity.clusterId && listsMember(led, identity.id);

@@ -52,7 +52,7 @@ export function applySilently(state: State, entries: readonly Entry[]): void {
   new Applier(0, state, { ...handlers, waiting: () => undefined, tokens: NO_TOKENS }).apply(entries);
 }
 
-/** Requests of bytes and counters alone, which decode to what was encoded. All others are decoded again, as on every other member. */
+/** These commands hold only bytes and counters, so decoding would not change them. All others are decoded again, as on every other member. */
 const SAME_WHEN_DECODED: ReadonlySet<LogCommand["kind"]> = new Set(["put", "deleteRange", "txn"]);
 
 /** The apply chain: synchronous and the same on every member. Nothing here may depend on a clock, a file or the leader. */
@@ -126,7 +126,7 @@ export class Applier {
     }
   }
 
-  /** An alarm that people or the quota raised is theirs to end, also if a disk is full besides. */
+  /** An alarm that an operator or the quota raised is never cleared automatically, even if a disk is also full. */
   #applyAlarm(command: AlarmCommand): Applied {
     const { mvcc, members } = this.#state;
     const { alarm, memberId, isForDiskRoom = false } = command;

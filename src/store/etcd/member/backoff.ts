@@ -3,11 +3,11 @@ import type { Clock } from "../../../lib/host/index.js";
 export interface BackoffLimits {
   readonly firstMs: number;
   readonly msMax: number;
-  /** A failure that comes so much later than the last counts as a first one. */
+  /** After this long without a failure, the next one counts as the first. */
   readonly forgetMs: number;
 }
 
-/** A pause that doubles with each failure in a row. The first failure causes none. */
+/** A delay that doubles with each consecutive failure. The first failure causes no delay. */
 export class Backoff {
   readonly #clock: Clock;
   readonly #limits: BackoffLimits;

@@ -103,10 +103,10 @@ export function headOf(origin: number, version: number): Bytes {
   return head;
 }
 
-/** Tag and value of a version below 128. */
+/** A version below 128 takes one byte for the tag and one for the value. */
 const VERSION_BYTES = 2;
 
-/** The sequence number of a command with this head's origin, of any version; 0 for all others. */
+/** Returns the command's sequence number if it has the same origin as `head`, whatever its version. Returns 0 otherwise. */
 export function sequenceBehind(head: Bytes, data: Bytes): number {
   for (let i = VERSION_BYTES; i < head.length; i++) if (data[i] !== head[i]) return 0;
   if (data[head.length] !== FIELD.sequence) return 0;

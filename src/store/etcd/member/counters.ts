@@ -8,7 +8,7 @@ export interface MemberCounters {
   snapshotsInstalled: number;
   /** Times that the stored state was found damaged while the member ran. */
   statesLost: number;
-  /** Revoked by this member, as the leader, because their time was over. */
+  /** Expired leases that this member revoked as the leader. */
   leasesExpired: number;
   checkpoints: number;
   turns: number;

@@ -46,8 +46,8 @@ export class Lessor {
   }
 
   /**
-   * Follows what was applied. `isInherited`: the entries may be an earlier leader's. They are applied after the election, and may grant or
-   * renew a lease for longer than the state said then.
+   * Updates the lessor from the applied state. `isInherited` means that the entries may be an earlier leader's. Such entries are applied
+   * after the election, and may grant or renew a lease for longer than the state showed at that time.
    */
   follow(mvcc: Mvcc, isInherited = false): void {
     for (const change of mvcc.takeLeaseChanges()) {
@@ -65,12 +65,12 @@ export class Lessor {
     }
   }
 
-  /** The log has a remaining time for this lease, or is about to: the next leader would end the lease by it, whatever is promised here. */
+  /** True if a remaining TTL is in the log or has been proposed. The next leader would expire the lease by that TTL, despite any renewal here. */
   isCheckpointed({ id, remainingTtl }: LeaseView): boolean {
     return remainingTtl > 0 || this.#checkpointed.has(id);
   }
 
-  /** `propose` takes the remaining time out of the log. A checkpoint that is proposed meanwhile follows that entry, and stays in force. */
+  /** `propose` clears the remaining TTL in the log. A checkpoint that is proposed meanwhile follows that entry, and stays in force. */
   async withdrawCheckpoint(id: LeaseId, propose: () => Promise<unknown>): Promise<void> {
     const withdrawn = this.#checkpointed.get(id);
     await propose();

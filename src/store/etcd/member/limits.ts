@@ -15,12 +15,12 @@ export const STAGGER_MS = 15;
 export const JITTER_MS = 10;
 /** A candidate without an answer while no leader is known. */
 export const LEADERLESS_RETRY_MS = 50;
-/** A turn that is later than this follows a standstill of the process. */
+/** If a turn is later than this, the process has stalled. */
 export const TURN_LATE_MS = 50;
 
 /** Largest client request. etcd --max-request-bytes. */
 export const REQUEST_BYTES_MAX = 1_572_864;
-/** What a leader appends for others, whose limit may be above its own: the most that the setting allows. */
+/** Limit for forwarded proposals. A follower's limit may be above the leader's, so this is the highest value that the setting allows. */
 export const PROPOSAL_BYTES_MAX = 64 * 1024 * 1024;
 /** etcd --max-txn-ops. */
 export const TXN_OPS_MAX = 128;
@@ -31,11 +31,11 @@ export const PROPOSAL_BATCH_BYTES = 4 * 1024 * 1024;
 export const PROPOSAL_BATCH_ENTRIES = 4_096;
 /** Queue length that triggers an immediate flush, so that leader and followers work in parallel instead of alternating. */
 export const PROPOSALS_BEFORE_TURN = 64;
-/** How often waiting requests are looked through for passed deadlines, and the member's health is checked. */
+/** How often pending requests are checked for expired deadlines, and the member's health is checked. */
 export const SWEEP_MS = 250;
-/** Until a read round is asked for again while no leader is known or it just changed. */
+/** Delay before a read round is retried while there is no known leader or the leader has just changed. */
 export const READ_REFUSED_RETRY_MS = 10;
-/** Reads wait at most so long for the round in flight before their own leaves: over a slow link they would take two round trips. */
+/** Reads wait at most this long for the round in flight before starting their own. Otherwise they would take two round trips on a slow link. */
 export const READ_OVERLAP_MS = 50;
 export const READS_WAITING_MAX = 50_000;
 /** Reads with deadlines this close together wait, and time out, together. */
@@ -43,7 +43,7 @@ export const SHARED_DEADLINE_MS = 10;
 /** Requests whose token names an index that is not applied here yet. Any client can forge such a token: beyond these it is rejected at once. */
 export const TOKENS_WAITING_MAX = 1_000;
 
-/** A write of the log that takes longer is logged. As etcd. */
+/** Log writes that take longer than this are reported, as in etcd. */
 export const SLOW_SYNC_MS = 1_000;
 
 /** Applied writes go to disk as one batch after this, or when so many bytes wait. A start reads what is younger from the log: at most these
@@ -69,16 +69,16 @@ export const REMOVED_STOP_MS = 1_000;
 /** etcd: 4 s. */
 export const CLUSTER_VERSION_CHECK_MS = 4_000;
 
-/** Comparing members' data: between two questions to a member that is behind. */
+/** Interval at which a data comparison polls a lagging member. */
 export const HASH_ASK_MS = 100;
 
 /** Members compare their counters and newest records this often, and hash at most this much for it. */
 export const SPOT_CHECK_MS = 5_000;
 export const SPOT_CHECK_REVISIONS = 256;
 export const SPOT_CHECK_BYTES = 512 * 1024;
-/** Rounds in a row with a difference and no majority, before the alarm is raised for all: the member that is away may come back and decide. */
+/** Consecutive rounds with a mismatch and no majority before the alarm is raised for all members. An absent member may return and break the tie. */
 export const SPOT_CHECK_UNDECIDED_MAX = 3;
-/** How often a member looks whether its repair is complete. */
+/** How often a member checks whether its repair is complete. */
 export const REPAIR_CHECK_MS = 500;
 
 /** Interval of peer round-trip probes. Alerts use a window of five minutes. */
@@ -91,25 +91,25 @@ export const COMPACT_RECORDS = 1_000;
 export const COMPACT_PAUSE_MS = 10;
 export const HASH_RECORDS = 5_000;
 
-/** A leader whose reads are slow in so many checks of its health asks whether another member is nearer to a majority, by this factor. */
+/** After this many health checks with slow reads, a leader looks for a member that is closer to a majority by NEARER_FACTOR. */
 export const SLOW_CHECKS_MIN = 2;
 export const NEARER_FACTOR = 1.5;
-/** Election timeouts until it asks again. */
+/** Election timeouts between two searches for a closer member. */
 export const NEARER_SEARCH_ELECTIONS = 5;
 
-/** Snapshots: bytes that any link may carry ahead of the answer, and the slowest link on which a large value is still waited for. */
+/** These are the snapshot bytes that may be unacknowledged on any link, and the slowest link on which a large value is still waited for. */
 export const SNAPSHOT_WINDOW_BYTES_MIN = 32 * 1024;
 export const SNAPSHOT_BYTES_PER_MS_MIN = 50;
-/** Lost chunks are sent again so often without any progress. */
+/** Maximum number of times that lost chunks are resent without any progress. */
 export const SNAPSHOT_RESENDS_MAX = 2;
-/** A receiver that lives may need this long for one chunk: the last one is answered when the snapshot is installed. */
+/** A live receiver may need this long for one chunk, because it acknowledges the last one only after installing the snapshot. */
 export const SNAPSHOT_CHUNK_MS_MAX = 600_000;
-/** A leader's pause after a snapshot was refused. Short, because a receiver that is not ready refuses the first chunk. */
+/** The leader's backoff after a snapshot was refused. It is short, because a receiver that is not ready refuses the first chunk. */
 export const SNAPSHOT_BACKOFF = { firstMs: 500, msMax: 5_000, forgetMs: 60_000 };
-/** A member's pause after a snapshot that it could not write, or a state that it found damaged. Each try may cost the whole store. */
+/** A member's backoff after it failed to write a snapshot or found its state damaged. Each attempt may transfer the whole store. */
 export const REPAIR_BACKOFF = { firstMs: 1_000, msMax: 120_000, forgetMs: 1_800_000 };
 
-/** Lease expiry: how often, and how many at once. etcd: 500 ms, 16. */
+/** How often expired leases are revoked, and how many at a time. etcd uses 500 ms and 16. */
 export const LEASE_SCAN_MS = 500;
 export const LEASE_REVOKES_AT_ONCE = 1_000;
 export const LEASE_CHECKPOINT_MS = 300_000;
@@ -123,7 +123,7 @@ export const LEARNER_READY_RATIO = 0.9;
 /** One message of a snapshot stream. As etcd. */
 export const SNAPSHOT_BLOB_BYTES = 32 * 1024;
 
-/** What the simulator scales, so that rare things happen within its short runs. */
+/** Limits that the simulator scales, so that rare events happen within its short runs. */
 export interface Tuning {
   readonly checkpointMs: number;
   readonly leaseCheckpointMs: number;

@@ -10,7 +10,7 @@ export interface LogWriterHandlers {
   persisted(last: Entry): void;
   send(messages: readonly Message[]): void;
   nowMs(): number;
-  /** A write has ended. */
+  /** Called when a write has completed. */
   written(tookMs: number): void;
   /** The disk failed: the process must stop. */
   fatal(error: unknown): void;
@@ -23,7 +23,7 @@ export class LogWriter {
   readonly #handlers: LogWriterHandlers;
   #entries: Entry[] = [];
   #hardState: HardState | null = null;
-  /** undefined: unchanged. */
+  /** Undefined means that the floor is unchanged. */
   #floor: Floor | null | undefined;
   #mustSync = false;
   #messages: Message[] = [];
@@ -53,12 +53,12 @@ export class LogWriter {
     return this.#writing;
   }
 
-  /** For how long the present write has been going on; 0 if there is none. */
+  /** Returns how long the current write has been running, or 0 if there is none. */
   writingMs(): number {
     return this.#writing ? this.#handlers.nowMs() - this.#beganMs : 0;
   }
 
-  /** Resolves when nothing is being written or waits; rejects if a write failed. */
+  /** Resolves when no write is running or queued. Rejects if a write failed. */
   idle(): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure.error);
     if (!this.#writing && !this.#waiting) return Promise.resolve();
@@ -102,7 +102,7 @@ export class LogWriter {
     );
   }
 
-  /** A new term, vote or floor also goes into the promise record, beside the log's write. A put changes none of them. */
+  /** Writes a new term, vote or floor to the promise record, in parallel with the log. An ordinary put changes none of them. */
   #record(hardState: HardState | null): Promise<void> | undefined {
     const { record } = this.#promise;
     const { term, vote } = hardState ?? record;

@@ -25,7 +25,7 @@ export class Loop {
   #lastTickMs: number;
   #timer: Timer | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
-  /** When the next turn was due at the latest. Unlike `#timerAtMs` it outlasts the timer. */
+  /** The deadline of the next turn. Unlike `#timerAtMs`, it stays set after the timer has fired. */
   #dueMs = Number.POSITIVE_INFINITY;
   readonly #timeouts: Pick<MemberConfig, "electionMs" | "heartbeatMs">;
 
@@ -106,7 +106,7 @@ export class Loop {
     events.push({ kind: "tick", ticks });
   }
 
-  /** Messages that wait in sockets must be heard before an election timeout ends, so the time stops a heartbeat short of what was planned. */
+  /** After a stall, time advances only to one heartbeat before the deadline, so that messages in the sockets are read before an election starts. */
   #ticksAfterStandstill(): number {
     const { electionMs, heartbeatMs } = this.#timeouts;
     return Math.ceil(Math.max(electionMs / 2, this.#dueMs - this.#lastTickMs - heartbeatMs) / TICK_MS);

@@ -321,25 +321,25 @@ export class StoreMember {
   get hasState(): boolean {
     return this.#store.condition === "sound";
   }
-  /** Why this member serves no client; undefined if it does. */
+  /** The reason why this member serves no clients, or undefined if it is in service. */
   get outOfService(): EtcdCode | undefined {
     if (this.#spotCheck.differs) return "corrupt";
     return this.#store.condition === "lost" ? "unhealthy" : undefined;
   }
-  /** What this member has to get back from the others before it counts as a copy of the data again. */
+  /** The part that this member must fetch from its peers before it counts as a full replica again. */
   get repairing(): "state" | "log" | undefined {
     if (this.#store.condition === "lost") return "state";
     return this.raft.floor() === undefined ? undefined : "log";
   }
-  /** The quota that apply goes by; 0 for none. */
+  /** The quota that apply enforces, or 0 for none. */
   get quotaBytes(): number {
     return (this.state.members.limits ?? ownLimits(this.parts.config)).quotaBytes;
   }
-  /** The cluster's version, the newest that this release has, and the members that stand between the two. */
+  /** The cluster's version, the newest version that this release supports, and the members that block the upgrade. */
   get versions(): { readonly cluster: number; readonly newest: number; readonly blockers: readonly string[] } {
     return { cluster: this.state.members.version, newest: SPEAKS, blockers: upgradeBlockers(this) };
   }
-  /** `HealthPort` says more. */
+  /** See `HealthPort.isBusy`. */
   get isBusy(): boolean {
     return this.reads.isBusy || this.waiters.size > 0 || this.#receiver.isReceiving;
   }
@@ -464,7 +464,7 @@ export class StoreMember {
     if (!this.hasState) throw new EtcdError("unhealthy");
     return answerSpotCheck(this.state, call);
   }
-  /** Raises the cluster's version to this release's. False if it was there already. Rejects with UpgradeRefused. */
+  /** Raises the cluster's version to this release's. Resolves with false if it already has that version. Rejects with UpgradeRefused. */
   finishUpgrade(): Promise<boolean> {
     return finishUpgrade(this);
   }
@@ -501,7 +501,7 @@ export class StoreMember {
     this.#loop.wake();
   }
 
-  /** Stops in order: leadership handed over if possible, state written, links closed. After a failure it only closes what is open. */
+  /** Stops gracefully: transfers leadership if possible, writes the state and closes the links. After a failure it only closes what is open. */
   stop(options: { readonly transfer: boolean }): Promise<void> {
     this.#stopping ??= this.#stop(options);
     return this.#stopping;
@@ -522,7 +522,7 @@ export class StoreMember {
     }
   }
 
-  /** With the log's end on record, the next start recognizes any loss of it. */
+  /** Also records where the log ends, so that the next start detects any lost entries. */
   async #writeEverything(): Promise<void> {
     await this.#receiver.abandon();
     await this.#writer.idle();
@@ -530,7 +530,7 @@ export class StoreMember {
     await this.#wal.close();
     const { lastIndex } = this.raft.status();
     const lastTerm = this.raft.termAt(lastIndex);
-    // An installation that failed has left raft with another log than the disk's.
+    // After a failed snapshot installation, Raft's log differs from the one on disk.
     if (lastTerm === undefined || this.#store.condition === "replacing") return;
     await this.#promise.update({ cleanEnd: { index: lastIndex, term: lastTerm }, position: this.#wal.position() });
   }
@@ -589,14 +589,14 @@ export class StoreMember {
     this.#compaction.start();
   }
 
-  /** Clients go on at another member. */
+  /** Ends this member's client streams, so that clients fail over to another member. */
   #stateLost(error: EtcdError): void {
     this.#watches.endAll(error);
     this.reads.rejectAll(error.code);
     void this.#receiver.abandon();
   }
 
-  /** This member's data differs from the others'. */
+  /** Called when this member's data differs from that of its peers. */
   #stepAside(): void {
     this.#watches.endAll(new EtcdError("corrupt"));
     const heir = this.#handover.heir();
@@ -620,7 +620,7 @@ export class StoreMember {
     this.#whileLeftBehind.push(run);
   }
 
-  /** Ends what has waited beyond its deadline, and what a sick member cannot serve. */
+  /** Fails requests that have passed their deadline, and those that an unhealthy member cannot serve. */
   #sweep(): void {
     const now = this.nowMs();
     const code = this.#leadership.isLeaderKnown ? "timeout" : "timeoutLeaderFail";
@@ -633,7 +633,7 @@ export class StoreMember {
     if (!this.health.isLeftBehind) return;
     this.#watches.endLeaderless();
     for (const run of this.#whileLeftBehind) run();
-    // Without a leader there may be no better member, and etcd keeps the other watches open. With one, the cluster goes on without us.
+    // Without a leader there may be no better member, so watches stay open, as in etcd. With one, the cluster advances without this member.
     if (this.health.sickness === "diskStalled" && this.#leadership.isLeaderKnown) this.#watches.endAll(new EtcdError("unhealthy"));
   }
 }

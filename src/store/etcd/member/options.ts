@@ -42,13 +42,13 @@ export interface MemberConfig {
   readonly autoCompaction: AutoCompaction;
   /** How often the leader compares the data of all members. Absent or 0: never. */
   readonly corruptCheckMs?: number;
-  /** How this member is replaced by a new one, for errors that only that mends. Absent: with etcdctl. */
+  /** Advice on replacing this member, for errors that have no other fix. The default advice uses etcdctl. */
   readonly rejoinFix?: string;
-  /** How this member goes on alone. Absent: with etcd's flag. */
+  /** Advice on forcing a single-member cluster. The default advice uses etcd's flag. */
   readonly forceFix?: string;
-  /** A member that connects with another address than the log has is dialled there. Absent: as with etcd, only the log counts. */
+  /** If set, a peer that connects with an address other than the one in the log is dialled there. By default only the log counts, as in etcd. */
   readonly followsMoves?: boolean;
-  /** The quorum is lost for good: go on alone with what this member has. Acts once, until a start without it. */
+  /** Continues as a single-member cluster after a permanent loss of quorum. It takes effect only once, until there is a start without it. */
   readonly forceNewCluster: boolean;
 }
 
@@ -92,7 +92,7 @@ export interface MemberParts {
   readonly roundTrip?: (to: MemberId, ms: number) => void;
   /** Told several times a second by how many milliseconds the loop is late. */
   readonly late?: (ms: number) => void;
-  /** Told when a rule of election or repair decides. */
+  /** Called when an election or repair rule decides. */
   readonly onRule?: OnRule;
   readonly tuning?: Tuning;
 }

@@ -56,7 +56,7 @@ async function answer(member: AnswerPort, call: Call): Promise<AnswerInit> {
       return { quorumAgeMs: Math.floor(member.quorum.ageMs), isRepairing: member.repairing !== undefined };
     case CallKind.MAJORITY_ROUND_TRIP: {
       const ms = await majorityRoundTripMs(member);
-      // A member that is behind may be so because of the caller's links.
+      // "behind" does not disqualify this member, because the caller's links may be the cause.
       const isFit = Number.isFinite(ms) && (member.health.sickness ?? "behind") === "behind";
       return isFit ? { roundTripMs: Math.ceil(ms) } : { error: new EtcdError("unhealthy").message };
     }
@@ -93,7 +93,7 @@ export interface AskLeaderPort extends LeadershipPort, ClockPort {
   observe(run: () => void): { stop(): void };
 }
 
-/** A leader that was replaced may never answer. */
+/** Abandons the call when the leader changes, because a deposed leader may never respond. */
 function callWhileLeading(member: AskLeaderPort, leader: MemberId, call: CallInit): Promise<CallOutcome> {
   return new Promise((resolve) => {
     const settle = (outcome: CallOutcome): void => {
@@ -112,11 +112,11 @@ export interface LeaderQuestion<T> {
   readonly deadlineMs: number;
   readonly here: () => Promise<T>;
   readonly read: (answer: Answer) => T;
-  /** True for the refusal that a repeated call gets if the unanswered one was carried out. */
+  /** Recognizes the error that a retry gets if the earlier attempt took effect but its response was lost. */
   readonly isDone?: (code: EtcdCode) => boolean;
 }
 
-/** Asks the leader, whichever member that is, until the request ends; the question must be one that may be asked twice. */
+/** Calls the current leader, and retries until the request ends. The call must be safe to repeat. */
 export async function askLeader<T>(member: AskLeaderPort, call: CallInit, options: LeaderQuestion<T>): Promise<T> {
   for (let isRepeated = false; ; ) {
     if (hasEnded(options.context)) throw new EtcdError("requestCanceled");

@@ -30,6 +30,6 @@ export const RULES = {
 } as const;
 
 export type Rule = keyof typeof RULES;
-/** These are reported as rules of starts now. The types of release 0.5.0 have them, so they stay in the union. */
+/** These are now reported as start rules. They stay in the union because the published types of release 0.5.0 have them. */
 type FormerRule = "absentLogRefused" | "absentLogReplaced" | "forceNotRepeated" | "oldCopyRefused";
 export type OnRule = ((rule: Rule | StartRule | FormerRule) => void) | undefined;

@@ -9,10 +9,10 @@ import type { MemberParts } from "./options.js";
 /** Whole tables can be missing without one value reading wrong: then it is the keyspace that does not fit together. */
 export const isDamage = (error: unknown): error is Error => error instanceof BackendDamaged || error instanceof StoreContradiction;
 
-/** Damage is this member's trouble: a client is told to try another one. */
+/** Damage affects only this member, so clients get an error that makes them try another one. */
 export const forClient = (error: unknown): unknown => (isDamage(error) ? new EtcdError("unhealthy", { cause: error }) : error);
 
-/** Errors of a read that say nothing about the disk, and pass by themselves. */
+/** These read errors are transient, and do not indicate a problem with the disk. */
 const SHORTAGES: ReadonlySet<string> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
 /** "replacing": a snapshot is being installed. "lost": there is no state, and the member waits for a snapshot. */
@@ -21,20 +21,20 @@ export type Condition = "sound" | "replacing" | "lost";
 type Pairs = readonly (readonly [SpaceKey, Bytes])[];
 
 /**
- * The member's backend, whichever that is at the moment. Every read passes here, so no caller can swallow the news of damage. Damaged files
- * stay where they are until a snapshot begins to arrive: until then, putting them right is enough.
+ * Wraps the member's current backend. Every read goes through it, so no caller can swallow a report of damage. Damaged files are left in
+ * place until a snapshot begins to arrive; until then, fixing the files is enough.
  */
 export class StateStore implements Backend {
   readonly #parts: Pick<MemberParts, "openBackend" | "discardBackend">;
   #backend: Backend;
   #condition: Condition = "sound";
   #isDamaged = false;
-  /** The damaged files were renamed, and the machine has not let us open an empty backend yet. */
+  /** True if the damaged files were renamed, but opening an empty backend has not succeeded yet. */
   #isSetAside = false;
   #isClosed = false;
   /** Counts replacements: an index that was built on earlier contents must not read the present ones. */
   #generation = 0;
-  /** Told of damage and of failed reads, before the caller is. */
+  /** Called for damage and failed reads, before the caller sees the error. */
   onFailure: (error: Error) => void = () => {};
 
   constructor(parts: Pick<MemberParts, "openBackend" | "discardBackend">, backend: Backend) {
@@ -42,7 +42,7 @@ export class StateStore implements Backend {
     this.#backend = backend;
   }
 
-  /** For a backend that could not be opened or loaded. */
+  /** Creates a store in place of a backend that could not be opened or loaded. */
   static damaged(parts: Pick<MemberParts, "openBackend" | "discardBackend">): StateStore {
     const store = new StateStore(parts, createMemoryBackend());
     store.markDamaged();
@@ -52,7 +52,7 @@ export class StateStore implements Backend {
   get condition(): Condition {
     return this.#condition;
   }
-  /** The files are damaged, and have not been set aside yet. */
+  /** True if the files are damaged and have not been set aside yet. */
   get isDamaged(): boolean {
     return this.#isDamaged;
   }
@@ -91,7 +91,7 @@ export class StateStore implements Backend {
     this.#isDamaged = false;
   }
 
-  /** For mvcc, which reads only the records that its index names: one that is not there is damage. */
+  /** Returns the space for mvcc. It reads only records that its index refers to, so a missing record is damage. */
   recordSpace(): Space {
     const generation = this.#generation;
     return {
@@ -169,7 +169,7 @@ export class StateStore implements Backend {
     }
   }
 
-  /** What happens to contents that were given up meanwhile is no news, and must not look like a bug to the caller. */
+  /** An error from contents that have been replaced since is not reported as damage, and must not look like a bug to the caller. */
   #reported(error: unknown, generation = this.#generation): unknown {
     if (generation !== this.#generation) return new EtcdError("unhealthy", { cause: error });
     if (isDamage(error) || (error instanceof DiskError && !SHORTAGES.has(error.code))) this.onFailure(error);

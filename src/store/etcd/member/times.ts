@@ -1,31 +1,34 @@
-/** Every wait of a member that depends on how far away the others are. The election timeout is what the operator has said about that. */
+/** All of a member's timeouts that depend on the latency to its peers. The operator expresses that latency through the election timeout. */
 export interface Times {
   /** etcd: 5 s for queues and disk, plus two elections. */
   readonly requestMs: number;
-  /** A read round without an answer is joined by another one. etcd: 500 ms. */
+  /** After this long without a response to a read round, another round is sent. etcd uses 500 ms. */
   readonly readRetryMs: number;
-  /** For a dial, a hello, or a call to another member. */
+  /** Timeout for a dial, a hello, or a call to another member. */
   readonly answerMs: number;
-  /** A link on which nothing arrives for so long is closed. That starts an election, so it must outlast the longest election timeout. */
+  /** A link that is idle for this long is closed. That starts an election, so this must exceed the longest election timeout. */
   readonly linkSilenceMs: number;
-  /** A snapshot is given up when its receiver has not answered anything for so long. */
+  /** A snapshot transfer is aborted if the receiver does not respond for this long. */
   readonly snapshotStallMs: number;
   /** A member that was not connected for this long is not counted on in a change of membership. etcd: 5 s. */
   readonly memberHealthyMs: number;
-  /** A renewal is granted at most so long after the round that confirmed the leader began. The next leader adds as much to every lease. */
+  /**
+   * A renewal is granted at most this long after the start of the round that confirmed the leader. The next leader extends every lease by
+   * as much.
+   */
   readonly leaseWordMs: number;
   /**
-   * A leader that a majority confirmed so short ago renews without a round. Should another one lead by now, a lease still ends no earlier
-   * than was said; one that was revoked there may be renewed here for this long. etcd allows three heartbeats.
+   * A leader that a majority confirmed within this time renews leases without a new round. If another member leads by then, a lease still
+   * expires no earlier than promised, but one that was revoked there may be renewed here for this long. etcd allows three heartbeats.
    */
   readonly leaseFreshMs: number;
-  /** Until an unanswered revoke is proposed again. etcd: 3 s. */
+  /** Delay before an unconfirmed revoke is proposed again. etcd uses 3 s. */
   readonly leaseRetryMs: number;
-  /** A member is sick after so long without its leader, or behind it. A healthy majority has elected a new leader by then. */
+  /** A member is unhealthy after this long without its leader, or lagging behind it. A healthy majority has elected a new leader by then. */
   readonly sickMs: number;
-  /** So long without a leader is a loss of the quorum, and no longer an election. */
+  /** After this long without a leader, the quorum counts as lost. */
   readonly quorumBreakMs: number;
-  /** A write of the log that takes longer is a stall. */
+  /** A log write that takes longer than this counts as a disk stall. */
   readonly diskStallMs: number;
 }
 

@@ -31,7 +31,7 @@ export interface TurnParts {
   readonly counters: MemberCounters;
   /** Starts a stream to a member that is too far behind for the log. */
   readonly sendSnapshot: (peer: MemberId) => void;
-  /** The leader has another entry at an index that is committed here. */
+  /** Called if the leader has a different entry at an index that is committed here. */
   readonly contradicted: (at: Index) => void;
 }
 
@@ -92,7 +92,7 @@ export class Turn {
   /** Carries out what raft decided. `batch`: the requests that were proposed in the same step. */
   perform(effects: Effects, batch: readonly Waiter<Applied>[], nowMs: number): void {
     const { raft, writer, peers, proposals, reads, state, loop, sendSnapshot } = this.#parts;
-    // First of all: a request that raft has taken must never be reported as not stored.
+    // This comes first: a request that Raft has accepted must never be reported as not stored.
     proposals.settle(batch, effects, raft.status().term);
     if (effects.contradicted !== undefined) return this.#parts.contradicted(effects.contradicted);
     if (effects.persist?.hardState) this.#hardState = effects.persist.hardState;

@@ -8,5 +8,8 @@ export const SPEAKS = 2;
 export const REPLICATED_LIMITS_VERSION = 2;
 /** From this cluster version on, a voter can become a learner. */
 export const DEMOTION_VERSION = 2;
-/** What members publish in the log. A leader of release 0.3.0 would raise the cluster's version as soon as all had published more. */
+/**
+ * The version that members publish in the log. It stays at 1, because a 0.3.0 leader would raise the cluster's version once all had
+ * published more.
+ */
 export const PUBLISHED_SPEAKS = 1;

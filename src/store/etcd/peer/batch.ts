@@ -117,8 +117,8 @@ function putMessage(out: Bytes, from: number, { fields: m, block }: Piece): numb
 }
 
 /**
- * Splits one peer's messages, in their order, so that a frame has one message with entries at most. A frame is of use only when it has
- * arrived whole, and raft has sized each message for the link.
+ * Splits one peer's messages, in order, so that each frame has at most one message with entries. A frame is usable only once it has
+ * arrived completely, and Raft has sized each message for the link.
  */
 export function batchesOf(messages: readonly Message[]): readonly (readonly Message[])[] {
   if (messages.length === 1) return [messages];

@@ -2,12 +2,12 @@ import { type Bytes, type ClusterId, type MemberId, memberId } from "../../../li
 import type { Limits } from "../../../lib/wire/gen/trimast-command.js";
 import { Frame, type Hello, type HelloInit, type Lineage, type LineageInit, type Start } from "../../../lib/wire/gen/trimast-peer.js";
 
-/* What a member says of itself when a link opens, and whom it refuses. "" is no refusal. */
+/** Builds and checks the hello that members exchange when a link opens. An empty reason means that the peer is accepted. */
 
 /** Version of the frames in peer.proto. */
 export const PEER_PROTOCOL = 1;
 
-/** Other releases compare these two texts. etcd answers the first to a removed member's requests. */
+/** Other releases match these two strings exactly. The first is etcd's error for a removed member's requests. */
 export const REMOVED = "the member has been permanently removed from the cluster";
 export const OLD_COPY = "a later start of this member was seen: its data directory is empty or an old copy";
 export const SECOND_PROCESS = "another process is connected as this member: if this one runs on a copy of its data directory, stop it";
@@ -17,12 +17,12 @@ const OTHER_INCARNATION = "one of the two members belongs to a cluster that was 
 const NO_INCARNATION = "the cluster was forced to go on under a newer release: run that release";
 
 export interface StartsPort {
-  /** Which start of its directory this member is. */
+  /** Identifies the current start of this member's directory. */
   readonly own: Readonly<Start>;
   /** False if a later start of that member is on record. */
   isCurrent(id: MemberId, start: Start): boolean;
   record(id: MemberId, start: Start): void;
-  /** The tag of that member's start on record. */
+  /** Returns the tag of that member's recorded start. */
   seenTag(id: MemberId): number | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface HelloOptions {
   readonly self: MemberId;
   readonly clusterId: ClusterId;
   readonly speaks: number;
-  /** The cluster's version: a member that speaks less is refused. */
+  /** The cluster's version. A peer that supports only older versions is refused. */
   readonly clusterVersion: () => number;
   /** This member's own settings. */
   readonly limits: Readonly<Limits>;
@@ -53,17 +53,17 @@ export function helloFrame({ self, clusterId, speaks, limits, starts, incarnatio
   return Frame.bytes({ hello: { ...own, toId, lineage: incarnation.describeTo(toId), ...more } });
 }
 
-/** Releases before 0.4.0 name no start, so their processes cannot be told apart. */
+/** Releases before 0.4.0 send no start, so their processes cannot be told apart. */
 export const areTwoProcesses = (a: Start | undefined, b: Start | undefined): boolean =>
   a !== undefined && b !== undefined && (a.count !== b.count || a.nonce !== b.nonce);
 
 export interface Caller {
   readonly isMember: boolean;
-  /** The start that answers at the member's address now. */
+  /** The start of the process that currently responds at the member's address. */
   readonly connected: Start | undefined;
 }
 
-/** For the hello of a link that the other side dialled. */
+/** Checks the hello of an incoming link, and returns the reason for refusing it. */
 export function whyRefuseCaller(options: HelloOptions, hello: Hello, { isMember, connected }: Caller): string {
   if (hello.protocol !== PEER_PROTOCOL) return `peer protocol ${hello.protocol} is not ${PEER_PROTOCOL}`;
   if (hello.clusterId !== options.clusterId) return "cluster ID mismatch";
@@ -73,7 +73,7 @@ export function whyRefuseCaller(options: HelloOptions, hello: Hello, { isMember,
   return whyOtherIncarnation(options, hello) || whyUnfit(options, hello) || (areTwoProcesses(connected, hello.start) ? SECOND_PROCESS : "");
 }
 
-/** True if the hello refuses the very start that this member is. */
+/** True if the hello denies this member's current start. */
 export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOptions, hello: Hello): boolean =>
   hello.denied !== undefined &&
   !areTwoProcesses(hello.denied, starts.own) &&
@@ -84,11 +84,11 @@ export const deniesOwnStart = ({ starts, clusterId, self, wasRemoved }: HelloOpt
 /** A peer that refuses this member's start reports its own start, and the tag that it has on record for this member. */
 export interface Witness {
   readonly start: Start | undefined;
-  /** Releases before 0.6.0 do not say. */
+  /** Releases before 0.6.0 do not send it. */
   readonly seenTag: number | undefined;
 }
 
-/** A tag may be 0, which the wire cannot tell from none. */
+/** The tag is sent plus one, because a tag may be 0, which the wire format cannot distinguish from an absent field. */
 export function seenTagField({ starts }: HelloOptions, id: MemberId): Pick<HelloInit, "seenTag"> {
   return { seenTag: (starts.seenTag(id) ?? -1) + 1 };
 }
@@ -100,10 +100,10 @@ export interface JudgedAnswer {
   readonly denied?: Start | undefined;
 }
 
-/** For the answer to our own hello. */
+/** Checks the response to this member's own hello. */
 export function judgeAnswer(options: HelloOptions, hello: Hello, expected: MemberId): JudgedAnswer {
   if (hello.clusterId !== options.clusterId) return { why: hello.refused || "cluster ID mismatch" };
-  // Also after a refusal: that is how a member hears that the cluster went on without it.
+  // Check this even after a refusal, because that is how a member learns that the cluster has continued without it.
   const otherIncarnation = whyOtherIncarnation(options, hello);
   if (otherIncarnation !== "" || hello.memberId !== expected)
     return { why: hello.refused || otherIncarnation || "another member answers there" };

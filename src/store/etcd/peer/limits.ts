@@ -2,13 +2,13 @@ import { check } from "../../../lib/base/index.js";
 
 /** Entries' bytes that wait on one link before frames are dropped and raft is told "unreachable". */
 export const LINK_QUEUE_BYTES_MAX = 32 * 1024 * 1024;
-/** Largest frame taken in: the largest request that any member can be set to allow (64 MiB), behind a batch of others. */
+/** The largest accepted frame: the highest configurable request size (64 MiB), plus a batch of other requests. */
 export const FRAME_BYTES_MAX = 80 * 1024 * 1024;
 /** Dialling again after a link closed: the first pause, doubled to the last. */
 export const REDIAL_MS_MIN = 10;
 export const REDIAL_MS_MAX = 500;
 export const CALLS_PENDING_MAX = 10_000;
-/** Bytes of keys and values in one snapshot chunk, and chunks sent ahead of the answer. Both at most: a slow link gets less. */
+/** Upper limits for the key and value bytes in one snapshot chunk, and for unacknowledged chunks. A slow link uses less. */
 export const SNAPSHOT_CHUNK_BYTES = 256 * 1024;
 export const SNAPSHOT_WINDOW_CHUNKS = 8;
 /** Frames held back by an injected delay. */

@@ -49,9 +49,9 @@ export interface PeerHandlers {
   call(from: MemberId, call: Call): Promise<AnswerInit>;
   /** A member of this cluster says that this one was removed. */
   removed(): void;
-  /** A member with this cluster's ID has seen another start of this member. The handler may close all links. */
+  /** Called if a member with this cluster's ID has seen another start of this member. The handler may close all links. */
   denied(by: MemberId, witness: Witness): void;
-  /** A peer's second process was refused. */
+  /** Called when a second process with a peer's ID was refused. */
   secondProcess(peer: MemberId): void;
   snapshotChunk(from: MemberId, chunk: SnapshotChunk): Promise<SnapshotAnswerInit>;
   snapshotAnswer(from: MemberId, answer: SnapshotAnswer): void;
@@ -61,7 +61,7 @@ export interface PeersOptions extends HelloOptions {
   readonly clock: Clock;
   readonly net: Net;
   readonly log: Log;
-  /** How long a dial, a hello and a call wait for their answers. */
+  /** Timeout for a dial, a hello and a call. */
   readonly answerMs: number;
   /** Where others reach this member. */
   readonly peerUrls: readonly string[];
@@ -79,7 +79,7 @@ export interface PeerAddress {
 export interface PeerFault {
   readonly drop: boolean;
   readonly delayMs: number;
-  /** With `drop`: only what this member sends vanishes. */
+  /** Restricts `drop` to the frames that this member sends. */
   readonly isOneWay?: boolean;
 }
 
@@ -100,16 +100,16 @@ interface Peer {
   urls: readonly string[];
   /** Replaces `urls` until the log changes them. */
   movedTo?: readonly string[] | undefined;
-  /** Where it listens according to its last hello, or to `suggestAddress`. */
+  /** The peer's addresses according to its last hello or to `suggestAddress`. */
   claimedUrls?: readonly string[] | undefined;
-  /** The last dial led to no link. */
+  /** True if the last dial did not establish a link. */
   isUnreachable?: boolean;
-  /** Of the last dial. */
+  /** The URL of the last dial. */
   url?: string;
   dials: number;
   state: State;
   redialMs: number;
-  /** Links that it dialled, with the start that did. */
+  /** The links that the peer dialled, each with the start of the process that dialled it. */
   readonly incoming: Map<Link, Start | undefined>;
   readonly calls: Map<number, Waiting>;
   fault: PeerFault | undefined;
@@ -117,11 +117,11 @@ interface Peer {
   farewell: Timer | undefined;
   delayed: number;
   upSinceMs: number;
-  /** The last hello that came from its address. */
+  /** The last hello received from the peer's address. */
   hello: Hello | undefined;
-  /** The start that answered the last dial, if it contradicts the one on record. The next hello tells it so. */
+  /** The start that responded to the last dial, if it contradicts the recorded one. The next hello notifies the peer of that. */
   denied?: Start | undefined;
-  /** It answered the last dial with this member's removal. */
+  /** True if the peer's response to the last dial reported this member's removal. */
   saysRemoved?: boolean;
   /** `denied` and `saysRemoved` come from the response on this link. */
   answeredLink?: Link;
@@ -138,23 +138,23 @@ interface Peer {
 export interface PeerView {
   readonly id: MemberId;
   readonly up: boolean;
-  /** Where it has answered, while the link is up. */
+  /** The URL at which the peer is connected, while the link is up. */
   readonly url?: string | undefined;
   readonly state: "waiting" | "dialling" | "up" | "stopped";
   readonly dials: number;
-  /** At the last dial it answered with another directory than the one that this member knows. */
+  /** True if, at the last dial, the peer was running from a different directory than the one on record. */
   readonly isDenied?: boolean;
-  /** At the last dial it answered that this member was removed. */
+  /** True if the peer's response to the last dial reported this member's removal. */
   readonly saysRemoved?: boolean;
   /** Monotonic; when the present link came up. */
   readonly upSinceMs: number;
-  /** From its last hello: the newest cluster version that it understands, 0 before the first, and its own settings. */
+  /** The newest cluster version that the peer supports (0 before its first hello) and its own settings, both from its last hello. */
   readonly speaks: number;
   readonly limits: Readonly<Limits> | undefined;
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly droppedFrames: number;
-  /** Frames of the peer that arrived on any link, and that no injected fault dropped. */
+  /** Counts the frames received from the peer on any link, except those that an injected fault dropped. */
   readonly heardFrames: number;
   readonly messages: ReadonlyMap<Message["kind"], number>;
   readonly fault: PeerFault | undefined;
@@ -241,7 +241,7 @@ export class Peers {
     return this.#peers.get(id)?.state.kind === "up";
   }
 
-  /** One frame a peer, unless several messages carry entries. */
+  /** Sends one frame per peer, unless several messages carry entries. */
   send(messages: readonly Message[]): void {
     if (messages.length === 0) return;
     const byPeer = new Map<MemberId, Message[]>();
@@ -276,7 +276,7 @@ export class Peers {
     return peer !== undefined && this.#sendFrame(peer, { snapshot: chunk });
   }
 
-  /** Another source than the peer says where that listens. As with its own claim, the known address must fail first. False for a stranger. */
+  /** Records a peer's address that a third party reports. It is used only after the known address fails. Returns false for an unknown peer. */
   suggestAddress(id: MemberId, url: string): boolean {
     const peer = this.#peers.get(id);
     if (peer === undefined) return false;
@@ -332,7 +332,7 @@ export class Peers {
     if (isDenied) this.#options.handlers.denied(id, witnessOf(hello));
     if (why === SECOND_PROCESS) {
       this.#options.handlers.secondProcess(id);
-      // If the earlier process has lost power, traffic shows that its link is dead.
+      // If the earlier process has lost power, sending on its link reveals that the link is dead.
       void this.call(id, { kind: CallKind.NONE });
     }
     if (hello === undefined || why !== "") return void this.#refuse(link, why);
@@ -345,7 +345,10 @@ export class Peers {
     return peer;
   }
 
-  /** Takes the address that the peer claims, once the known one has failed: the claim may be that of a copy. True if that is a change. */
+  /**
+   * Switches to the address that the peer claims, and returns true if it changed. The known address must fail first: the claim may come
+   * from a copy.
+   */
   #follow(peer: Peer): boolean {
     const { claimedUrls } = peer;
     if (!peer.isUnreachable || claimedUrls === undefined || claimedUrls.join() === (peer.movedTo ?? peer.urls).join()) return false;
@@ -454,20 +457,20 @@ export class Peers {
     if (reason !== peer.toldReason)
       log.warn("peer refused the connection", { peer: hexId(peer.id), url: peer.urls.join(","), why: reason });
     peer.toldReason = reason;
-    // An empty founder serves clients until it hears of the denial, so the next dial brings it immediately.
+    // An empty founder serves clients until it learns of the denial, so redial immediately to deliver it.
     const isNewDenial = denied !== undefined && (peer.denied === undefined || areTwoProcesses(peer.denied, denied));
     peer.redialMs = isNewDenial ? REDIAL_MS_MIN : REDIAL_MS_MAX;
     const isOurs = hello?.clusterId === clusterId;
     peer.answeredLink = link;
     peer.denied = denied;
-    // Another founding may have removed a member with the same ID.
+    // A cluster from another bootstrap may have removed a member with the same ID.
     peer.saysRemoved = isOurs && hello.refused === REMOVED && denied === undefined;
     link.close();
     if (peer.saysRemoved) handlers.removed();
     if (isOurs && hello.refused === OLD_COPY) handlers.denied(peer.id, witnessOf(hello));
   }
 
-  /** Raft messages go only to the process at the member's address. No other can vote or acknowledge, so no other's start is recorded. */
+  /** Records only the start of the process at the member's address. No other process receives Raft messages, so none can vote or acknowledge. */
   #confirmStart(peer: Peer, start: Start | undefined): void {
     if (start !== undefined) this.#options.starts.record(peer.id, start);
     for (const [link, caller] of [...peer.incoming]) if (areTwoProcesses(start, caller)) link.close();

@@ -26,7 +26,7 @@ function unmapped(method: RpcMethod): RpcMethod {
   };
 }
 
-/** Every method of etcd's services over one EtcdApi, as one table. With `queue`, long reads wait in it for memory. */
+/** Returns the methods of all etcd services, implemented by `api`. If `queue` is given, long reads wait in it for memory. */
 export function etcdMethods(api: EtcdApi, queue?: ResponseQueue, isLearner = (): boolean => false): readonly RpcMethod[] {
   const methods = [
     ...kvMethods(api, queue),

@@ -23,7 +23,7 @@ export interface ClientPort {
   readonly port: number;
   /** Bytes of all connections so far. */
   traffic(): { readonly receivedBytes: number; readonly sentBytes: number };
-  /** Asks clients to connect again. Calls in progress go on. */
+  /** Prompts clients to reconnect. Calls in progress continue. */
   sendAway(): void;
   close(): Promise<void>;
 }
@@ -98,7 +98,7 @@ export async function openClientPort(options: ClientPortOptions): Promise<Client
     else secured.take(socket);
   });
   await listenAt(server, endpoint).catch((error: unknown) => {
-    // Not `grpc`: other ports may share it.
+    // `grpc` stays open, because other ports may share it.
     secured?.close();
     http.close();
     throw error;

@@ -27,7 +27,7 @@ const LARGE_FIELDS: Readonly<Record<Type, Readonly<Record<number, LargeField>>>>
 
 export const convertsInPieces = (type: string): type is Type => type in CODECS;
 
-/** The JSON of an encoded response, converted as fast as the client reads it. */
+/** Converts an encoded response to JSON incrementally, as fast as the client reads it. */
 export async function* jsonPieces(type: Type, bytes: Bytes): AsyncGenerator<string> {
   const fragments = messageFragments(type, bytes);
   const nextPiece = (): string => {
@@ -59,7 +59,7 @@ function* messageFragments(type: Type, bytes: Bytes): Generator<string, void> {
     const separator = from === 0 ? "{" : previous?.isList && previous !== field ? "]," : ",";
     if (field === undefined) {
       reader.skipType(tag & 7);
-      // A single field is a message too.
+      // The bytes of a single field are a valid message by themselves.
       yield separator + toJson(type, bytes.subarray(from, reader.pos)).slice(1, -1);
     } else {
       const opening = previous === field ? separator : `${separator}"${field.name}":${field.isList ? "[" : ""}`;

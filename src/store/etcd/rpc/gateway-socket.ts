@@ -84,7 +84,7 @@ async function converse(gateway: Serve, { path, token, stream, bytesMax, keep }:
   }
   stream.end();
 }
-/** Meanwhile no requests are read: each would add a response. */
+/** Waits for the stream to drain. No requests are read meanwhile, because each would add a response. */
 const drained = (stream: WebSocketStream): Promise<void> =>
   new Promise((resolve) => {
     const done = (): void => {

@@ -29,7 +29,7 @@ export interface GatewayRequest {
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: Bytes | LiveBody;
   readonly signal: AbortSignal;
-  /** Counts this many bytes more, or fewer, against the request's connection. */
+  /** Adjusts the memory that is charged to the request's connection by `bytes`, which may be negative. */
   readonly keep?: (bytes: number) => void;
 }
 /** A body that goes on while answers go out: the messages of a WebSocket. */
@@ -42,7 +42,7 @@ export interface GatewayResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | AsyncIterable<string>;
-  /** Memory that a body in pieces keeps until it is sent. */
+  /** The memory that a streamed body holds until it is sent. */
   readonly heldBytes?: number;
 }
 
@@ -225,7 +225,7 @@ async function call(options: GatewayOptions, method: RpcMethod, at: Row, request
     switch (method.kind) {
       case "unary": {
         const bytes = requestBytes(at, text);
-        // The answer at the deadline ends the call, and a timer may fire before the member's clock has reached it.
+        // The timeout response must end the call explicitly, because its timer may fire before the member's clock reaches the deadline.
         const caller = { hasEnded: false };
         const answering = settled(async () => withDeadline(method.handle({ ...context, caller }, bytes), context, options.nowMs), ended);
         const answer = await answering.finally(() => Object.assign(caller, { hasEnded: true }));

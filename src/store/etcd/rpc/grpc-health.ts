@@ -6,7 +6,7 @@ import { RpcError } from "./status.js";
 
 const SERVING = { status: HealthCheckResponseServingStatus.SERVING };
 
-/** grpc.health.v1. A learner refuses it as it refuses most calls, so a client that checks health chooses another member. */
+/** Implements grpc.health.v1. A learner refuses it like most calls, so a client that checks health chooses another member. */
 export function healthMethods(isLearner: () => boolean): readonly RpcMethod[] {
   const check = (service: string): typeof SERVING => {
     if (isLearner()) throw new EtcdError("notForLearner");

@@ -5,13 +5,13 @@ import type { RpcStream, RpcStreamHandlers } from "./method.js";
 import { RpcError } from "./status.js";
 
 interface Questions {
-  /** How many may be in progress on one stream. With more, the stream is not read: etcd reads no faster than it answers. */
+  /** Maximum number of requests in progress on one stream. Beyond it the stream is paused, because etcd reads no faster than it responds. */
   readonly pendingMax: number;
   /** What they are called in the error of one too many. */
   readonly what: string;
-  /** Starts without waiting for earlier answers. */
+  /** Handles one request. It is called without waiting for earlier responses. */
   answer(message: Bytes): Soon<Bytes>;
-  /** The stream is over, whichever side ended it. */
+  /** Called when the stream has ended, from either side. */
   closed?(): void;
 }
 
@@ -49,7 +49,7 @@ class Line implements RpcStreamHandlers {
   #backlogAt = 0;
   #backlogBytes = 0;
   #isStarting = false;
-  /** The client does not read its answers. */
+  /** True while the client is not reading its responses. */
   #isBlocked = false;
   #state: "open" | "ended" | "closed" = "open";
 
@@ -71,9 +71,9 @@ class Line implements RpcStreamHandlers {
   get #hasRoom(): boolean {
     return this.#pending < this.#questions.pendingMax && !this.#isBlocked && this.#state !== "closed";
   }
-  /** Starts what was set aside, and ends the stream after its last answer. */
+  /** Starts the requests in the backlog, and ends the stream after its last response. */
   #proceed(): void {
-    // An answer that is ready immediately leads back here.
+    // A response that is ready immediately re-enters this method.
     if (this.#isStarting) return;
     if (this.#backlog.length > 0) {
       this.#isStarting = true;

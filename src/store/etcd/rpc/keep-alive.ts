@@ -25,7 +25,7 @@ export function keepAliveMethod(api: EtcdApi): RpcMethod {
   };
 }
 
-/** A client must not stay at a sick member until its next renewal, which may be the last one in time. */
+/** Ends the stream when the member becomes unhealthy. The client's next renewal may be its last chance, so it must fail over before that. */
 function openMonitor(api: EtcdApi, context: CallContext, stream: RpcStream): { stop(): void } | undefined {
   try {
     return api.openKeepAlive?.(context, (error) => stream.fail(error));

@@ -1,10 +1,10 @@
 /** Above --max-request-bytes, for the envelope: etcd's grpcOverheadBytes. */
 export const GRPC_OVERHEAD_BYTES = 512 * 1024;
-/** Renewals in progress on one stream; with more, the stream is not read. */
+/** Maximum number of renewals in progress on one stream. Beyond it the stream is paused. */
 export const KEEP_ALIVES_PENDING_MAX = 10_000;
-/** Messages that still arrive on a stream that is not read: more than fit in its window. Only the gateway, which has none, gets here. */
+/** Maximum backlog of a paused stream. It exceeds what fits in a flow-control window, so only the gateway, which has no window, can reach it. */
 export const BACKLOG_MESSAGES_MAX = 256 * 1024;
-/** Memory of such a message besides its bytes. */
+/** The memory that a message in the backlog uses in addition to its bytes. */
 export const BACKLOG_MESSAGE_OVERHEAD_BYTES = 100;
 /** First bytes of a connection must say within this what it speaks. */
 export const SNIFF_TIMEOUT_MS = 10_000;
@@ -30,5 +30,5 @@ export const KEEPALIVE_TIMEOUT_MS = 20_000;
 export const LONG_READS_WAITING_MAX = 10_000;
 /** Bytes of JSON that the gateway produces at a time. */
 export const JSON_PIECE_BYTES = 64 * 1024;
-/** Counted for the objects of a watcher, beside its keys. */
+/** The memory that is charged for a watcher's objects, in addition to its keys. */
 export const WATCHER_OVERHEAD_BYTES = 512;

@@ -22,9 +22,9 @@ export interface RpcStream {
   write(message: Bytes): boolean;
   /** The same for messages that have their heads already, one behind the other. */
   writeFramed?(messages: Bytes): boolean;
-  /** Reports the size of the messages that were set aside. Until it is 0 again, the transport stops reading, if it can. */
+  /** Reports the size of the stream's backlog. The transport stops reading, if it can, until that is 0 again. */
   throttle?(backlogBytes: number): void;
-  /** Reports state of the stream, such as watchers: this many bytes more, or fewer. They count against its connection until it ends. */
+  /** Adjusts the memory that the stream's state, such as watchers, holds by `bytes`. It is charged to the connection until the stream ends. */
   keep?(bytes: number): void;
   end(): void;
   fail(error: unknown): void;

@@ -96,7 +96,7 @@ function unaryBytes<Q, A>(
   };
 }
 
-/** A literal if only the caller is known of the call, which is the common case: spreading costs as much as the request. */
+/** Uses an object literal in the common case that the context has only a caller, because spreading costs as much as the request. */
 function withBytes(context: CallContext, encoded: Bytes): CallContext {
   for (const name in context) if (name !== "caller") return { ...context, encoded };
   return { caller: context.caller, encoded };

@@ -1,4 +1,4 @@
 import { RoundRobin } from "../../../lib/host/index.js";
 
-/** Large responses of all connections are encoded in turn. Like the sockets that they go to, this exists only in real time. */
+/** Large responses of all connections are encoded round-robin. Like the sockets that they are sent on, this always uses the real clock. */
 export const ENCODING_TURNS = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });

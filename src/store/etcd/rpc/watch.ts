@@ -43,7 +43,7 @@ export function watchMethod(api: EtcdApi): RpcMethod {
   };
 }
 
-/** Counts a stream's watchers against its connection. Creations are answered in their order. */
+/** Charges the memory of a stream's watchers to its connection. It relies on create requests getting their responses in order. */
 class WatcherSizes {
   readonly #rpc: RpcStream;
   readonly #requested: number[] = [];
@@ -83,7 +83,7 @@ function finish(rpc: RpcStream, error: unknown): void {
 }
 
 function onRequest(stream: WatchStream, bytes: Bytes, watchers: WatcherSizes): void {
-  // A copy: a watcher's keys would keep the socket's whole chunk alive.
+  // Copy the bytes, or a watcher's keys would keep the socket's whole chunk alive.
   const m = decodeWith(WatchService.watch.request, Buffer.from(bytes));
   if (m.createRequest) watchers.requested(bytes.length);
   if (m.createRequest) stream.create(toWatchCreate(m.createRequest));

@@ -35,7 +35,7 @@ export function contextOf(head: RequestHead, nowMs: () => number, commonName: st
   return head.timeoutMs === undefined ? context : { ...context, deadlineMonotonicMs: nowMs() + head.timeoutMs };
 }
 
-/** A literal in the common case, because spreading costs as much as decoding a put. */
+/** Uses an object literal in the common case, because spreading costs as much as decoding a put. */
 export const withCaller = (context: CallContext, caller: Caller): CallContext =>
   context === NO_CONTEXT ? { caller } : { ...context, caller };
 

@@ -77,7 +77,7 @@ export const serverNameOf = (socket: Socket): string | undefined =>
 
 /** A call whose answer comes later. */
 class Answering implements Listener<Bytes>, Caller {
-  /** Set before any answer, but after the method has begun: a call that is answered immediately needs none. */
+  /** Set after the method has started, but before any later response. A call that completes immediately does not need it. */
   call: GrpcCall | undefined;
   readonly #observe: (code: number) => void;
   constructor(observe: (code: number) => void) {

@@ -57,7 +57,7 @@ class OpenCall implements Caller {
   readonly #over: () => void;
   readonly #statusOf: ServeThreadOptions["statusOf"];
   isOpen = true;
-  /** A cancelled unary call stays open, because its answer tells whether the write is in a log. */
+  /** A cancelled unary call stays open, because its response shows whether the write reached a log. */
   hasEnded = false;
 
   constructor(id: number, parts: { readonly outbox: Outbox; readonly over: () => void } & Pick<ServeThreadOptions, "statusOf">) {

@@ -6,13 +6,13 @@ import type { DecidePort, LeadershipPort, ProposePort, ReadPort, StatePort } fro
 import { type ComparePort, compareAll } from "../upkeep/corruption.js";
 import { REPLICATED_LIMITS_VERSION, SPEAKS } from "../versions.js";
 
-/** What a member's own settings ask for. A lease must outlive an election. */
+/** Returns the limits that a member's own settings imply. A lease must outlive an election. */
 export const ownLimits = ({ quotaBytes, electionMs }: Pick<MemberConfig, "quotaBytes" | "electionMs">): ClusterLimits => ({
   quotaBytes: Math.max(0, quotaBytes),
   leaseTtlMinSeconds: Math.ceil((1.5 * electionMs) / 1_000),
 });
 
-/** The smallest quota, where 0 is none, and the longest minimum of a lease. */
+/** Picks the smallest quota (0 means unlimited) and the largest minimum lease TTL. */
 function strictest(all: readonly ClusterLimits[]): ClusterLimits {
   const quotas = all.map((limits) => limits.quotaBytes).filter((bytes) => bytes > 0);
   return {
@@ -38,7 +38,7 @@ const runsThisRelease = ({ view }: Other): boolean => view?.up === true && view.
 const wantedLimits = (member: VersionPort, others: readonly Other[]): ClusterLimits =>
   strictest([ownLimits(member.parts.config), ...others.flatMap(({ view }) => view?.limits ?? [])]);
 
-/** Settings never reach apply directly. Members tell them to each other when they connect, and the leader puts the strictest into the log. */
+/** Replicates the limits. Apply never reads local settings: members exchange them when they connect, and the leader proposes the strictest. */
 export class LimitsKeeper {
   readonly #member: VersionPort & DecidePort;
   #isProposing = false;
@@ -50,7 +50,7 @@ export class LimitsKeeper {
     this.#member = member;
   }
 
-  /** Called at an election, before any request can reach the new leader's log; when a link comes up; and periodically. */
+  /** Called after an election (before any request can reach the new leader's log), when a link comes up, and periodically. */
   check(): void {
     const member = this.#member;
     if (!member.isLeader || this.#isProposing) return;
@@ -75,7 +75,7 @@ export class LimitsKeeper {
     );
   }
 
-  /** A setting without effect is never silent. */
+  /** Logs a warning if a local setting is overridden by the cluster's limits. */
   warnIfOverruled(): void {
     const { parts, state } = this.#member;
     const inForce = state.members.limits?.quotaBytes;
@@ -89,7 +89,7 @@ export class LimitsKeeper {
   }
 }
 
-/** The cluster's version cannot be raised now. The message says why. */
+/** Thrown if the cluster's version cannot be raised now. The message gives the reason. */
 export class UpgradeRefused extends Error {
   override readonly name = "UpgradeRefused";
 }
@@ -100,7 +100,7 @@ const nameOf = ({ name, peerUrls }: Member): string => name || peerUrls.join();
 export const upgradeBlockers = (member: VersionPort): readonly string[] =>
   othersOf(member).flatMap((other) => (runsThisRelease(other) ? [] : [nameOf(other.member)]));
 
-/** Raises the cluster's version to this release's, after which no earlier release can take part. False if it was there already. */
+/** Raises the cluster's version to this release's, which locks out earlier releases. Resolves with false if it already has that version. */
 export async function finishUpgrade(member: VersionPort & ComparePort & ProposePort & ReadPort): Promise<boolean> {
   await member.readable({});
   if (member.state.members.version >= SPEAKS) return false;

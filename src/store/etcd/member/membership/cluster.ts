@@ -23,7 +23,7 @@ export interface MembershipPort extends ClockPort, ProposePort, ReadPort, Pick<S
   readonly times: Times;
 }
 
-/** Every checkpoint and every greeting between members carries these URLs. A host name has at most 253 bytes. */
+/** Peer URLs are limited because every checkpoint and every hello carries them. A host name has at most 253 bytes. */
 const PEER_URLS_MAX = 64;
 const PEER_URL_BYTES_MAX = 512;
 
@@ -73,7 +73,7 @@ function plan(store: MembershipPort, change: MemberChange): Member {
   }
 }
 
-/** For the quorum it is a removal. */
+/** A demotion affects the quorum like a removal, so it gets the same checks. */
 function planDemote(store: MembershipPort, id: MemberId): Member {
   // An earlier release would skip the entry, and go on counting the vote.
   if (store.state.members.version < DEMOTION_VERSION) throw new UpgradeRefused("a voter becomes a learner only after finish-upgrade");

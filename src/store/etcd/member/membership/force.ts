@@ -11,13 +11,13 @@ import type { StateStore } from "../state-store.js";
 import { descendantOf, type Lineage, writeLineage } from "./lineage.js";
 import { beginIncarnation } from "./new-incarnation.js";
 
-/** In a member's directory from a start with --force-new-cluster until the first start without it. */
+/** This file exists in a member's directory from a start with --force-new-cluster until the first start without the flag. */
 export const FORCED_FILE = "forced";
 
 /** A flag that was left in a unit must not remove the members that were added since. */
 export const hasForceActed = async (disk: Disk): Promise<boolean> => (await disk.readFile(FORCED_FILE)) !== undefined;
 
-/** After a start without the flag, its next use is deliberate. */
+/** Records that force has taken effect. A start without the flag clears the record, because the next use is then deliberate. */
 export async function recordForce(
   disk: Disk,
   { isAsked, hasActed }: { readonly isAsked: boolean; readonly hasActed: boolean },
@@ -42,7 +42,7 @@ export interface Alone {
   readonly lineage: Lineage;
 }
 
-/** An interrupted call can be repeated. */
+/** Makes the survivor the cluster's only member. It is safe to repeat an interrupted call. */
 export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Resume): Promise<Alone> {
   const { host, config, walDirectory } = parts;
   const { wal, store, promise, state } = survivor;
@@ -51,7 +51,8 @@ export async function goOnAlone(parts: MemberParts, survivor: Survivor, plan: Re
     for (const path of await listSetAside(host.disk, directory)) await host.disk.rename(path, `${path}.kept-${host.clock.wallMs()}`);
     await host.disk.syncDirectory(directory);
   }
-  // Before the members change. After a crash in between, the survivor still lists the others, and they follow it into the new incarnation.
+  // Write the lineage before the membership. After a crash in between, the survivor still lists the others, and they adopt the new
+  // incarnation.
   const lineage = descendantOf(survivor.lineage, config.id, host);
   await writeLineage(host.disk, lineage);
   const source = { kind: "survivor", id: config.id, state, tail: plan.entries, promised: plan.hardState } as const;

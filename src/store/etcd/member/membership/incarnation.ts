@@ -11,20 +11,20 @@ export interface LineagePort extends ClockPort, Pick<StatePort, "state">, Pick<L
   readonly times: Times;
 }
 
-/** A later incarnation of the cluster, which went on without this member. */
+/** A later incarnation of the cluster that does not include this member. */
 export interface Successor {
   readonly id: bigint;
-  /** The member of it that answered. */
+  /** The successor's member that responded. */
   readonly member: MemberId;
-  /** By that member's clock. */
+  /** The successor's age, measured by that member's clock. */
   readonly ageMs: number;
 }
 
 const survivedIn = (incarnations: Lineage, id: MemberId): boolean => incarnations.some(({ survivor }) => survivor === id);
 
 /**
- * Keeps the incarnations of one cluster ID apart. Force removes all but the survivor, so any other member that the later incarnation lists
- * has joined it since, and takes it over from the first hello.
+ * Separates the incarnations of one cluster ID. Force removes all members but the survivor, so any other member that the later incarnation
+ * lists must have joined since. Such a member adopts the incarnation from the first hello.
  */
 export class Incarnation implements IncarnationPort {
   readonly #member: LineagePort;
@@ -41,7 +41,7 @@ export class Incarnation implements IncarnationPort {
     this.#fatal = fatal;
   }
 
-  /** Only while it answers: one that was stopped again replaces nothing. */
+  /** A successor is returned only while it responds: one that has been stopped again does not replace this cluster. */
   get successor(): Successor | undefined {
     if (this.#successor === undefined) return undefined;
     const { heardMs, ...successor } = this.#successor;
@@ -57,7 +57,7 @@ export class Incarnation implements IncarnationPort {
     return { incarnations: this.#lineage, wallMs, listsReceiver: this.#lists(id) };
   }
 
-  /** A new member is refused too, until it has stored its cluster's incarnation: the next dial succeeds. */
+  /** Even a new member refuses the link until it has stored its cluster's incarnation. The next dial then succeeds. */
   admit(id: MemberId, stated: StatedLineage | undefined): boolean {
     const later = incarnationsSince(stated?.incarnations ?? [], this.#lineage);
     if (later?.length === 0) return true;

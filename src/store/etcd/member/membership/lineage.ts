@@ -6,14 +6,14 @@ import { readChecked, writeChecked } from "../start/checked-file.js";
 /** A cluster's incarnation with its ancestors, oldest first. Empty for the first one. */
 export type Lineage = readonly Incarnation[];
 
-/** Two copies, outside the state and the log: a member that loses either must still know which cluster to get it back from. */
+/** The lineage is stored twice, outside the state and the log: a member that loses either must still know which cluster to repair from. */
 export const LINEAGE_FILES = ["lineage.1", "lineage.2"] as const;
-/** Every hello carries them. An ancestor that is no longer listed counts as unrelated, and is refused all the same. */
+/** The lineage is limited because every hello carries it. An ancestor that has dropped out counts as unrelated, and is still refused. */
 const INCARNATIONS_MAX = 16;
 
 export interface LineageCopies {
   readonly lineage: Lineage | "damaged";
-  /** One copy is missing, damaged or behind. */
+  /** True if one copy is missing, damaged or outdated. */
   readonly needsRewrite: boolean;
 }
 
@@ -24,7 +24,7 @@ export async function readLineage(disk: Disk): Promise<LineageCopies> {
   return { lineage: first, needsRewrite: second === undefined || incarnationsSince(first, second)?.length !== 0 };
 }
 
-/** One after the other, so the first copy is never the older one. */
+/** Writes the copies sequentially, so that the first is never the older one. */
 export async function writeLineage(disk: Disk, incarnations: Lineage): Promise<void> {
   for (const path of LINEAGE_FILES) await writeChecked(disk, path, StoredLineage.bytes({ incarnations }));
 }
@@ -34,7 +34,7 @@ export function descendantOf(lineage: Lineage, survivor: MemberId, { random, clo
   return [...lineage, { id, survivor, beganWallMs: Math.floor(clock.wallMs()) }].slice(-INCARNATIONS_MAX);
 }
 
-/** Those of `lineage` that came after `ancestor`: none if the two are the same, undefined if it is no ancestor. */
+/** Returns the incarnations in `lineage` that follow `ancestor`: none if the two are equal, and undefined if `ancestor` is unrelated. */
 export function incarnationsSince(lineage: Lineage, ancestor: Lineage): Lineage | undefined {
   const newest = ancestor.at(-1);
   const at = lineage.findIndex(({ id }) => id === newest?.id);

@@ -18,9 +18,9 @@ export class ClusterMembers {
   readonly #removed = new Set<MemberId>();
   readonly #speaks = new Map<MemberId, number>();
   clusterVersion = 0;
-  /** What apply goes by; undefined until the first leader of a new cluster has set them. */
+  /** The limits that apply enforces. Undefined until the first leader of a new cluster has set them. */
   limits: ClusterLimits | undefined;
-  /** Members whose alarm NOSPACE was raised for disk room, and so ends by itself. */
+  /** Members whose NOSPACE alarm was raised for low disk space. Such an alarm is cleared automatically. */
   readonly shortOfRoom = new Set<bigint>();
 
   constructor(id: ClusterId, members: readonly Member[]) {
@@ -167,7 +167,7 @@ function raftChangeOf({ kind, member }: MembershipCommand): MembershipChange | n
   return change === undefined || member === undefined ? null : { kind: change, member: memberId(member.id) };
 }
 
-/** Tells Raft what an entry will change before it is applied. */
+/** Decodes the membership change in an entry, so that Raft knows it before it is applied. */
 export function decodeChange({ data }: Entry): MembershipChange | null {
   const command = decodeBody(decodeEnvelope(data));
   return command.kind === "membership" ? raftChangeOf(command.change) : null;

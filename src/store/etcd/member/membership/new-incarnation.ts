@@ -5,26 +5,26 @@ import { applySilently, type State } from "../applier.js";
 import { checkpointMeta } from "../snapshots/checkpoints.js";
 
 type Origin =
-  /** Force: a member's own directory. The cluster keeps its ID. */
+  /** A forced start from a member's own directory. The cluster keeps its ID. */
   | { readonly kind: "survivor"; readonly id: MemberId }
-  /** Restore, import and recover: the state names new members under a new ID, and no alarm is theirs. */
+  /** A restore, import or recovery. The state lists new members under a new cluster ID, and existing alarms do not apply to them. */
   | { readonly kind: "restored" };
 
-/** The data that a cluster goes on from, without the members that it had. */
+/** The data from which a cluster continues without its former members. */
 export type Source = {
   readonly state: State;
-  /** Logged and not applied. The lost members may have acknowledged any of it, so all of it counts. */
+  /** Entries that are logged but not applied. The lost members may have acknowledged any of them, so all are kept. */
   readonly tail: Iterable<Entry> | AsyncIterable<Entry>;
   readonly promised: Pick<HardState, "term" | "vote">;
 } & Origin;
 
 export interface Target {
   readonly backend: Pick<Backend, "checkpoint">;
-  /** Durably, in place of any log that there is. */
+  /** Durably starts a new log, replacing any existing one. */
   readonly beginLog: (start: LogPosition, hardState: HardState) => Promise<void>;
 }
 
-/** The one way in which members change outside the log. The log begins behind that change, so that no replay can undo it. */
+/** This is the only way to change the membership outside the log. The new log starts after the change, so that no replay can undo it. */
 export async function beginIncarnation(
   source: Source,
   target: Target,

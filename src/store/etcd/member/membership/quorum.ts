@@ -5,11 +5,11 @@ import type { MemberParts } from "../options.js";
 import type { ClockPort, LeadershipPort, StatePort } from "../ports.js";
 import type { Times } from "../times.js";
 
-/** Why no leader is elected. Both lists hold names of voters, and one of them is not empty. */
+/** Explains why no leader is elected. Both lists hold names of voters, and at least one is not empty. */
 export interface Deadlock {
-  /** Starting them is the way out. */
+  /** Voters that do not respond. Starting them ends the deadlock. */
   readonly silent: readonly string[];
-  /** They answer, but may lack entries or their state. If no voter is silent, only force or a backup helps. */
+  /** Voters that respond, but may lack entries or their state. If no voter is silent, only force or a backup helps. */
   readonly incomplete: readonly string[];
 }
 
@@ -27,15 +27,15 @@ export interface QuorumPort extends ClockPort, LeadershipPort, Pick<StatePort, "
   readonly stopped: boolean;
 }
 
-/** Knows since when the cluster has had its quorum, or why it has none. Nothing of this is stored. */
+/** Tracks how long the cluster has had a quorum, or why it has none. Nothing is persisted. */
 export class QuorumWatch {
   readonly #member: QuorumPort;
-  /** When a leader was last known; at first, the start. */
+  /** When a leader was last known. Initially this is the member's start time. */
   #ledMs: number;
   #sinceMs: number | undefined;
   #nextAskMs = 0;
   #deadlock: Deadlock | undefined;
-  /** Of the last leader under which the others were asked for the quorum's age. */
+  /** The last term in which the peers were queried for the quorum's age. */
   #askedInTerm = 0;
 
   constructor(member: QuorumPort) {
@@ -46,7 +46,7 @@ export class QuorumWatch {
   get deadlock(): Deadlock | undefined {
     return this.#isLed ? undefined : this.#deadlock;
   }
-  /** For how long the cluster is known to have had leaders without a break; 0 without a quorum. An election is no break. */
+  /** How long the cluster is known to have had a quorum, or 0 if it has none. An election does not interrupt this period. */
   get ageMs(): number {
     const nowMs = this.#member.nowMs();
     return this.#sinceMs === undefined || nowMs - this.#ledMs > this.#member.times.quorumBreakMs ? 0 : nowMs - this.#sinceMs;
@@ -72,7 +72,7 @@ export class QuorumWatch {
     if (isNew) for (const id of this.#otherVoters()) void this.#inheritAge(id);
   }
 
-  /** So the age outlives a rolling restart. */
+  /** Adopts a peer's quorum age, so that the age survives a rolling restart. */
   async #inheritAge(from: MemberId): Promise<void> {
     const ageMs = (await this.#ask(from))?.quorumAgeMs ?? 0;
     if (this.#sinceMs !== undefined) this.#sinceMs = Math.min(this.#sinceMs, this.#member.nowMs() - ageMs);
@@ -85,12 +85,12 @@ export class QuorumWatch {
     const others = await Promise.all(this.#otherVoters().map(async (id) => ({ name: this.#nameOf(id), answer: await this.#ask(id) })));
     this.#nextAskMs = member.nowMs() + member.parts.config.electionMs;
     if (member.stopped || this.#isLed || ledMs !== this.#ledMs) return;
-    // The others refuse a removed member, and are not waited for.
+    // A removed member is refused by its peers, so it does not report that it is waiting for them.
     if (member.state.members.wasRemoved(member.id)) return;
     const silent = others.flatMap(({ name, answer }) => (answer === undefined ? [name] : []));
     const incomplete = others.flatMap(({ name, answer }) => (answer?.isRepairing ? [name] : []));
     if (member.repairing !== undefined) incomplete.push(member.parts.config.name);
-    // If all answer and most are whole, the election is merely slow.
+    // If all voters respond and most have complete data, the election is merely slow.
     const isBlocked = silent.length > 0 || (others.length > 0 && 2 * incomplete.length >= others.length + 1);
     this.#report(isBlocked ? { silent: silent.sort(), incomplete: incomplete.sort() } : undefined);
   }
@@ -105,13 +105,13 @@ export class QuorumWatch {
     this.#member.parts.host.log.warn(`no leader can be elected: ${describeDeadlock(deadlock)}`, fields);
   }
 
-  /** A release before 0.5.0 answers with an error, and so with the defaults. */
+  /** A release before 0.5.0 responds with an error, so the fields have their default values. */
   async #ask(id: MemberId): Promise<Answer | undefined> {
     const answer = await this.#member.peers.call(id, { kind: CallKind.QUORUM });
     return answer === "unreachable" ? undefined : answer;
   }
 
-  /** A member without a state knows only whom it dials. */
+  /** A member without a state has no member list, and knows only the peers that it dials. */
   #otherVoters(): readonly MemberId[] {
     const { state, peers, id: self } = this.#member;
     const { voters } = state.members.raftMembership();

@@ -18,7 +18,7 @@ export class Removal {
   learn(): void {
     if (this.#isKnown) return;
     this.#isKnown = true;
-    // The message is etcd's. Its advice to delete the directory is not repeated: one peer's word is no proof that another copy exists.
+    // The message is etcd's, without the advice to delete the directory: one peer's report does not prove that another copy exists.
     this.#log.warn("server error", { error: "the member has been permanently removed from the cluster" });
     if (this.#stop !== undefined) this.#clock.after(REMOVED_STOP_MS, this.#stop);
   }

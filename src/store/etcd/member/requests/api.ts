@@ -111,7 +111,7 @@ export class MemberApi implements EtcdApi {
   readonly #learnersMax: number;
   readonly auth: MemberAuth;
 
-  /** `inside`: for the master that this member is part of. A learner serves it too, and it has a limit of its own for learners. */
+  /** `inside` is set for the API of the master that hosts this member. That API also works on a learner, and has its own limit on learners. */
   constructor(member: ApiPort, inside?: { readonly learnersMax: number }) {
     this.#member = member;
     this.#learnersMax = (inside ?? member.parts.config).learnersMax;
@@ -155,7 +155,7 @@ export class MemberApi implements EtcdApi {
     const { kind, kvs, more, count } = short;
     return { kind, kvs, more, count, header: this.#member.header() };
   }
-  /** The result is withheld if permissions changed meanwhile: the read may have begun after that. */
+  /** Withholds the result if permissions changed meanwhile, because the read may have begun after the change. */
   async #longRead<T>(context: CallContext, identity: Identity | undefined, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
     const wasOn = this.#gate.on;
     const result = await this.#longReads.run(context, begin);
@@ -281,7 +281,7 @@ export class MemberApi implements EtcdApi {
   }
 
   async leaseLeases(context: CallContext): Promise<WithHeader<{ readonly leases: readonly LeaseId[] }>> {
-    // As in etcd, from this member's own state: it needs no quorum.
+    // As in etcd, this is served from the local state and needs no quorum.
     await this.#readGate(context, true);
     await this.#gate.somebody(context);
     const leases = this.#member.mvcc.leases();
@@ -352,7 +352,7 @@ export class MemberApi implements EtcdApi {
       header: m.header(),
       version: ETCD_VERSION,
       dbSize: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
-      // In etcd the difference is what a defragmentation frees. History is in use, and a compaction lowers `dbSize` by itself.
+      // In etcd, `dbSize` minus this is what defragmentation frees. Here history counts as in use, and compaction alone lowers `dbSize`.
       dbSizeInUse: Math.max(m.mvcc.sizeBytes(), MIN_DB_BYTES),
       dbSizeQuota: m.quotaBytes,
       leader: m.status.leader,
@@ -422,7 +422,7 @@ export class MemberApi implements EtcdApi {
     throw new EtcdError("invalidDowngradeTarget", isNext ? { more: OLDER } : {});
   }
 
-  /** Not one of etcd's calls: raises the cluster's version to this release's. False if it was there already. */
+  /** Raises the cluster's version to this release's, and resolves with false if it already has that version. etcd has no such call. */
   async finishUpgrade(context: CallContext): Promise<boolean> {
     await this.#administrator(context);
     return this.#member.finishUpgrade();
@@ -430,7 +430,7 @@ export class MemberApi implements EtcdApi {
 
   // ---------------------------------------------------------------- shared
 
-  /** A linearizable read waits for an installation or for missing entries. A serializable one would see what is there now. */
+  /** A linearizable read waits for a snapshot installation or for missing entries, but a serializable one would see the incomplete state. */
   #readFault(serializable: boolean): EtcdCode | undefined {
     const { outOfService } = this.#member;
     if (outOfService !== undefined || !serializable) return outOfService;
@@ -461,7 +461,7 @@ export class MemberApi implements EtcdApi {
     return this.#member.outOfService !== undefined;
   }
   async #checkedWrite(command: LogCommand, context: CallContext): Promise<Applied> {
-    // The alarm can be cleared through a member that it concerns.
+    // A member that is out of service still accepts alarm commands, so that its alarm can be cleared through it.
     if (command.kind !== "alarm" || !this.#member.hasState) refuse(this.#member.outOfService);
     const proposer = this.#gate.on ? this.#gate.proposer(command, context) : context;
     return this.#member.propose(command, proposer instanceof Promise ? await proposer : proposer);
@@ -482,7 +482,7 @@ export class MemberApi implements EtcdApi {
       });
       return { ...result, header };
     } catch (error) {
-      // The transaction is committed. Only a timeout tells clients that it may have been.
+      // The transaction is already committed. A timeout is the only error that clients treat as "may have been committed".
       throw error instanceof EtcdError ? new EtcdError("timeout", { cause: error }) : error;
     }
   }

@@ -30,7 +30,7 @@ export interface AuthApiPort extends HeaderPort, ProposePort, ReadPort, Pick<Sta
 /** The Auth service on a member. Passwords are hashed here, where they arrive: neither the log nor another member sees one. */
 export class MemberAuth implements AuthApi {
   readonly #member: AuthApiPort;
-  /** Bytes of grants on their way through the log: concurrent ones must not pass the limit together. */
+  /** Size of the grants that are proposed but not yet applied, so that concurrent grants cannot exceed the limit together. */
   #pendingBytes = 0;
 
   constructor(member: AuthApiPort) {
@@ -107,7 +107,7 @@ export class MemberAuth implements AuthApi {
   }
   async userChangePassword(context: CallContext, { name, password, hashedPassword = "" }: PasswordChange): Promise<OnlyHeader> {
     await this.#member.gate.admin(context);
-    // With neither there is nothing to compare with: the user cannot log in.
+    // With neither a password nor a hash, the user cannot log in.
     const hash = password === "" ? decodeHash(hashedPassword) : await this.#member.parts.auth.passwords.hash(password);
     return this.#change(context, { kind: "userChangePassword", name, hash });
   }
@@ -189,7 +189,7 @@ function withoutBytes(context: CallContext): CallContext {
 
 /** bcrypt's hashes have 60 bytes, which are 80 in base64. */
 const HASH_CHARS_MAX = 256;
-/** etcd gives this error for what is not base64. */
+/** Input that is not base64 gets the same error as in etcd. */
 function decodeHash(text: string): Bytes {
   const hash = Buffer.from(text, "base64");
   if (text.length > HASH_CHARS_MAX || hash.toString("base64") !== text.replaceAll("\n", "")) throw new EtcdError("noPasswordUser");

@@ -33,7 +33,7 @@ export class Gate {
     return this.#auth.enabled;
   }
 
-  /** The user that the token names, else the certificate, else the program around this member: no network server sets `context.user`. */
+  /** Identifies the user by the token, then the certificate, then `context.user`. Only the embedding program sets that; no network server does. */
   identify(context: CallContext): Identity | undefined | Promise<Identity | undefined> {
     if (!this.on) return this.#isBehind(context) ? this.#later(context) : undefined;
     const { revision } = this.#auth;

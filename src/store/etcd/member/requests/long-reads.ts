@@ -6,9 +6,9 @@ import type { MemberParts } from "../options.js";
 import type { ClockPort, HeaderPort, StatePort } from "../ports.js";
 import { forClient } from "../state-store.js";
 
-/** Long reads that run at a time, each of which collects its whole result in memory, and those that may wait for them. */
+/** Limits on running and queued long reads. Each running read holds its whole result in memory. */
 const LIMITS = { runningMax: 4, waitingMax: 10_000 } as const;
-/** How often a read begins, if a compaction overtakes it. etcd never refuses a read of the newest revision. */
+/** A read that a compaction overtakes is restarted up to this many attempts, because etcd never refuses a read of the newest revision. */
 const ATTEMPTS_MAX = 3;
 
 export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "mvcc"> {
@@ -16,7 +16,7 @@ export interface LongReadsPort extends ClockPort, HeaderPort, Pick<StatePort, "m
   readonly hasState: boolean;
 }
 
-/** Reads that take more than one step. Between their steps the member sends heartbeats, applies and serves other clients. */
+/** Runs reads that take more than one step. Between steps the member sends heartbeats, applies entries and serves other clients. */
 export class LongReads {
   readonly #member: LongReadsPort;
   #queue: JobQueue | undefined;
@@ -25,7 +25,7 @@ export class LongReads {
     this.#member = member;
   }
 
-  /** Reads at the revision at which its turn comes. That is within the call, so a linearizable read stays so. */
+  /** Reads at the revision that is current when the read is dequeued. That is within the call, so a linearizable read stays linearizable. */
   async run<T>(context: CallContext, begin: (mvcc: Mvcc) => Steps<T>): Promise<WithHeader<T>> {
     if (context.admitLongRead !== undefined) await context.admitLongRead();
     this.#queue ??= new JobQueue(this.#member.parts.host.clock, LIMITS);

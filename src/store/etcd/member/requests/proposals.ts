@@ -16,7 +16,7 @@ export interface ProposalsOptions {
   readonly requestBytesMax: number;
   readonly clock: Clock;
   readonly loop: Pick<Loop, "wake" | "runNow">;
-  /** True if a proposal can get to that member now: it is this one, or the link to it is up. */
+  /** True if a proposal can reach the leader now: it is this member, or the link to it is up. */
   readonly reaches: (leader: MemberId) => boolean;
 }
 
@@ -69,7 +69,7 @@ export class Proposals {
 
   #waiter(command: LogCommand, context: CallContext, deadlineMs: number, onlyIn: Term | undefined): Waiter<Applied> {
     const sequence = this.waiters.nextSequence();
-    // The entry that raises the version has the new one: a member of an earlier release stops at it.
+    // The entry that raises the version is stamped with the new version, so that a member of an earlier release stops there.
     const version = command.kind === "clusterVersion" ? command.version : this.#options.version();
     if (version !== this.#head.version) this.#head = { version, bytes: headOf(this.#options.origin, version) };
     return new Waiter(sequence, command, encodeCommand(command, this.#head.bytes, sequence, context), context, deadlineMs, onlyIn);
@@ -101,7 +101,7 @@ export class Proposals {
     return batch;
   }
 
-  /** Every proposal and every repetition passes the queue, and what is queued is in no log. So an ended request is stopped here. */
+  /** Drops a request that has ended. That is safe here: every proposal and retry passes through the queue, and a queued one is in no log. */
   #dropIfEnded(waiter: Waiter<Applied>, nowMs: number): boolean {
     const code = waiter.deadlineMs <= nowMs ? "timeout" : hasEnded(waiter.context) ? "requestCanceled" : undefined;
     if (code !== undefined) this.waiters.take(waiter.sequence)?.reject(asUnsent(new EtcdError(code)));
@@ -141,7 +141,7 @@ export class Proposals {
     });
   }
 
-  /** Entries of `term` begin: what went out in an earlier term and was not applied never will be, and is queued again. */
+  /** Called at the first entry of `term`. Proposals of earlier terms that were not applied never will be, so they are queued again. */
   retryLost(term: Term): void {
     for (const waiter of this.waiters.lostBefore(term)) {
       if (waiter.onlyIn === undefined) this.#queue.push(waiter);

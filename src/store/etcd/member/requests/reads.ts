@@ -11,7 +11,7 @@ interface WaitingRead {
   readonly deadlineMs: number;
 }
 
-/** One question to the leader. Its answer confirms its own reads and those of all earlier rounds. */
+/** One ReadIndex request to the leader. The response confirms this round's reads and those of all earlier rounds. */
 interface Round {
   readonly context: number;
   readonly startedMs: number;
@@ -19,7 +19,7 @@ interface Round {
   isRefused: boolean;
 }
 
-/** Linearizable reads: all that arrive while a round is in flight share the next one. A slow round is joined by another, not replaced. */
+/** Batches linearizable reads: all that arrive while a round is in flight share the next one. A slow round is not cancelled when another starts. */
 export class Reads {
   #waiting: WaitingRead[] = [];
   /** Reads in `#waiting`. */
@@ -37,7 +37,7 @@ export class Reads {
   slow = 0;
   failed = 0;
 
-  /** `firstContext` differs for each process: the answer to a round of the last one may still arrive. */
+  /** `firstContext` must differ between processes, because a response to the previous process may still arrive. */
   constructor(retryMs: number, firstContext: number) {
     this.#retryMs = retryMs;
     this.#context = firstContext;
@@ -84,7 +84,7 @@ export class Reads {
     const retry = this.#inFlight.length > 0 && nowMs >= this.#retryAtMs;
     if (!retry && nowMs < this.#waitingLeaveAtMs()) return undefined;
     if (retry) this.slow++;
-    // A refused round gets no answer, so its reads move on: without a leader there are a hundred rounds a second.
+    // A refused round gets no response, so the new one replaces it. Without a leader there are a hundred rounds a second.
     const refused = this.#inFlight.at(-1)?.isRefused ? this.#inFlight.pop() : undefined;
     const reads = refused === undefined ? this.#waiting : refused.reads.concat(this.#waiting);
     this.#inFlight.push({ context: ++this.#context, startedMs: nowMs, reads, isRefused: false });
@@ -159,7 +159,7 @@ export class Reads {
     this.#confirmed = this.#confirmed.map((c) => ({ ...c, reads: c.reads.filter(keep) })).filter((c) => c.reads.length > 0);
   }
 
-  /** No read waits for these, or for a round before them. */
+  /** Drops the oldest rounds as long as no read waits for them. */
   #dropSpentRounds(): void {
     while (this.#inFlight[0]?.reads.length === 0) this.#inFlight.shift();
   }

@@ -4,7 +4,7 @@ import type { Health } from "../upkeep/health.js";
 export interface RequireLeaderPort {
   readonly health: Pick<Health, "isLeftBehind">;
   readonly isLearner: boolean;
-  /** No leader has been known for an election timeout. */
+  /** True if no leader has been known for an election timeout. */
   readonly leaderless: boolean;
   /** Calls `run` repeatedly while another member may serve better. */
   whileLeftBehind(run: () => void): void;
@@ -15,13 +15,13 @@ export interface CallRow {
   /** `stream` returns no promise. `chunks` returns an async generator, which is ended while it waits for its next chunk. */
   readonly shape?: "stream" | "chunks";
   readonly learner?: "serves" | "servesSerializable";
-  /** The error for a call that is waiting when the member becomes sick. */
+  /** The error for a call that is pending when the member becomes unhealthy. */
   readonly endsWith?: EtcdCode;
 }
 
 type Method = (context: CallContext, first?: unknown, second?: unknown) => unknown;
 
-/** A request that this rule has answered with an error has ended, even if its client stays connected. */
+/** Marks a request as ended once this rule has failed it, even if its client stays connected. */
 class RuledCaller implements Caller {
   readonly #context: CallContext;
   #isAnswered = false;
@@ -43,7 +43,7 @@ class RuledCaller implements Caller {
  */
 export class LeaderRule {
   readonly #member: RequireLeaderPort;
-  /** Each ends a call that is waiting. */
+  /** Each function fails one pending call. */
   readonly #waiting = new Set<() => void>();
   readonly #servesAsLearner: boolean;
 
@@ -57,7 +57,7 @@ export class LeaderRule {
     });
   }
 
-  /** Puts the rule in front of every method that `prototype` has. */
+  /** Wraps every method of `prototype` with the rule's checks. */
   guard(api: object, prototype: object, rows: Readonly<Record<string, CallRow>> = {}): void {
     const member = this.#member;
     for (const name of Object.getOwnPropertyNames(prototype)) {
@@ -70,7 +70,7 @@ export class LeaderRule {
     }
   }
 
-  /** Calls `end` once when the member becomes sick, unless `stop` was called before. */
+  /** Calls `end` once when the member becomes unhealthy, unless `stop` was called first. */
   monitor(end: () => void): { stop(): void } {
     this.#waiting.add(end);
     return { stop: () => this.#waiting.delete(end) };
@@ -114,7 +114,7 @@ export class LeaderRule {
         yield next.value;
       }
     } finally {
-      // Not awaited: it is queued behind the chunk that the source still waits for.
+      // This is not awaited, because it queues behind the chunk that the source is still waiting for.
       source.return(undefined).catch(() => {});
     }
   }

@@ -77,7 +77,7 @@ export class Waiters<R> {
     }
   }
 
-  /** Rejects what waited too long. An entry that was sent may still be applied later, so its outcome is unknown. */
+  /** Rejects requests that have passed their deadline. An entry that was sent may still be applied later, so its outcome is unknown. */
   expire(nowMs: number, code: EtcdCode): void {
     for (const waiter of this.#bySequence.values()) {
       if (waiter.deadlineMs > nowMs) continue;

@@ -77,7 +77,7 @@ export class Checkpoints {
     const { store, loop, state, failed } = this.#options;
     if (loop.isPaused) return;
     this.#dirtySinceMs = Number.POSITIVE_INFINITY;
-    // A state that met damage may hold half of an entry.
+    // A state that ran into damage may hold a partially applied entry.
     if (store.condition !== "sound") return;
     const meta = checkpointMeta(state);
     this.#running = store
@@ -116,7 +116,7 @@ export class Checkpoints {
   /** Makes everything applied so far durable in the backend. */
   async now(): Promise<void> {
     await this.idle();
-    // Of several callers that waited together, the first starts the checkpoint for all.
+    // If several callers were waiting, the first one starts the checkpoint for all of them.
     if (!this.isRunning) this.start();
     await this.#running;
   }

@@ -36,7 +36,7 @@ export interface InstallationParts {
   readonly counters: MemberCounters;
   /** `state` holds another store, other users and other members now. */
   readonly stateReplaced: () => void;
-  /** For an error of the new state, which is repaired if it is damage. */
+  /** Called for an error in the new state. Damage triggers a repair. */
   readonly failed: (error: unknown) => void;
   readonly fatal: (error: unknown) => void;
 }
@@ -91,7 +91,10 @@ export class Installation {
     return { kind: "snapshot", from: leader === NO_MEMBER ? self : leader, to: self, term: raft.status().term, snapshot: meta };
   }
 
-  /** Mark, state, log: a crash in between leaves a state ahead of its log, which the mark explains. */
+  /**
+   * Writes a marker, then the state, then the log. A crash in between leaves the state ahead of the log, and the marker shows that this is
+   * no loss.
+   */
   async #install({ meta, replacement, state: encoded }: ReceivedSnapshot, keepsLog: boolean): Promise<void> {
     const { wal, turn, promise, waiters, loop, failed } = this.#with;
     const at = { index: meta.index, term: meta.term };
@@ -104,7 +107,7 @@ export class Installation {
     await this.#load(members, at).catch(failed);
   }
 
-  /** A sender of an earlier release has no limits in its state. Those in force here stay until the log sets others. */
+  /** A snapshot from an earlier release has no limits. The current ones then stay in force until the log sets others. */
   #membersOf(encoded: Bytes): ClusterMembers {
     const { state, parts } = this.#with;
     const members = ClusterMembers.decode(encoded);

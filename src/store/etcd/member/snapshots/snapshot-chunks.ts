@@ -3,7 +3,7 @@ import { MemberState } from "../../../../lib/wire/gen/trimast-command.js";
 import type { SnapshotChunkInit } from "../../../../lib/wire/gen/trimast-peer.js";
 import type { BackendSnapshot } from "../../../backend/types.js";
 
-/** Chunks of about `chunkBytes`, the first with the head, the last with the chained checksum of all. */
+/** Yields chunks of about `chunkBytes`. The first carries the head, and the last carries the chained checksum of all chunks. */
 export async function* chunksOf(
   snapshot: BackendSnapshot,
   { stream, sizeBytes }: { readonly stream: number; readonly sizeBytes: number },

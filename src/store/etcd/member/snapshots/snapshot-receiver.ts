@@ -31,7 +31,7 @@ export interface ReceiverOptions {
   readonly backend: Pick<Backend, "beginReplace">;
   readonly disk: Pick<Disk, "freeBytes">;
   readonly log: Log;
-  /** Shared with the repair: a snapshot that was installed and then found damaged has failed too. */
+  /** The backoff is shared with `Repair`, because a snapshot that is installed and then found damaged also counts as a failure. */
   readonly backoff: Backoff;
   readonly onRule: OnRule;
   /** Resolves with false if the snapshot is not needed. */
@@ -39,7 +39,10 @@ export interface ReceiverOptions {
   readonly fatal: (error: unknown) => void;
 }
 
-/** A snapshot lies beside the old state until it is whole. It must not take the room that the log needs; a small one may use half of it. */
+/**
+ * A snapshot is stored next to the old state until it is complete. It must leave the disk space that the log needs; a small one may use
+ * half of it.
+ */
 const reserveFor = (snapshotBytes: number): number => Math.min(snapshotBytes, FREE_DISK_BYTES_MIN);
 const megabytes = (bytes: number): number => Math.ceil(bytes / 1e6);
 
@@ -64,7 +67,7 @@ export class SnapshotReceiver {
     return result;
   }
 
-  /** Gives up what has arrived so far. Resolves when no chunk is being handled. */
+  /** Discards the chunks received so far. Resolves when no chunk is being handled. */
   async abandon(): Promise<void> {
     this.#queue = this.#queue.then(() => this.#discard());
     await this.#queue;
@@ -131,7 +134,7 @@ export class SnapshotReceiver {
     return this.#options.disk.freeBytes().catch(() => Number.POSITIVE_INFINITY);
   }
 
-  /** The announced size is an estimate, and other programs write too. */
+  /** Checks the free space again, because the announced size is an estimate and other programs write to the disk too. */
   async #checkRoom({ bytes }: Receiving): Promise<void> {
     const free = await this.#freeBytes();
     if (free >= reserveFor(bytes)) return;

@@ -67,7 +67,7 @@ export class SnapshotSender {
         this.#refusals.set(to, backoff);
         backoff.failed();
       }
-      // The store itself has reported damage and errors of the disk.
+      // The store has already reported any damage or disk error.
       if (error instanceof Bug) fatal(error);
       log.warn("cannot send a snapshot", { to: hexId(to), why: error instanceof Error ? error.message : String(error) });
       return "failed";
@@ -89,8 +89,8 @@ interface Sent {
 }
 
 /**
- * One snapshot on its way. Silence may be a slow link, so it never makes a chunk be sent again. An echo is sent instead: an empty chunk of a
- * stream that does not exist. Links keep their order, so what is still unanswered when the echo returns was lost.
+ * One snapshot transfer. A missing response may only mean a slow link, so it never triggers a resend. An echo is sent instead: an empty
+ * chunk of a stream that does not exist. Links preserve order, so any chunk that is still unacknowledged when the echo returns was lost.
  */
 class Transfer {
   readonly #options: SenderOptions;
@@ -100,7 +100,7 @@ class Transfer {
   readonly #pace: Pace;
   readonly #unanswered: Sent[] = [];
   #bytesInFlight = 0;
-  /** Those sent since the last progress. */
+  /** The echoes that were sent since the last progress. */
   readonly #echoes = new Set<number>();
   #resends = 0;
   #progressMs: number;
@@ -160,14 +160,14 @@ class Transfer {
     }
   }
 
-  /** A receiver that was restarted answers every echo, and takes no chunk. */
+  /** Resends are limited, because a restarted receiver responds to every echo but accepts no chunk. */
   #resend(): void {
     this.#echoes.clear();
     if (++this.#resends > SNAPSHOT_RESENDS_MAX) this.#failure = "the receiver has lost the stream";
     else for (const { chunk } of this.#unanswered) this.#options.peers.sendSnapshotChunk(this.#to, chunk);
   }
 
-  /** Until the next answer, or for an election timeout. Rejects when the transfer has failed. */
+  /** Waits for the next response, or for an election timeout. Rejects if the transfer has failed. */
   async #wait(): Promise<void> {
     if (this.#failure !== undefined) throw new Error(this.#failure);
     const { clock, config } = this.#options;
@@ -192,13 +192,13 @@ class Transfer {
     const stream = this.#newStream();
     this.#echoes.add(stream);
     if (!peers.sendSnapshotChunk(this.#to, { stream, sequence: 1 })) this.#failure ??= this.#whyDown(now);
-    // The echo waits behind an installation, and this does not.
+    // Also ping the receiver: the echo queues behind a snapshot installation, but a call does not.
     void peers.call(this.#to, { kind: CallKind.NONE }).then((answer) => {
       if (answer !== "unreachable") this.#aliveMs = clock.monotonicMs();
     });
   }
 
-  /** A link that stays down means a process that has ended, and with it what it had received. */
+  /** If the link stays down, the receiver's process has ended, and the chunks that it had received are lost. */
   #whyDown(now: number): string | undefined {
     return now - Math.max(this.#aliveMs, this.#progressMs) > timesOf(this.#options.config).answerMs ? "the link is down" : undefined;
   }

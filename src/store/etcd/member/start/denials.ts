@@ -20,7 +20,7 @@ export interface DenialsPort extends ClockPort, Pick<StatePort, "state"> {
 
 export interface DenialsParts {
   readonly promise: PromiseFile;
-  /** This process has made the member's log. */
+  /** True if this process created the member's log. */
   readonly isBirth: boolean;
   /** Closes all links, and stops the loop. */
   readonly halt: () => void;
@@ -30,11 +30,11 @@ export interface DenialsParts {
 const FIRST_REVISION = 1;
 const WITNESSES_MAX = 16;
 
-/** Acts on the word of a peer that has seen another start of this member. */
+/** Handles a denial from a peer that has seen another start of this member. */
 export class Denials {
   readonly #member: DenialsPort;
   readonly #with: DenialsParts;
-  /** When each member of another founding last refused this one. */
+  /** When each member from another bootstrap last refused this one. */
   readonly #heardMs = new Map<MemberId, number>();
 
   constructor(member: DenialsPort, parts: DenialsParts) {
@@ -42,7 +42,7 @@ export class Denials {
     this.#with = parts;
   }
 
-  /** The members of another founding of this cluster's ID that refuse this member now. */
+  /** The members that currently refuse this one and come from another bootstrap with the same cluster ID. */
   get otherFounding(): readonly MemberId[] {
     const sinceMs = this.#member.nowMs() - this.#member.times.answerMs;
     return [...this.#heardMs].flatMap(([id, heardMs]) => (heardMs >= sinceMs ? [id] : []));
@@ -82,7 +82,7 @@ export class Denials {
     promise.update(stored).then(() => parts.fatal(error), parts.fatal);
   }
 
-  /** Called when a link comes up. Once every peer accepts this start, the next one must count again, or a copy could pass for it. */
+  /** Once every peer accepts this start, the next start must increment the count again. Otherwise a copy of the directory could pass for it. */
   linkCameUp(): void {
     if (this.#with.promise.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#recordDenial(false);
   }

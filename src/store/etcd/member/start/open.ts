@@ -4,18 +4,21 @@ import type { Entry, Floor, HardState, LogPosition } from "../../../raft/types.j
 import type { SalvagedWal, WalPosition, WalRun } from "../../../wal/types.js";
 import type { PromiseRecord } from "./promise.js";
 
-/* What a start does with what it finds on disk. Pure: survey.ts reads, startup.ts acts, `trimast verify` only reports. */
+/**
+ * Pure functions that plan a start from the findings on disk. survey.ts reads them, startup.ts executes the plan, and `trimast verify`
+ * only reports it.
+ */
 
 /**
- * A cluster is born with its members as if by a snapshot at index 1. A member that joins later has not even that, so the leader sends it a
- * snapshot, which carries the members.
+ * A cluster is bootstrapped as if from a snapshot at index 1 that holds its members. A member that joins later lacks that snapshot, so the
+ * leader sends it one, which carries the members.
  */
 export const BOOTSTRAP_SNAPSHOT: LogPosition = { index: index(1), term: term(1) };
 export const NOTHING: LogPosition = { index: index(0), term: term(0) };
 
 export type FoundLog =
   | { readonly kind: "absent" }
-  /** One run, from the log's start to its end. */
+  /** A sound log is a single run from its start to its end. */
   | ({ readonly kind: "sound"; readonly isTailInDoubt: boolean } & SalvagedWal)
   | ({ readonly kind: "damaged"; readonly why: string } & SalvagedWal);
 
@@ -29,9 +32,9 @@ export interface Findings {
   readonly record: PromiseRecord | "absent" | "damaged";
   readonly log: FoundLog;
   readonly state: FoundState;
-  /** Where the members at the cluster's birth are known from. "configured": their ids add up to the cluster's id. */
+  /** The source of the cluster's initial members. "configured" means that the configured members' IDs yield the cluster's ID. */
   readonly founders: "stored" | "configured" | "unknown";
-  /** The marker of a rebuild that a release before 0.4.0 began: the index that it waits for. */
+  /** If a release before 0.4.0 began a rebuild, this is the index that its marker waits for. */
   readonly oldRebuild: Index | undefined;
   readonly hasConfiguredPeers: boolean;
   /** Both copies of the cluster's lineage are damaged. */
@@ -45,9 +48,9 @@ export type Refusal =
   | "votesUnknown"
   /** A peer has seen a later start of this directory. */
   | "oldCopy"
-  /** The cluster was once forced, and this member cannot tell to which side of that it belongs. */
+  /** The cluster was forced at some point, and this member cannot determine which incarnation it belongs to. */
   | "lineageUnknown"
-  /** The log may come back, as when its disk is not mounted yet. */
+  /** The log is missing but may come back, for example if its disk is not mounted yet. */
   | "logAbsent"
   /** Entries that may have been acknowledged are missing, and no other member has them. */
   | "onlyLogLost"
@@ -56,7 +59,7 @@ export type Refusal =
 
 export interface Resume {
   readonly kind: "resume";
-  /** "load" the checkpoint, "replay" the log from the cluster's birth, or wait for a "snapshot". */
+  /** Whether to "load" the checkpoint, "replay" the log from the beginning, or wait for a "snapshot". */
   readonly state: "load" | "replay" | "snapshot";
   /** "keep" the files, "reset" them because the state is ahead, or "rewrite" them from what is readable. */
   readonly log: "keep" | "reset" | "rewrite";
@@ -69,7 +72,7 @@ export interface Resume {
   readonly hasPeers: boolean;
   /** Why the stored state is set aside; undefined if it is not. */
   readonly stateDamage: string | undefined;
-  /** What is wrong with the log; undefined if nothing is. */
+  /** Describes the damage to the log, if there is any. */
   readonly logDamage: string | undefined;
 }
 
@@ -110,14 +113,14 @@ export function planOpen(found: Findings): OpenPlan {
 const isSame = (a: LogPosition | undefined, b: LogPosition): boolean => a?.index === b.index && a.term === b.term;
 const recordOf = ({ record }: Findings): PromiseRecord | undefined => (typeof record === "string" ? undefined : record);
 
-/** After damage to its own journal LevelDB falls back to an older checkpoint without a word. The entries in between may be gone. */
+/** After damage to its own journal, LevelDB silently falls back to an older checkpoint. The entries in between may be gone. */
 function withoutGap(state: FoundState, log: FoundLog): FoundState {
   const start = log.kind === "absent" ? undefined : log.start;
   if (state.kind !== "sound" || start === undefined || state.checkpoint.index >= start.index) return state;
   return { kind: "damaged", why: `the stored state ends at index ${state.checkpoint.index}, and the log begins after ${start.index}` };
 }
 
-/** Flags may be out of date, so they count last. */
+/** The flags may be out of date, so they are the last resort. */
 function peersExist(found: Findings, state: FoundState): boolean {
   return state.kind === "sound" ? state.hasPeers : (recordOf(found)?.hasPeers ?? found.hasConfiguredPeers);
 }
@@ -129,10 +132,10 @@ function stateSource(
 ): Resume["state"] | undefined {
   if (state.kind === "sound") return "load";
   const canFetch = hasPeers && !isForced;
-  // The first entries of an older cluster were applied under the settings of their day, which a snapshot reflects and a replay may not.
+  // Older clusters applied their first entries under the settings of that time. A snapshot reflects those, but a replay may not.
   const prefersSnapshot = canFetch && founders !== "stored" && state.kind === "damaged";
   if (isSame(base, BOOTSTRAP_SNAPSHOT) && founders !== "unknown" && !prefersSnapshot) return "replay";
-  // A member that joins begins with an empty log, whatever its flags say of the others.
+  // A joining member starts with an empty log, regardless of which peers its flags list.
   const isJoining = log.kind === "sound" && base.index === 0 && state.kind === "empty" && !isForced;
   return canFetch || isJoining ? "snapshot" : undefined;
 }
@@ -140,9 +143,9 @@ function stateSource(
 interface LogEnd {
   /** The last entry that the log ever had, if that is known. */
   readonly at: LogPosition | undefined;
-  /** The files end where they should. */
+  /** True if the files end where they should. */
   readonly isRead: boolean;
-  /** A further batch may have been acknowledged. */
+  /** True if one more batch may have been acknowledged. */
   readonly isInDoubt: boolean;
   /** The evidence that the files are shorter than they were. */
   readonly why: string | undefined;
@@ -158,7 +161,7 @@ function judgeEnd(found: Findings, base: LogPosition): LogEnd {
   if (log.kind === "absent") return { at: cleanEnd, isRead: false, isInDoubt: false, why: "the log is missing" };
   const lastRun = log.runs.at(-1);
   const last = log.isEndKnown ? (lastRun?.entries.at(-1) ?? lastRun?.before) : undefined;
-  // The snapshot has replaced the log, whatever was in it.
+  // An installed snapshot supersedes the log's contents.
   const isInstalling = found.state.kind === "sound" && isSame(record?.installing, base) && !log.runs.some((run) => after(run, base));
   const why = shortfall(log.position, record?.position) ?? (isInstalling ? undefined : behindState(last, base));
   if (last === undefined || why !== undefined) return { at: cleanEnd, isRead: false, isInDoubt: false, why };
@@ -180,7 +183,7 @@ function behindState(last: LogPosition | undefined, base: LogPosition): string |
   return `the log ends at index ${last.index}, and the stored state is at ${base.index}`;
 }
 
-/** The run's entries after `base`, if it has that very entry: the index alone may be another leader's. */
+/** Returns the run's entries after `base`, if the run contains that entry. The term must match too: the index alone may be another leader's. */
 function after(run: WalRun, base: LogPosition): readonly Entry[] | undefined {
   if (isSame(run.before, base)) return run.entries;
   const at = base.index - (run.entries[0]?.index ?? 0);
@@ -215,13 +218,13 @@ function areVotesKnown(found: Findings, base: LogPosition, end: LogEnd): boolean
   const record = recordOf(found);
   const { log } = found;
   if (end.isRead || (record !== undefined && record.term >= base.term)) return true;
-  // An earlier release wrote last. Its log is all there is to go by; a crash during an installation leaves it behind the state.
+  // An earlier release wrote last, so the log is the only evidence. A crash during a snapshot installation leaves it older than the state.
   return log.kind === "sound" && log.runs.every((run) => run.hardState.term >= base.term);
 }
 
 interface FloorFacts {
   readonly end: LogEnd;
-  /** The last entry that this start goes on with. */
+  /** The last entry that this start keeps. */
   readonly last: LogPosition;
   readonly hardState: HardState;
   readonly hasPeers: boolean;

@@ -5,42 +5,42 @@ import type { Floor, LogPosition } from "../../../raft/types.js";
 import type { WalIdentity, WalPosition } from "../../../wal/types.js";
 import type { RecordedStart } from "../../decision/index.js";
 
-/** What a member has promised its peers. It is kept outside the log, so that a log that is shorter than it was can be recognized. */
+/** Records what a member has promised its peers. It is stored outside the log, so that a truncated log can be detected. */
 export interface PromiseRecord {
   readonly identity: WalIdentity;
   readonly term: Term;
   readonly vote: MemberId;
   readonly starts: number;
-  /** Of the last starts, newest first. */
+  /** The nonces of the most recent starts, newest first. */
   readonly nonces: readonly number[];
-  /** Every start of this directory has kept the tag of its first nonce. */
+  /** True if every start of this directory has kept the tag of its first nonce. */
   readonly hasOneTag?: boolean;
   /** The log's files have reached at least this far. */
   readonly position: WalPosition;
-  /** The log's last entry, from a clean stop until the next start. */
+  /** The log's last entry. It is set only between a clean stop and the next start. */
   readonly cleanEnd: LogPosition | undefined;
   readonly floor: Floor | undefined;
   /** The last snapshot whose installation began: a state at this position may be ahead of the log without any loss. */
   readonly installing: LogPosition | undefined;
-  /** The cluster has other voters, so a lost state can be fetched again. */
+  /** True if the cluster has other voters, from which a lost state can be fetched. */
   readonly hasPeers: boolean;
-  /** A peer has seen a later start of this directory: it is an old copy, and may have forgotten votes. */
+  /** True if a peer has seen a later start. This directory is then an old copy, and may have forgotten votes. */
   readonly isRetired: boolean;
-  /** It was retired before it held any data, because it had been begun in the place of another directory. */
+  /** True if the directory was retired before it held any data, because it was created in place of another one. */
   readonly wasEmptied?: boolean;
-  /** A peer has refused the last start, so the next one repeats its number and nonce. */
+  /** True if a peer has refused the last start. The next start then repeats its number and nonce. */
   readonly isStartDenied?: boolean;
-  /** This member raised the alarm NOSPACE for its own disk, so it also ends it. */
+  /** True if this member raised the NOSPACE alarm for its own disk, and is therefore responsible for clearing it. */
   readonly raisedNoSpace: boolean;
-  /** The newest start that was seen of each peer. */
+  /** The latest known start of each peer. */
   readonly peers: ReadonlyMap<MemberId, RecordedStart>;
 }
 
 export const PROMISE_FILES = ["promise.1", "promise.2"] as const;
-/** One sector, which a disk writes whole. Layout: u32 CRC-32C of the rest, u16 length, the message, zeroes. */
+/** The file is one sector, which a disk writes atomically. Layout: u32 CRC-32C of the rest, u16 length, the message, zeroes. */
 const FILE_BYTES = 512;
 const HEAD_BYTES = 6;
-/** So many fit beside the other fields. */
+/** This many peer starts and nonces fit in the sector with the other fields. */
 export const PEER_STARTS_MAX = 10;
 export const NONCES_MAX = 16;
 
@@ -89,9 +89,9 @@ function decode(stored: Bytes): Copy | "damaged" {
   return { record, writeCount: m.writeCount };
 }
 
-/** Both copies as a start finds them. */
+/** The result of reading both copies at a start. */
 export interface StoredCopies {
-  /** "absent": a new directory, a restored one, or one that a release before 0.4.0 made. */
+  /** The record is "absent" in a new or restored directory, and in one from a release before 0.4.0. */
   readonly record: PromiseRecord | "absent" | "damaged";
   readonly writeCount: number;
   /** Files that are missing or damaged. */
@@ -116,7 +116,7 @@ async function readCopy(disk: Disk, path: string): Promise<Copy | "absent" | "da
   return first === "damaged" ? read() : first;
 }
 
-/** Keeps the record durable. Both copies are overwritten in place and at the same time: that takes one sync's time, and no free space. */
+/** Keeps the record durable. Both copies are overwritten in place and concurrently, which takes the time of one sync and needs no free space. */
 export class PromiseFile {
   readonly #disk: Disk;
   readonly #unsound: readonly string[];
@@ -135,7 +135,7 @@ export class PromiseFile {
     this.#record = record;
   }
 
-  /** With all changes so far, durable or not. */
+  /** The record with all updates so far, including those that are not durable yet. */
   get record(): PromiseRecord {
     return this.#record;
   }

@@ -10,7 +10,7 @@ export class WrongDirectory extends Error {
   override readonly name = "WrongDirectory";
 }
 
-/** Programs of release 0.4.0 know four refusals, so each later one appears as the nearest of these. */
+/** Programs written for release 0.4.0 know only four refusals, so each newer one is reported as the closest of those. */
 const PUBLISHED = {
   votesUnknown: "votesUnknown",
   lineageUnknown: "votesUnknown",
@@ -36,7 +36,7 @@ function replacementOf({ id, name, advertisePeerUrls, rejoinFix }: Advised): str
   return rejoinFix ?? `replace the member (${commands}), move its directory away, and start it with the state "existing"`;
 }
 
-/** For a member that began with an empty directory, and then heard from a peer that knows its earlier one. */
+/** Returns the error for a member that started with an empty directory, and then met a peer that knows its previous one. */
 export function emptiedRefusal(config: Advised): StartRefused {
   return new StartRefused({
     reason: "lostData",

@@ -17,18 +17,18 @@ export interface RepairParts {
   readonly loop: Pick<Loop, "enqueue" | "isStopped">;
   readonly counters: MemberCounters;
   readonly backoff: Backoff;
-  /** The state can no longer be served or added to. */
+  /** Called when the state can no longer be read or updated. */
   readonly stateLost: (error: EtcdError) => void;
   readonly fatal: (error: unknown) => void;
 }
 
-/** Every key of the backend. */
+/** This range covers every key of the backend. */
 const EVERYTHING = { from: "", to: "\u0100" };
 
-/** What a running member does about damage: it gives its state up and gets a new one. Damaged files go when the new ones are verified. */
+/** Repairs a running member by discarding its damaged state and fetching a new one. Damaged files are removed once the new ones are verified. */
 export class Repair {
   readonly #with: RepairParts;
-  /** What was committed at the start: a replay is not a successor before it has come this far. */
+  /** The commit index at the start. A replay must reach it before it counts as a replacement for the damaged state. */
   readonly #commitAtStart: number;
   #mayHaveSetAside = true;
   #isCleaning = false;
@@ -38,7 +38,7 @@ export class Repair {
     this.#commitAtStart = parts.raft.status().commit;
   }
 
-  /** For every error of the stored state. Damage is repaired if another member exists; anything else ends the process. */
+  /** Handles every error of the stored state. Damage is repaired if another member exists; anything else ends the process. */
   failed(error: unknown): void {
     const { parts, store, promise, loop, counters, backoff, stateLost, fatal } = this.#with;
     if (!isDamage(error)) return fatal(error);
@@ -52,7 +52,7 @@ export class Repair {
     this.#mayHaveSetAside = true;
     store.markDamaged();
     loop.enqueue({ kind: "stateLost" });
-    // Not within the read that failed: that may be a watcher's.
+    // Defer the call, because the read that failed may be a watcher's.
     parts.host.clock.soon(() => stateLost(new EtcdError("unhealthy")));
   }
 

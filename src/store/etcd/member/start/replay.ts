@@ -15,7 +15,7 @@ import { SPEAKS } from "../versions.js";
 import { loadAuth } from "./load.js";
 
 export interface Replay {
-  /** Holds a checkpoint. No member runs on it. */
+  /** A backend that holds a checkpoint and is not used by a running member. */
   readonly backend: Backend;
   readonly members: ClusterMembers;
   readonly beginLoad: BeginLoad;
@@ -24,7 +24,7 @@ export interface Replay {
   readonly hashPassword: AuthParts["passwords"]["hash"];
 }
 
-/** Loads a restored checkpoint. Its tail is what a real etcd had in its log and not yet in its database. */
+/** Loads a restored checkpoint. The tail holds the entries that etcd had logged but not yet written to its database. */
 export async function restoredSource(replay: Replay, { entries, alarms }: EtcdTail): Promise<Source> {
   const { backend, members } = replay;
   const before = backend.checkpointed;

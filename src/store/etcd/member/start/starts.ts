@@ -6,7 +6,7 @@ import type { ClusterMembers } from "../membership/membership.js";
 import { PEER_STARTS_MAX, type PromiseFile } from "./promise.js";
 import { hasOtherVoters } from "./survey.js";
 
-/** Keeps in the promise record what a member knows of its peers: whether there are any, and the newest start of each. */
+/** Stores in the promise record whether the member has peers, and the latest start of each. */
 export class PeerStarts implements StartsPort {
   readonly #promise: PromiseFile;
   readonly #fatal: (error: unknown) => void;
@@ -26,7 +26,7 @@ export class PeerStarts implements StartsPort {
     return seen && tagOf(seen.nonce);
   }
 
-  /** False if another start of this peer was seen before. A past that is too long ago to be listed is believed. */
+  /** False if `start` contradicts the recorded start of this peer. If the recorded one is too old to be listed, the peer is trusted. */
   isCurrent(id: MemberId, start: Start): boolean {
     return descentOf(this.#promise.record.peers.get(id), start) !== "contradicts";
   }

@@ -31,13 +31,13 @@ export interface Opened {
   readonly hardState: HardState;
   readonly hooks: StateHooks;
   readonly lineage: Lineage;
-  /** This start has made the log. */
+  /** True if this start created the log. */
   readonly isBirth: boolean;
 }
 
 type Started = Omit<Opened, "isBirth">;
 
-/** Reads the data directory, decides (open.ts), and carries that out. A start that is refused or interrupted can be repeated. */
+/** Reads the data directory, plans the start (open.ts), and executes the plan. A refused or interrupted start can be repeated. */
 export async function openParts(parts: MemberParts): Promise<Opened> {
   const hooks: StateHooks = { onQuotaExceeded: () => {} };
   const late: { startup?: Startup } = {};
@@ -56,7 +56,7 @@ export async function openParts(parts: MemberParts): Promise<Opened> {
   }
 }
 
-/** Also at a first start: the flag may have been copied into the unit of a member that joins. */
+/** This also runs at a first start, because the flag may have been copied into the unit of a joining member. */
 async function settleForce({ host, config, onRule }: MemberParts, { hasForceActed }: Survey): Promise<void> {
   await recordForce(host.disk, { isAsked: config.forceNewCluster, hasActed: hasForceActed });
   if (!config.forceNewCluster || !hasForceActed) return;
@@ -89,7 +89,7 @@ class Startup {
     return this.#promise.update({ position });
   }
 
-  /** The error that ended the start is the one to report, not one of closing. */
+  /** Ignores errors while closing, so that the error that ended the start is the one reported. */
   async abandon(): Promise<void> {
     await Promise.allSettled([this.#wal?.close(), this.#store.close(), this.#promise.close()]);
   }
@@ -104,7 +104,7 @@ class Startup {
     if (isFounder) members.clusterVersion = SPEAKS;
     await host.disk.makeDirectory(walDirectory);
     if (isFounder) await writeFounders(host.disk, walDirectory, members);
-    // The log comes before the record: a record without a log is a loss.
+    // Create the log before the record, because a record without a log counts as data loss.
     const wal = await createWal({ ...this.#walOptions(), identity: this.#promise.record.identity, start, hardState });
     this.#wal = wal;
     if (!isFounder) this.#store.mark("lost");
@@ -122,7 +122,7 @@ class Startup {
     const { hardState, floor, hasPeers, base, entries } = plan;
     reportDamage(this.#parts, plan, survey.findings);
     if (survey.lineage.needsRewrite) await writeLineage(host.disk, this.#lineage);
-    // The repair erases the evidence of the loss.
+    // Store the floor first, because the repair erases the evidence of the loss.
     if (floor !== undefined) await this.#promise.update({ term: hardState.term, vote: hardState.vote, floor, hasPeers });
     if (survey.findings.oldRebuild !== undefined) await removeScratch(host.disk, oldRebuildFile(walDirectory));
     const wal = await this.#repairLog(plan, survey);
@@ -183,7 +183,7 @@ class Startup {
     return loadState(this.#parts, { store: this.#store, hooks: this.#hooks, members, at });
   }
 
-  /** An earlier release applied with its flags and stored no limits. They are taken once, and stored before any entry is applied with them. */
+  /** Earlier releases took the limits from flags and did not store them. They are adopted once, and stored before any entry is applied with them. */
   async #withLimits(state: State): Promise<State> {
     const { members, mvcc } = state;
     if (members.limits !== undefined || members.clusterVersion >= REPLICATED_LIMITS_VERSION) return state;
@@ -196,7 +196,7 @@ class Startup {
   #recordStart(wal: Wal, { term, vote }: HardState, more: Partial<PromiseRecord>): Promise<void> {
     const { record } = this.#promise;
     const nonces = [nextNonce(record.nonces[0], this.#parts.host.random.uint32()), ...record.nonces].slice(0, NONCES_MAX);
-    // Otherwise a restart loop would carry a refused directory beyond the starts that its peers can compare, and they would believe it.
+    // A denied start is not counted. Otherwise a restart loop would go past the starts that peers can compare, and they would accept it.
     const start = record.isStartDenied ? { isStartDenied: false } : { starts: record.starts + 1, nonces };
     return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
   }
@@ -227,7 +227,7 @@ class Startup {
   }
 }
 
-/** For a directory without a record: a new one, a restored one, or one of an earlier release. */
+/** Creates the record for a directory that has none: a new or restored one, or one from an earlier release. */
 function firstRecord({ config }: MemberParts, { findings: { log } }: Survey): PromiseRecord {
   return {
     identity: { clusterId: config.clusterId, memberId: config.id },
@@ -264,8 +264,8 @@ function reportDamage({ host: { log }, onRule }: MemberParts, plan: Resume, { is
 }
 
 /**
- * The newest entries up to the checkpoint, for followers that are late. Members that are stopped together end a few entries apart: without
- * these, the first of them would be sent the whole store.
+ * Returns the newest entries up to the checkpoint, for lagging followers. Members that are stopped together end a few entries apart, and
+ * without these entries the one that stopped first would need a full snapshot.
  */
 function keptBefore(checkpoint: LogPosition, entries: readonly Entry[], countMax: number): readonly Entry[] {
   const end = entries.findIndex((entry) => entry.index === checkpoint.index);

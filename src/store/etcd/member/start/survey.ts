@@ -20,14 +20,14 @@ export interface SurveyParts extends LoadParts, Pick<MemberParts, "walDirectory"
   readonly config: LoadParts["config"] & Pick<MemberConfig, "id" | "clusterId" | "initialMembers" | "seeds" | "forceNewCluster">;
 }
 
-/** What is in a data directory. The caller closes `wal` and `store`. */
+/** The contents of a data directory. The caller must close `wal` and `store`. */
 export interface Survey {
   readonly findings: Findings;
   readonly copies: StoredCopies;
-  /** Open if the log is sound; nothing has been written to it. */
+  /** The open log, if it is sound. Nothing has been written to it. */
   readonly wal: Wal | undefined;
   readonly store: StateStore;
-  /** Loaded if the state is sound. */
+  /** The loaded state, if it is sound. */
   readonly state: State | undefined;
   readonly founders: ClusterMembers | undefined;
   readonly lineage: LineageCopies;
@@ -39,13 +39,13 @@ export interface SurveyOptions {
   readonly onSegment?: WalOptions["onSegment"];
 }
 
-/** The member that a directory belongs to; undefined if nothing in it says so. */
+/** Returns the member that a directory belongs to, or undefined if no file in it names one. */
 export async function readMemberIdentity(disk: Disk, walDirectory: string): Promise<WalIdentity | undefined> {
   const { record } = await readPromise(disk);
   return typeof record === "string" ? readIdentity(disk, walDirectory) : record.identity;
 }
 
-/** Reads the record, the log and the state. An error of the machine is thrown; damage is a finding. */
+/** Reads the record, the log and the state. I/O errors are thrown, whereas damage is returned as a finding. */
 export async function surveyMember(parts: SurveyParts, options: SurveyOptions): Promise<Survey> {
   const { host, config, walDirectory } = parts;
   const copies = await readPromise(host.disk);
@@ -76,7 +76,7 @@ export async function surveyMember(parts: SurveyParts, options: SurveyOptions): 
   return { findings, copies, wal, store, state, founders, lineage, hasForceActed: hasActed };
 }
 
-/** A checksum may also fail because of the way from the disk. */
+/** Reads a second time after damage, because a checksum may also fail from a transient error between disk and memory. */
 async function twiceIfDamaged<T>(read: () => Promise<T>, isDamaged: (result: T) => boolean): Promise<T> {
   const first = await read();
   return isDamaged(first) ? read() : first;
@@ -153,7 +153,7 @@ export const oldRebuildFile = (walDirectory: string): string => `${walDirectory}
 async function readOldRebuild(disk: Disk, walDirectory: string): Promise<Index | undefined> {
   const bytes = await disk.readFile(oldRebuildFile(walDirectory));
   if (bytes === undefined) return undefined;
-  // A marker that cannot be read, or that a second rebuild lowered to 0, is a marker all the same.
+  // The marker still counts if it is unreadable, or if a second rebuild lowered it to 0.
   const value = Number(utf8Text(bytes));
   return Number.isSafeInteger(value) && value > 0 ? index(value) : UNKNOWN_INDEX;
 }

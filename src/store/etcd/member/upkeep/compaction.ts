@@ -9,7 +9,7 @@ export interface CompactionOptions {
   readonly clock: Clock;
   readonly state: Pick<State, "mvcc">;
   readonly store: Pick<StateStore, "condition">;
-  /** Records looked at in one step. */
+  /** Maximum number of records to examine in one step. */
   readonly recordsMax: number;
   readonly checkpoints: Pick<Checkpoints, "changed">;
   readonly loop: Pick<Loop, "wake" | "isStopped">;
@@ -39,7 +39,7 @@ export class Compaction {
     const { clock, state, store, recordsMax, checkpoints, loop } = this.#options;
     if (loop.isStopped) return;
     checkpoints.changed(clock.monotonicMs());
-    // An index that was given up must not delete from its successor, whose own sweep is started when it is loaded.
+    // A discarded index must not delete from the state that replaces it. That state starts its own sweep when it is loaded.
     if (store.condition === "sound" && state.mvcc.compactStep(recordsMax) === "more") {
       clock.after(COMPACT_PAUSE_MS, this.#step);
       return;

@@ -65,8 +65,8 @@ export async function compareAll(member: ComparePort): Promise<ReadonlyMap<Membe
 }
 
 /**
- * undefined for a member that is away, has compacted the revision, or is repairing itself. One that is behind is asked again until it has
- * caught up.
+ * Resolves with undefined for a member that is unreachable, has compacted the revision, or is repairing itself. A lagging member is polled
+ * until it has caught up.
  */
 export async function askUntilCaughtUp(
   member: ComparePort,

@@ -16,8 +16,9 @@ export interface DiskRoomPort extends StatePort, Pick<LeadershipPort, "id" | "is
 }
 
 /**
- * Watches the disks. While no majority can have room, the cluster refuses what needs more of it, and deletes go on. If only a minority has
- * none, the cluster goes on without it: a member that cannot write ends. A silent member counts neither as full nor as having room.
+ * Monitors free disk space. While no majority can have enough, the cluster refuses requests that need more space, but allows deletes. If
+ * only a minority is full, the cluster continues without it, because a member that cannot write exits. An unreachable member counts
+ * neither as full nor as having space.
  */
 export class DiskRoom {
   readonly #member: DiskRoomPort;
@@ -64,7 +65,7 @@ export class DiskRoom {
     onRule?.("roomAlarmRaised");
   }
 
-  /** The leader ends them, because the member that raised one may be dead. */
+  /** The leader clears these alarms, because the member that raised one may be dead. */
   async #endAlarms(): Promise<void> {
     const member = this.#member;
     const { host, onRule } = member.parts;
@@ -93,7 +94,7 @@ export class DiskRoom {
     await removeScratch(this.#member.parts.host.disk, this.#oldMark);
   }
 
-  /** Of releases before 0.4.0. */
+  /** Releases before 0.4.0 recorded the alarm in this file. */
   get #oldMark(): string {
     return `${this.#member.parts.walDirectory}/disk-full`;
   }
@@ -104,7 +105,7 @@ export class DiskRoom {
     return free.filter(holds).length > voters.length / 2;
   }
 
-  /** undefined: the member is silent, or cannot tell. */
+  /** Resolves with undefined if the member does not respond or cannot determine its free space. */
   async #freeBytesOf(id: MemberId): Promise<number | undefined> {
     const { parts, peers, id: self } = this.#member;
     if (id === self) return parts.host.disk.freeBytes().catch(() => undefined);

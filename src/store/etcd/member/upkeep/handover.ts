@@ -14,7 +14,10 @@ export interface HandoverPort extends RoundTripPort, LeadershipPort, Pick<StateP
   transferLeadership(to: MemberId, how?: { readonly isEager: boolean }): void;
 }
 
-/** A leader whose disk hangs, or whose links are slow, still sends heartbeats, so no follower replaces it. It has to leave by itself. */
+/**
+ * Transfers leadership away from a leader with a stalled disk or slow links. Such a leader still sends heartbeats, so no follower would
+ * replace it.
+ */
 export class Handover {
   readonly #member: HandoverPort;
   readonly #health: Pick<Health, "isDiskStalled" | "slowProbeMs">;
@@ -29,7 +32,7 @@ export class Handover {
     this.#loop = loop;
   }
 
-  /** The voter with the most complete log among those that keep up. */
+  /** Returns the voter with the most complete log among those that keep up. */
   heir(): MemberId | undefined {
     const { raft } = this.#member;
     const { voters } = raft.membership();

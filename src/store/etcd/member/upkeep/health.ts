@@ -7,19 +7,19 @@ import type { LogWriter } from "../log-writer.js";
 import type { ClockPort, LeadershipPort, ReadPort, StatePort } from "../ports.js";
 import type { Times } from "../times.js";
 
-/** Why a member that runs cannot serve as the others may. */
+/** The reason why a running member may serve worse than its peers. */
 export type Sickness =
-  /** It has not heard from a leader; or, as the leader, from a majority. */
+  /** The member has not heard from a leader or, if it is the leader, from a majority. */
   | "noLeader"
-  /** It hears a leader, but a linearizable read does not end in time: a slow or one-way link, or entries that are still missing. */
+  /** The member hears a leader, but linearizable reads are too slow, because of a slow or one-way link or missing entries. */
   | "behind"
-  /** A write of its log does not end. */
+  /** A write to the log does not complete. */
   | "diskStalled"
-  /** It is getting its state or its log back from the others. */
+  /** The member is fetching its state or its log from its peers. */
   | "repairing"
   | "dataDiffers";
 
-/** The one notion of health: readiness, the shared address, `require-leader` and `status` all go by it. */
+/** The single definition of health, used by readiness, the shared address, `require-leader` and `status`. */
 export interface MemberHealth {
   readonly sickness: Sickness | undefined;
   /** Called after each change of `sickness`, until `stop` is called. */
@@ -30,11 +30,11 @@ export interface HealthPort extends ClockPort, LeadershipPort, ReadPort, Pick<St
   readonly times: Times;
   readonly raft: Pick<Raft, "status" | "membership" | "floor">;
   readonly outOfService: EtcdCode | undefined;
-  /** Requests wait, or a snapshot is arriving. */
+  /** True while requests are pending or a snapshot is arriving. */
   readonly isBusy: boolean;
 }
 
-/** A linearizable read of the member's own. It passes the link to the leader both ways, the leader's majority, the disk and the apply. */
+/** An internal linearizable read. It tests the link to the leader in both directions, the leader's majority, the disk and apply. */
 interface Probe {
   sinceMs: number;
 }
@@ -46,15 +46,15 @@ export class Health implements MemberHealth {
   readonly #observers = new Set<() => void>();
   readonly #heardMs = new Map<MemberId, number>();
   #sickness: Sickness | undefined;
-  /** Time for which this process did not run. Its peers were not silent then. */
+  /** Time for which this process was stalled, which must not count as silence of its peers. */
   #stoodMs = 0;
   #checkedMs: number;
   #contactMs: number;
   #leader = NO_MEMBER;
   #appliedIndex = 0;
-  /** Oldest first. Each ends with the request timeout at the latest, which bounds their number. */
+  /** Pending probes, oldest first. The request timeout bounds their number. */
   readonly #probes = new Set<Probe>();
-  /** Set from a sickness until a probe has ended in time. */
+  /** Set when the member becomes unhealthy, and cleared when a probe completes in time. */
   #needsProof = false;
   #lastProbeMs = 0;
   #hasCaughtUp = false;
@@ -70,14 +70,14 @@ export class Health implements MemberHealth {
   get sickness(): Sickness | undefined {
     return this.#sickness;
   }
-  /** True if it has caught up since its start, and is not known to be behind again. A pause goes unnoticed, so only programs of 0.5.0 read this. */
+  /** True if the member has caught up since its start and is not known to lag again. It misses pauses, and is kept only for programs of 0.5.0. */
   get isCurrent(): boolean {
     return this.#hasCaughtUp && !this.#needsProof;
   }
   get isDiskStalled(): boolean {
     return this.#writer.writingMs() > this.#member.times.diskStallMs;
   }
-  /** How long the last probe took, or the present one has taken if that is longer. */
+  /** The duration of the last probe, or the age of the oldest pending one if that is longer. */
   get slowProbeMs(): number {
     return Math.max(this.#lastProbeMs, this.#oldestProbeMs);
   }
@@ -85,7 +85,7 @@ export class Health implements MemberHealth {
     const [oldest] = this.#probes;
     return oldest === undefined ? 0 : this.#nowMs() - oldest.sinceMs;
   }
-  /** Another member may serve better. A stalled disk alone does not say so: all disks may be as slow. */
+  /** True if another member may serve better. A stalled disk alone does not show that, because all disks may be equally slow. */
   get isLeftBehind(): boolean {
     return this.#sickness === "diskStalled" ? this.#needsProof : this.#sickness !== undefined;
   }
@@ -95,7 +95,7 @@ export class Health implements MemberHealth {
     return { stop: () => this.#observers.delete(run) };
   }
 
-  /** A raft message has arrived. */
+  /** Called for each Raft message that arrives. */
   heard(from: MemberId): void {
     this.#heardMs.set(from, this.#nowMs());
   }
@@ -107,7 +107,7 @@ export class Health implements MemberHealth {
     if (stoodMs > SWEEP_MS) this.#stoodMs += stoodMs;
     this.#followLeader();
     this.#startProbe();
-    // What arrived while this process stood still, and a write that ended meanwhile, have not been seen yet.
+    // Skip the diagnosis after a stall: messages and write completions from that time have not been processed yet.
     if (stoodMs <= SWEEP_MS) this.#set(this.#diagnose());
   }
 
@@ -120,7 +120,7 @@ export class Health implements MemberHealth {
     const now = this.#nowMs();
     const heardMs = isLeader ? this.#majorityHeardMs() : (this.#heardMs.get(status.leader) ?? 0);
     this.#contactMs = Math.min(now, Math.max(this.#contactMs, heardMs));
-    // An election is not this member's fault: the next leader gets some time to answer.
+    // An election is not this member's fault, so the next leader gets some time to respond.
     const isElection = status.leader !== this.#leader || status.leader === NO_MEMBER;
     const { sickMs, readRetryMs } = this.#member.times;
     if (isElection) for (const probe of this.#probes) probe.sinceMs = Math.max(probe.sinceMs, now - sickMs + readRetryMs);
@@ -133,7 +133,7 @@ export class Health implements MemberHealth {
     return times.sort((a, b) => b - a)[Math.floor(times.length / 2)] ?? 0;
   }
 
-  /** An idle member that is healthy sends none: its clients miss nothing. */
+  /** A healthy member sends no probes while it is idle, because its clients miss nothing then. */
   #startProbe(): void {
     const member = this.#member;
     const { appliedIndex } = member.state;
@@ -172,7 +172,7 @@ export class Health implements MemberHealth {
     if (isDiskStalled) return "diskStalled";
     if (isSilent) return "noLeader";
     if (!this.#needsProof) return undefined;
-    // The proof is under way: the reason stays until it is there, or late.
+    // A probe is in flight. Keep the previous reason until it completes or is late.
     return isLate ? "behind" : (this.#sickness ?? "behind");
   }
 

@@ -32,7 +32,7 @@ export class QuotaAlarm {
       if (this.#pendingIn === member.mvcc) raiseNoSpace(member);
       this.#pendingIn = undefined;
     };
-    // As if the proposal were lost.
+    // A failed read is treated like a lost proposal.
     member.readable({}).tell({ done, failed: () => this.disarmed() });
   }
 

@@ -17,14 +17,14 @@ export interface Ping {
   readonly wallMs: number | undefined;
 }
 
-/** A call that every member answers. Undefined without an answer. */
+/** Sends a call that members of every release serve. Resolves with undefined if there is no response. */
 export async function pingPeer(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<Ping | undefined> {
   const beganMs = member.nowMs();
   const answer = await member.peers.call(to, { kind: CallKind.NONE });
   return answer === "unreachable" ? undefined : { roundTripMs: member.nowMs() - beganMs, wallMs: answer.wallMs || undefined };
 }
 
-/** Infinity without an answer. */
+/** Resolves with Infinity if there is no response. */
 export async function roundTripMs(member: Pick<RoundTripPort, "peers" | "nowMs">, to: MemberId): Promise<number> {
   return (await pingPeer(member, to))?.roundTripMs ?? Number.POSITIVE_INFINITY;
 }
@@ -43,7 +43,10 @@ export function majorityRoundTripMs(member: RoundTripPort): Promise<number> {
   });
 }
 
-/** Tells raft how far away a majority is. The least of the last measurements: a busy moment must not slow the next failover down. */
+/**
+ * Reports the round-trip time to a majority to Raft. It uses the minimum of recent samples, so that a load spike does not delay the next
+ * failover.
+ */
 export class Distance {
   readonly #member: RoundTripPort;
   readonly #loop: Pick<Loop, "add">;

@@ -5,7 +5,7 @@ import type { State } from "../applier.js";
 import { SPOT_CHECK_BYTES, SPOT_CHECK_REVISIONS, SPOT_CHECK_UNDECIDED_MAX } from "../limits.js";
 import { askUntilCaughtUp, type CorruptionPort, compareAll, EVERYBODY, type Verdict } from "./corruption.js";
 
-/** Counters that are equal on all members at one index. Nearly every entry that is applied differently changes one of them for good. */
+/** Summarizes counters that are equal on all members at the same index. Nearly any divergence in apply changes one of them permanently. */
 function summaryOf({ mvcc, auth, members }: State): number {
   const counters = [mvcc.revision(), mvcc.compactRevision(), mvcc.sizeBytes(), mvcc.keyCount(), mvcc.alarms().length, auth.revision];
   return crc32c(utf8([...counters, auth.enabled, ...members.list().map((m) => m.id)].join()));
@@ -28,7 +28,7 @@ export class SpotCheck {
   readonly #onDiffers: () => void;
   #differs: boolean;
   #isRunning = false;
-  /** Applied index of the last round in which all members answered. */
+  /** The applied index of the last round in which all members responded. */
   #settledAt = -1;
   #agreedRevision = 0;
   #undecidedRounds = 0;

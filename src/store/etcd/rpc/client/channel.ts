@@ -52,7 +52,7 @@ const LOCALHOST = "localhost";
 const targetName = (url: string): grpc.ChannelOptions =>
   isIP(hostOf(url)) === 0 ? {} : { "grpc.ssl_target_name_override": LOCALHOST, "grpc.default_authority": targetOf(url) };
 
-/** grpc-js would read the proxy variables by rules of its own, so that is turned off, and a tunnel is set up through its channel options. */
+/** grpc-js interprets the proxy variables by its own rules. That is disabled, and a tunnel is configured through channel options instead. */
 function routeOf(url: string, ignoreProxy: boolean): { readonly target: string; readonly options: grpc.ChannelOptions } {
   const endpoint = endpointOf(url);
   const proxy = endpoint.kind === "unix" || ignoreProxy ? undefined : proxyFor({ ...endpoint, protocol: "grpc" }, process.env);

@@ -37,7 +37,7 @@ export class RemoteEtcd extends EtcdStub {
     this.#keepsWatches = keepsWatches;
   }
 
-  /** With several endpoints the stream goes on at another one when its own is lost, silent or sick. */
+  /** With several endpoints, the stream resumes at another one if its endpoint is lost, unresponsive or unhealthy. */
   override watch(context: CallContext, sink: WatchSink): WatchStream {
     if (this.#connection.resumesMax === 0 && !this.#keepsWatches) return super.watch(context, sink);
     return new ResumingWatch(sink, {
@@ -52,7 +52,7 @@ export class RemoteEtcd extends EtcdStub {
     return this.#keepsWatches && !isLeaderless && !this.#connection.isClosed ? Number.POSITIVE_INFINITY : this.#connection.resumesMax;
   }
 
-  /** A renewal does no harm if it is carried out twice. */
+  /** Renewals are idempotent, so they can be retried. */
   override async leaseKeepAlive(context: CallContext, id: LeaseId): Promise<WithHeader<LeaseKeepAliveResult>> {
     for (let resumes = 0; ; resumes++) {
       try {

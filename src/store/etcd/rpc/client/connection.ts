@@ -18,7 +18,7 @@ const PROBE = { key: utf8("health"), countOnly: true } as const;
 
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** The machine's own time: a caller's `nowMs` only says how to read its deadlines. */
+/** Timers use the real clock. A caller's `nowMs` is only used to interpret its deadlines. */
 export const CLOCK: Pick<Clock, "after" | "monotonicMs"> = {
   monotonicMs: () => performance.now(),
   after: (delayMs, run) => {
@@ -40,7 +40,7 @@ interface Request<Q, A> {
   readonly request: Q;
 }
 
-/** gRPC connections to several endpoints. Calls go to a healthy one; those that may be repeated move on when it is away or silent. */
+/** Manages gRPC connections to several endpoints. Calls go to a healthy one, and repeatable calls fail over if it is down or unresponsive. */
 export class Connection implements Calls {
   readonly #endpoints: Endpoints<grpc.Client>;
   readonly #probes = new Set<{ cancel(): void }>();
@@ -60,7 +60,7 @@ export class Connection implements Calls {
   get isClosed(): boolean {
     return this.#endpoints.isClosed;
   }
-  /** How often a stream that broke is opened again; 0 if there is no other endpoint to go to. */
+  /** How many times a broken stream is reopened. It is 0 if there is no other endpoint. */
   get resumesMax(): number {
     const { count, isClosed } = this.#endpoints;
     return count === 1 || isClosed ? 0 : count * TRIES_PER_ENDPOINT;
@@ -125,7 +125,7 @@ export class Connection implements Calls {
     );
   }
 
-  /** A linearizable read passes only at a member that has a quorum and applies. A sick member of Trimast refuses it without waiting. */
+  /** A linearizable read succeeds only on a member that has a quorum and applies entries. An unhealthy Trimast member refuses it immediately. */
   #probe(client: grpc.Client): Promise<boolean> {
     const context = { requireLeader: true, deadlineMonotonicMs: this.#nowMs() + PROBE_MS_MAX };
     return new Promise((resolve) => {
@@ -275,14 +275,14 @@ export class Connection implements Calls {
 const fromStatus = (error: grpc.ServiceError): Error =>
   errorOf(error.code ?? grpc.status.UNKNOWN, error.details ?? error.message, { cause: error });
 
-/** Any other refusal of a probe, such as for missing credentials, comes from a member that serves. */
+/** Other errors, such as for missing credentials, show that the member is serving. */
 function isUnfit(error: unknown): boolean {
   if (isUnavailable(error)) return true;
   if (error instanceof EtcdError) return error.code === "corrupt" || error.code === "notForLearner" || error.code === "contextDeadline";
   return error instanceof RemoteError && (error.code === GRPC.deadlineExceeded || error.code === GRPC.cancelled);
 }
 
-/** A call whose login fails has not been carried out. */
+/** If the login fails, the call itself was never sent. */
 function beforeSending(error: unknown): never {
   throw asUnsent(error);
 }

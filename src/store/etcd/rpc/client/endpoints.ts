@@ -14,15 +14,15 @@ export interface Endpoint<Channel> {
 }
 
 interface Watched<Channel> extends Endpoint<Channel> {
-  /** Of its calls and streams: what each does when the endpoint is to be left. */
+  /** One callback for each call or stream on this endpoint, to be run when the client fails over. */
   readonly users: Set<() => void>;
   probingSinceMs: number | undefined;
   verdict: { readonly isHealthy: boolean; readonly atMs: number } | undefined;
 }
 
 /**
- * Which endpoint to use. One is left only when it fails a probe, or does not answer it, while another one passes: with a single endpoint,
- * or without a quorum anywhere, calls stay where they are. An idle client sends no probes.
+ * Selects the endpoint. The client fails over only if the current endpoint fails a probe or does not respond, while another one passes.
+ * With a single endpoint, or without a quorum anywhere, calls stay where they are. An idle client sends no probes.
  */
 export class Endpoints<Channel extends { close(): void }> {
   readonly #options: EndpointsOptions<Channel>;
@@ -49,7 +49,7 @@ export class Endpoints<Channel extends { close(): void }> {
     return this.#isClosed;
   }
 
-  /** False: they are the same. */
+  /** Replaces the endpoints. Returns false if they are unchanged. */
   moveTo(urls: readonly string[]): boolean {
     const before = new Map(this.#all.map((one) => [one.url, one]));
     if (urls.length === before.size && urls.every((url) => before.has(url))) return false;
@@ -59,7 +59,10 @@ export class Endpoints<Channel extends { close(): void }> {
     return true;
   }
 
-  /** A call begins at the current endpoint. `leave` is called, perhaps repeatedly, while another one is better. Returns what ends this. */
+  /**
+   * Registers a call on the current endpoint, and returns a function that unregisters it. `leave` is called, maybe repeatedly, while
+   * another is better.
+   */
   use(leave: () => void): () => void {
     const { users } = this.#current;
     users.add(leave);
@@ -67,7 +70,7 @@ export class Endpoints<Channel extends { close(): void }> {
     return () => void users.delete(leave);
   }
 
-  /** A call found the endpoint unavailable: the next call goes to another one. */
+  /** Reports that a call found the endpoint unavailable, so that the next call goes to another one. */
   failed(endpoint: Endpoint<Channel>): void {
     if (endpoint !== this.#current) return;
     const at = this.#all.indexOf(this.#current);
@@ -78,13 +81,13 @@ export class Endpoints<Channel extends { close(): void }> {
   isSuspect(endpoint: Endpoint<Channel>): boolean {
     return (endpoint as Watched<Channel>).verdict?.isHealthy === false || this.silentMs(endpoint) >= PATIENCE_MS;
   }
-  /** For how long its probe has been waiting. */
+  /** Returns how long the endpoint's probe has been pending. */
   silentMs(endpoint: Endpoint<Channel>): number {
     const { probingSinceMs } = endpoint as Watched<Channel>;
     return probingSinceMs === undefined ? 0 : this.#nowMs() - probingSinceMs;
   }
 
-  /** A write cannot be repeated, so it is not sent to an endpoint that may be silent. Calls `send` once, perhaps immediately. */
+  /** Holds a write while the endpoint may be unresponsive, because a write cannot be retried. Calls `send` once, possibly immediately. */
   whenVetted(send: () => void): void {
     if (this.#isVetted()) return send();
     const release = (): void => {

@@ -2,20 +2,20 @@ import type { Clock, Timer } from "../../../../lib/host/index.js";
 import { isUnavailable, type WatchCreateRequest, type WatchResponse, type WatchSink, type WatchStream } from "../../api/index.js";
 import { REWATCH_PAUSE_MS, REWATCH_QUICK_TRIES, REWATCH_SLOW_PAUSE_MS, WATCH_LASTED_MS } from "./limits.js";
 
-/** The id of responses that are not one watcher's. */
+/** The watch ID of responses that belong to no particular watcher. */
 const NO_WATCHER = -1n;
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
 export interface ResumingWatchOptions {
   readonly clock: Pick<Clock, "after" | "monotonicMs">;
-  /** A stream to the endpoint that is the best now. */
+  /** Opens a stream to the currently best endpoint. */
   readonly open: (sink: WatchSink) => WatchStream;
   /** How many streams in a row may end early, given the error of the last one. */
   readonly triesMax: (error: Error) => number;
 }
 
 interface Watcher {
-  /** As the caller knows it. Each server picks an id of its own. */
+  /** The ID that the caller knows. Each server assigns its own. */
   readonly id: bigint;
   readonly request: WatchCreateRequest;
   readonly isDuplicate: boolean;
@@ -23,18 +23,18 @@ interface Watcher {
   next: number;
   isAnnounced: boolean;
   isCancelled: boolean;
-  /** Held until the last one is there: a stream that breaks between them would leave half a revision. */
+  /** Fragments are buffered until the last one arrives. Otherwise a broken stream would deliver half a revision. */
   fragments: WatchResponse[];
 }
 
-/** A watch stream that goes on at another endpoint when its own is lost or left, without a gap and without a repeat. */
+/** A watch stream that resumes at another endpoint after a failover, without missing or repeating events. */
 export class ResumingWatch implements WatchStream {
   readonly #options: ResumingWatchOptions;
   readonly #sink: WatchSink;
   readonly #watchers = new Map<bigint, Watcher>();
-  /** By the present server's ids. */
+  /** Watchers by the IDs that the current server has assigned. */
   readonly #created = new Map<bigint, Watcher>();
-  /** A server answers creations in order. */
+  /** Watchers that await confirmation. A server responds to create requests in order. */
   #creating: Watcher[] = [];
   #stream: WatchStream | undefined;
   #timer: Timer | undefined;
@@ -106,7 +106,7 @@ export class ResumingWatch implements WatchStream {
     if (this.#isPaused) stream.pause();
   }
 
-  /** Notifications of progress keep the revision of a quiet watcher ahead of compactions. */
+  /** Requests progress notifications, which keep the revision of a quiet watcher ahead of compactions. */
   #ask({ request, next }: Watcher): void {
     this.#stream?.create({ ...request, watchId: 0n, startRevision: next, progressNotify: true });
   }
@@ -174,7 +174,7 @@ export class ResumingWatch implements WatchStream {
     this.#created.delete(serverId);
     this.#stream?.cancel(serverId);
   }
-  /** Not left to the server, which may be gone before it answers. */
+  /** Confirms the cancellation locally, because the server may be gone before it responds. */
   #confirmCancel({ id }: Watcher): void {
     const nothing = { created: false, compactRevision: 0, cancelReason: "", fragment: false, events: [] };
     if (this.#last !== undefined) this.#deliver({ ...nothing, header: this.#last.header, watchId: id, canceled: true });
@@ -184,7 +184,7 @@ export class ResumingWatch implements WatchStream {
   }
 }
 
-/** The header of a response with events may be ahead of them, while the watcher catches up. */
+/** Prefers the last event's revision, because the header may be ahead of the events while the watcher catches up. */
 function advance(watcher: Watcher, { events, header }: WatchResponse): void {
   watcher.next = Math.max(watcher.next, (events.at(-1)?.kv.modRevision ?? header.revision) + 1);
 }

@@ -8,11 +8,11 @@ export type Outcome<A> = { readonly answer: A } | { readonly error: unknown };
 export interface UnaryOptions<Channel extends { close(): void }, A> {
   readonly endpoints: Endpoints<Channel>;
   readonly clock: Pick<Clock, "after">;
-  /** A read. A write is sent again only if it surely never left. */
+  /** True for reads. A write is retried only if it was certainly never sent. */
   readonly isRepeatable: boolean;
-  /** Checked before each try. An end during a try is reported with `cancel`. */
+  /** Checked before each attempt. If the request ends during an attempt, that is reported through `cancel`. */
   readonly context: Pick<CallContext, "signal" | "caller">;
-  /** Until the call's deadline. */
+  /** The time left until the call's deadline. */
   readonly leftMs: number | undefined;
   /** Sends the request once. `done` is called later, once. */
   readonly send: (channel: Channel, done: (outcome: Outcome<A>) => void) => { cancel(): void };
@@ -22,15 +22,15 @@ export interface UnaryOptions<Channel extends { close(): void }, A> {
 export const neverSent = (error: unknown): boolean =>
   error instanceof RemoteError && /No connection established|ECONNREFUSED/.test(error.message);
 
-/** One call with all its tries. A read at an endpoint that is left stays open beside its next try, and the first answer counts. */
+/** One call with all its attempts. After a failover, a read stays open at the previous endpoint too, and the first response wins. */
 export class UnaryCall<Channel extends { close(): void }, A> {
   readonly #options: UnaryOptions<Channel, A>;
   readonly #settle: (outcome: Outcome<A>) => void;
-  /** What ends each try that is under way. */
+  /** One function for each running attempt, which ends it. */
   readonly #running = new Set<() => void>();
   #deadline: Timer | undefined;
   #tries = 0;
-  /** Tries that never left. */
+  /** The number of attempts that were never sent. */
   #unsent = 0;
   #isOver = false;
 
@@ -52,7 +52,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
     const { endpoints, isRepeatable, leftMs, clock } = this.#options;
     if (isRepeatable || hasEnded(this.#options.context)) return this.#send();
     endpoints.whenVetted(() => this.#send());
-    // gRPC keeps the deadline of a request that was sent, but not of one that is held.
+    // gRPC enforces the deadline only for a request that was sent, not for one that is held back.
     if (this.#running.size > 0 || this.#isOver || leftMs === undefined || leftMs > WRITE_HOLD_MS_MAX) return;
     this.#deadline ??= clock.after(leftMs, () => this.#end({ error: new RemoteError(GRPC.deadlineExceeded, "Deadline exceeded") }));
   }
@@ -78,7 +78,7 @@ export class UnaryCall<Channel extends { close(): void }, A> {
       forget();
       if (this.#isOver || "answer" in outcome) return this.#end(outcome);
       if (neverSent(outcome.error)) this.#unsent++;
-      // A later try decides.
+      // A later attempt determines the outcome.
       if (number < this.#tries) return;
       if (!this.#mayTryAgain || !isUnavailable(outcome.error) || !(isRepeatable || neverSent(outcome.error))) return this.#end(outcome);
       endpoints.failed(endpoint);

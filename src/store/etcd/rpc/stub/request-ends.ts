@@ -1,10 +1,10 @@
 import type { CallContext, Caller } from "../../api/index.js";
 
-/** How late the end of a request may be noticed. Most writes are answered sooner, and are never looked at. */
+/** The maximum delay in noticing that a request has ended. Most writes complete sooner, and are never polled. */
 const POLL_MS = 10;
 const ignore = (): void => {};
 
-/** Notices when the requests behind open calls end, so that their carrier can cancel them. One timer polls all callers. */
+/** Detects when the requests that caused open calls end, so that the transport can cancel those calls. One timer polls all callers. */
 export class RequestEnds {
   /** Each open call is kept with its caller and the function that cancels it. */
   readonly #open = new Map<() => void, Caller>();
