@@ -3,8 +3,8 @@ import type { QuantityOwners, TimeOwners } from "./gen/owners.js";
 import type { ObjectMeta } from "./gen/types.js";
 
 /**
- * A type with all that the API accepts for it. Any field may be absent or null, a quantity may be a number, a time a Date, and an integer a
- * bigint. An enumeration is any string. `Wider` is what a string may also be.
+ * Widens a type to everything that the API accepts for it. Any field may be absent or null, a quantity may be a number, a time a Date, and
+ * an integer a bigint. An enumeration is any string. `Wider` is an additional type that is accepted in place of a string.
  */
 export type Sendable<T, Wider = never> = Json extends T
   ? unknown
@@ -27,5 +27,5 @@ type WiderOf<T, Field> =
   | (Field extends keyof QuantityOwners ? IfAmong<T, QuantityOwners[Field], number | bigint> : never)
   | (Field extends keyof TimeOwners ? IfAmong<T, TimeOwners[Field], Date> : never);
 
-/** By the names of all fields: a name alone is not enough, because `value` is a quantity in a metric, and a string in a variable. */
+/** Matches a type by all of its field names. One name is not enough: `value` is a quantity in a metric, but a string in an environment variable. */
 type IfAmong<T, Owner, Then> = Owner extends unknown ? ([keyof T, keyof Owner] extends [keyof Owner, keyof T] ? Then : never) : never;

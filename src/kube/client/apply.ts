@@ -10,7 +10,7 @@ import type { RestClient } from "./rest.js";
 import type { Manifest } from "./typed.js";
 
 export interface ApplyOptions extends WriteOptions {
-  /** For objects that name none. Default: the client's. */
+  /** The namespace for objects that have none. It defaults to the client's. */
   readonly namespace?: string;
   /** Takes fields from other managers, instead of failing with a conflict. */
   readonly force?: boolean;
@@ -59,7 +59,7 @@ async function findResource(client: RestClient, { apiVersion, kind }: Pick<Manif
   return row && { group, version, kind, resource: row.name, namespaced: row.namespaced };
 }
 
-/** So that the next line of a program can use the new kind. */
+/** Waits until a CRD is served, so that the caller can use the new kind immediately. */
 async function awaitServed(client: RestClient, name: string, signal: AbortSignal | undefined): Promise<void> {
   const deadlineMs = client.clock.monotonicMs() + DEFINITION_WAIT_MS_MAX;
   for (;;) {

@@ -10,7 +10,7 @@ interface Opened {
   readonly transport: Transport;
 }
 
-/** A transport whose credentials may change: a new token is used at once, a new certificate or CA by new connections. */
+/** A transport whose credentials may change. A new token is used immediately; a new certificate or CA applies to new connections. */
 export function credentialedTransport(
   options: HttpsOptions,
   source: CredentialSource,

@@ -34,17 +34,20 @@ export interface ElectionOptions {
    * writes.
    */
   readonly isGone?: (identity: string) => boolean;
-  /** While it returns true, this candidate neither leads nor stands. Call `nudge` when that changes. */
+  /** While this returns true, the candidate neither leads nor campaigns. Call `nudge` when the result changes. */
   readonly isUnfit?: () => boolean;
-  /** Called when the Lease was won; `signal` aborts when it is lost or given up. If it rejects, the term ends and the candidate stands again. */
+  /**
+   * Called when the Lease is acquired; `signal` aborts when it is lost or released. If it rejects, the term ends and the candidate
+   * campaigns again.
+   */
   readonly lead: (fence: Fence, signal: AbortSignal) => void | Promise<void>;
 }
 
 const FORGET_SHARE = 0.8;
-/** A holder whose work has failed waits for so many retry periods, so that a healthy candidate gets the Lease first. */
+/** A holder whose work has failed waits for this many retry periods, so that a healthy candidate gets the Lease first. */
 const FAILED_YIELDS_PERIODS = 3;
 
-/** The Lease without a holder, as client-go gives it back. */
+/** Returns the Lease without a holder, as client-go writes it on release. */
 export function releasedLease(lease: Lease, wallMs: number): Lease {
   const now = microTimeText(wallMs);
   return { ...lease, spec: { ...lease.spec, holderIdentity: "", leaseDurationSeconds: 1, renewTime: now, acquireTime: now } };
@@ -90,7 +93,7 @@ export class LeaseElection {
   }
   /** Call it when the Lease or its holder changed, to check at once. */
   nudge(): void {
-    // Not after the renewal that is under way: at a sick server that takes seconds.
+    // Do not wait for the renewal in flight, which takes seconds on an unhealthy server.
     if (this.#o.isUnfit?.()) this.#deposed?.abort();
     this.#nudge?.abort();
   }
@@ -119,7 +122,7 @@ export class LeaseElection {
     let hasFailed = false;
     const work = Promise.resolve(this.#o.lead(this.#fenceOf(won), deposed.signal)).catch((error: Error) => {
       log.error("leading failed", { lease: `${namespace}/${name}`, why: error.message });
-      // Otherwise the Lease would be renewed for ever while nothing works under it.
+      // Step down, or the Lease would be renewed forever while no work is done under it.
       hasFailed = true;
       deposed.abort();
     });

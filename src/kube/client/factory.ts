@@ -25,7 +25,7 @@ export class InformerFactory {
   constructor(options: InformerFactoryOptions) {
     this.#options = options;
   }
-  /** Typed by the resource, unless a type argument or the declared type of the result says otherwise. */
+  /** The object type is inferred from the resource, unless a type argument or the declared result type overrides it. */
   of<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(of: R, scope?: InformerScope): Informer<Declared<R, T>>;
   of<T extends ApiObject>(of: Resource, scope?: InformerScope): Informer<T>;
   of<T extends ApiObject>(of: Resource, scope: InformerScope = {}): Informer<T> {

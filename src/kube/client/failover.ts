@@ -8,7 +8,7 @@ import { findReady } from "./readiness.js";
 import { ApiServers, type Doubt } from "./servers.js";
 import { type Transport, TransportError, type TransportRequest, type TransportResponse } from "./transport.js";
 
-/** A master sends it with its refusal when it knows that another one is ready. */
+/** A master adds this header to its refusal if it knows that another master is ready. */
 const ASIDE_HEADER = "trimast-aside";
 
 interface Route {
@@ -18,7 +18,7 @@ interface Route {
   readonly lookout: Lookout;
 }
 
-/** Sends each request to the server in use. Repeats it elsewhere only if it was not sent, only reads, or the server asked for that. */
+/** Sends each request to the current server. It is retried on another only if it was not sent, is a read, or the server requested that. */
 export class FailoverTransport implements Transport {
   readonly #options: HttpsOptions;
   readonly #servers: ApiServers;
@@ -44,7 +44,7 @@ export class FailoverTransport implements Transport {
       const { cuts } = lookout;
       try {
         const response = (await http2?.request(request)) ?? (await http1.request(request));
-        // Once: if the address is the master's own, the caller waits as Retry-After says.
+        // Fail over only once. If the address is the master's own, the caller then waits for Retry-After.
         if (failovers > 0 || response.header(ASIDE_HEADER) === undefined) return response;
         await response.bytes().catch(() => {});
         await this.#doubt(server, "aside");
@@ -62,7 +62,7 @@ export class FailoverTransport implements Transport {
   #doubt(server: string, why: Doubt): Promise<void> {
     return this.#servers.doubt(server, why, async (servers) => {
       const readiness = await findReady(servers, this.#options);
-      // It was only slow. Where all are, a client that moved each time would never finish a request.
+      // A server that has responded since was only slow. If all are slow, a client that failed over each time would never finish a request.
       const hasSpoken = why === "silent" && this.#routes.get(server)?.lookout.hasSilent !== true;
       return hasSpoken ? { ...readiness, ready: undefined } : readiness;
     });
@@ -70,7 +70,7 @@ export class FailoverTransport implements Transport {
   #route(server: string): Route {
     const existing = this.#routes.get(server);
     if (existing !== undefined) return existing;
-    // Routes to servers that were forgotten would add up over the years.
+    // Drop the routes to servers that are no longer listed, or they would accumulate.
     for (const former of this.#routes.keys()) if (!this.#servers.all.includes(former)) this.#routes.delete(former);
     const options = { ...this.#options, server };
     const lookout = new Lookout({ server, servers: this.#servers, doubt: (why) => void this.#doubt(server, why) });

@@ -9,7 +9,7 @@ import { currentContextOf, inClusterConfig, type KubeconfigFile, readContext, SE
 import { KubeconfigError } from "./kubeconfig-error.js";
 
 export interface ClusterSearch {
-  /** This file alone, which must exist. */
+  /** If set, only this file is read, and it must exist. */
   readonly kubeconfig?: string | undefined;
   /** Default: the current context. */
   readonly context?: string | undefined;
@@ -32,7 +32,7 @@ function readFile(path: string): KubeconfigFile {
   }
 }
 
-/** By client-go's rules (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError. */
+/** Follows client-go's rules (tools/clientcmd: loader.go, merged_client_builder.go). Throws KubeconfigError. */
 export function findCluster({ kubeconfig, context, env, serviceAccount = SERVICE_ACCOUNT }: ClusterSearch): FoundCluster {
   const listed = env["KUBECONFIG"] ? env["KUBECONFIG"].split(delimiter) : [join(env["HOME"] || homedir(), ".kube", "config")];
   const paths = kubeconfig === undefined ? [...new Set(listed)].filter((path) => existsSync(path)) : [kubeconfig];

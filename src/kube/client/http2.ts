@@ -37,7 +37,7 @@ export class Http2Connections {
   readonly #open = new Map<HttpClientSession, TLSSocket>();
   #opening: Promise<Connected> | undefined;
   #speaks1 = false;
-  /** Ends handshakes. */
+  /** Aborts pending handshakes. */
   #closing = new AbortController();
   /** Running calls, and the callers that wait for one of them to end. */
   #calls = 0;
@@ -174,7 +174,7 @@ export class Http2Connections {
       return "http/1.1";
     }
     return new Promise((resolve) => {
-      // Its requests may have been aborted meanwhile.
+      // The requests that waited for this connection may have been aborted meanwhile.
       if (this.#underWay === 0) socket.unref();
       this.#sockets.take(socket, (events) => {
         const session: HttpClientSession = new HttpClientSession({
@@ -194,7 +194,7 @@ export class Http2Connections {
   }
 }
 
-/** The server itself cannot serve, and a new connection may reach another. The 503 of an aggregated API has no Retry-After. */
+/** True if the server itself cannot serve, so a new connection may reach another. A 503 from an aggregated API has no Retry-After. */
 const isUnavailable = (response: TransportResponse): boolean =>
   response.status === UNAVAILABLE && response.header("retry-after") !== undefined;
 
@@ -232,7 +232,7 @@ async function handshake(base: URL, options: HttpsOptions, lookout: Lookout, clo
 
 const aborted = (): TransportError => new TransportError("ABORT_ERR", "the request was aborted");
 
-/** The handshake goes on, because other requests may wait for it. */
+/** An abort does not cancel the handshake, because other requests may wait for it. */
 function unlessAborted<T>(opening: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
     const left = (): void => reject(aborted());

@@ -6,7 +6,7 @@ import type { TransportRequest } from "./transport.js";
 export interface HttpsOptions {
   /** https://host:port; http for a test server. */
   readonly server: string;
-  /** `server` and further addresses of the same API. Absent: `server` alone. */
+  /** All addresses of the same API, including `server`. If absent, only `server` is used. */
   readonly servers?: ApiServers;
   /** PEM. */
   readonly ca?: string;

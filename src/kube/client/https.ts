@@ -7,8 +7,9 @@ import type { Transport } from "./transport.js";
 export type { HttpsOptions } from "./https-options.js";
 
 /**
- * To an apiserver over sockets: by HTTP/2 where the server speaks it, as every apiserver does; else by HTTP/1.1. A certificate and, with it, the CA
- * bundle may be renewed in `options`: requests then leave by new connections, because the server looks at the one that a connection began with.
+ * Creates a network transport to an apiserver. It uses HTTP/2 if the server supports it, as every apiserver does, and HTTP/1.1 otherwise.
+ * The certificate, and with it the CA bundle, may be renewed in `options`. Requests then use new connections, because the server checks
+ * the certificate that a connection began with.
  */
 export function httpsTransport(options: HttpsOptions): Transport {
   const { credentials, ...others } = options;

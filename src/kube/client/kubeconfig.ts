@@ -40,7 +40,7 @@ const pemIn =
 
 export interface KubeconfigFile {
   readonly root: JsonObject;
-  /** Paths in the file are relative to it. */
+  /** Relative paths in the file are resolved against this directory. */
   readonly directory: string;
 }
 export const currentContextOf = (files: readonly KubeconfigFile[]): string | undefined =>
@@ -51,7 +51,7 @@ export function fromKubeconfig(text: string, options: { readonly directory: stri
   return readContext(files, options.context ?? currentContextOf(files) ?? "").https;
 }
 
-/** A context, its cluster and its user each come whole from the first file that has the name. */
+/** A context, its cluster and its user are each taken, without merging, from the first file that defines the name. */
 export function readContext(files: readonly KubeconfigFile[], name: string): { https: HttpsOptions; namespace: string | undefined } {
   const context = named(files, "context", name).value;
   const { value: cluster, directory: clusterDirectory } = named(files, "cluster", textOf(context["cluster"]) ?? "");

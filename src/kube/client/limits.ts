@@ -1,6 +1,6 @@
 /** Retries after responses that ask to try later (429, or any with Retry-After), before the caller gets the error. client-go: 10. */
 export const RETRIES_MAX = 10;
-/** Repetitions of a write that is harmless twice, after an unknown outcome. */
+/** Maximum number of retries of an idempotent write after an unknown outcome. */
 export const UNKNOWN_REPEATS_MAX = 3;
 /** Longest single wait that a Retry-After may ask for, in seconds. */
 export const RETRY_AFTER_SECONDS_MAX = 60;
@@ -29,24 +29,24 @@ export const CONNECT_MS_MAX = 10_000;
 export const SERVER_SILENCE_MS = 5_000;
 export const SERVER_ANSWER_MS = 5_000;
 /**
- * A connection with requests is looked at this often. It gets a PING after 1 s without data, and is in doubt 0.75 s later; a handshake is
- * in doubt after 1 s. It is cut that early only if a new connection finds a ready server.
+ * A connection with open requests is checked this often. It gets a PING after 1 s without data, and becomes suspect 0.75 s later; a
+ * handshake becomes suspect after 1 s. It is closed that early only if a new connection finds a ready server.
  */
 export const LOOK_MS = 250;
 export const PING_AFTER_LOOKS = 4;
 export const SILENT_AFTER_LOOKS = 7;
-/** The slowest upload that is not taken for silence: 128 KiB/s. */
+/** An upload of at least 128 KiB/s is not mistaken for an unresponsive server. */
 export const UPLOAD_BYTES_PER_LOOK = 32 * 1024;
-/** Time for a new connection and its answer to /readyz. Source: --etcd-readycheck-timeout. */
+/** Timeout for a new connection and its response to /readyz. Source: --etcd-readycheck-timeout. */
 export const READY_MS_MAX = 2_000;
-/** Within that time, between two questions to a server that is not ready. */
+/** Within that timeout, a server that is not ready is polled at this interval. */
 export const READY_AGAIN_MS = 100;
-/** While a server that sent GOAWAY is not ready and no other one is: the pause between searches, and their number. */
+/** The interval and maximum number of searches for a ready server after a GOAWAY, while neither that server nor any other is ready. */
 export const SEARCH_AGAIN_MS = 500;
 export const SEARCHES_MAX = 20;
-/** Times that one request is sent to another server. */
+/** Maximum number of times that one request fails over to another server. */
 export const FAILOVERS_MAX = 3;
-/** Addresses that are kept beside the configured one. */
+/** Maximum number of addresses that are kept in addition to the configured one. */
 export const SERVERS_MAX = 9;
 /** Unread bytes of a response before the client stops reading from the connection. */
 export const ANSWER_QUEUE_BYTES = 1024 * 1024;
@@ -126,8 +126,8 @@ export const CREDENTIALS_MS_MAX = 30_000;
 /** Files of a certificate are read again after this. Source: client-go. */
 export const CERTIFICATE_FILES_MS = 5 * 60_000;
 
-/** `apply` waits so long for a CRD to be served, as Helm does. */
+/** `apply` waits this long for a CRD to be served, as Helm does. */
 export const DEFINITION_WAIT_MS_MAX = 60_000;
 export const DEFINITION_POLL_MS = 50;
-/** How often `changeOnce` reads again because another write came first. */
+/** Maximum number of times that `changeOnce` rereads after a conflict. */
 export const CHANGE_CONFLICTS_MAX = 10;

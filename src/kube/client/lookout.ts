@@ -15,9 +15,9 @@ interface Watched {
   /** Undefined during the handshake. */
   session: HttpClientSession | undefined;
   bytesRead: number;
-  /** When data arrived last. */
+  /** The socket's `bytesWritten` when data last arrived. */
   bytesWritten: number;
-  /** Looks are counted instead of time: while this process does not run, the server is not silent. */
+  /** Checks are counted instead of time, so that a pause of this process does not count as silence of the server. */
   silentLooks: number;
   isSilent: boolean;
   isLeaving: boolean;
@@ -25,12 +25,12 @@ interface Watched {
 
 const isStillSilent = (socket: Socket, { isSilent, bytesRead }: Watched): boolean => isSilent && socket.bytesRead === bytesRead;
 
-/** Watches the connections to one server while they carry requests. Cuts those that are silent, or all, once another way is known to work. */
+/** Monitors the busy connections to one server. Once another route is known to work, it closes the unresponsive ones, or all of them. */
 export class Lookout {
   readonly #options: LookoutOptions;
   readonly #watched = new Map<Socket, Watched>();
   #running: { readonly timer: NodeJS.Timeout; readonly observer: { stop(): void } } | undefined;
-  /** How many connections it has cut. */
+  /** The number of connections that this monitor has closed. */
   cuts = 0;
 
   constructor(options: LookoutOptions) {
@@ -50,7 +50,7 @@ export class Lookout {
     const watched = this.#watched.get(socket);
     if (watched !== undefined) Object.assign(watched, { session, silentLooks: 0, isSilent: false });
   }
-  /** The client itself ends its connections: that says nothing about the server. */
+  /** Called when the client closes its own connections, so that this is not blamed on the server. */
   closing(): void {
     for (const watched of this.#watched.values()) watched.isLeaving = true;
   }
@@ -88,7 +88,7 @@ export class Lookout {
       return;
     }
     if (++watched.silentLooks === PING_AFTER_LOOKS) connection?.ping(PING_PAYLOAD);
-    // The PING waits behind what was sent before it.
+    // The PING queues behind the data that was sent before it.
     const uploadLooks = Math.floor((socket.bytesWritten - watched.bytesWritten) / UPLOAD_BYTES_PER_LOOK);
     watched.isSilent = watched.silentLooks >= (connection === undefined ? PING_AFTER_LOOKS : SILENT_AFTER_LOOKS + uploadLooks);
     if (watched.isSilent) this.#options.doubt("silent");

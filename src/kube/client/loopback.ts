@@ -91,7 +91,7 @@ export function loopbackTransport(options: { readonly handle: LoopbackHandle; re
 
 const wasReset = (): TransportError => new TransportError("ECONNRESET", "the server reset the stream");
 
-/** Tells the server that the client disconnected, and the client that the server did. The signal is created only when the server asks for it, which is rare. */
+/** Notifies each side when the other disconnects. The signal is created only if the server requests it, which is rare. */
 class Gone {
   isReset = false;
   onReset: (() => void) | undefined;

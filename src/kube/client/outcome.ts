@@ -5,13 +5,13 @@ import { CHANGE_CONFLICTS_MAX, UNKNOWN_REPEATS_MAX } from "./limits.js";
 import type { ResourceClient } from "./resource-client.js";
 import { NotSentError, TransportError } from "./transport.js";
 
-/** What a failed write did. */
+/** The outcome of a write that returned an error. */
 export type FailedOutcome = "notStored" | "unknown";
 
 const SERVER_ERROR = 500;
 const UNAVAILABLE = 503;
 
-/** Judges the error of one request. "notStored" needs a reason: the request never left, or was refused. */
+/** Classifies the error of one request. It returns "notStored" only if the request was never sent or was refused. */
 export function outcomeOf(error: unknown): FailedOutcome {
   if (error instanceof TransportError) return error instanceof NotSentError || error.code === "ECONNREFUSED" ? "notStored" : "unknown";
   if (!(error instanceof StatusError)) return "unknown";
@@ -22,9 +22,9 @@ export function outcomeOf(error: unknown): FailedOutcome {
 const isOfRequest = (error: unknown): boolean => error instanceof StatusError || error instanceof TransportError;
 
 /**
- * Runs `write` again after an unknown outcome, so it must be harmless twice. `mayBeStored` tells it that a conflict, "exists" or "not found"
- * may be its own doing. If it throws such a refusal, the caller gets the error of the unknown outcome instead.
- * There is no pause: a store without a quorum takes seconds to answer, and a master that has stepped aside sends Retry-After.
+ * Retries `write` after an unknown outcome, so it must be idempotent. If `mayBeStored` is true, a conflict, "exists" or "not found" may be
+ * caused by its own earlier attempt. If it throws such an error, the caller gets the error of the unknown outcome instead.
+ * There is no backoff: a store without a quorum takes seconds to respond, and a master that has stepped aside sends Retry-After.
  */
 export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promise<T>): Promise<T> {
   let unknown: unknown;
@@ -34,7 +34,7 @@ export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promis
     } catch (error) {
       if (!isOfRequest(error)) throw error;
       if (outcomeOf(error) === "notStored") throw unknown ?? error;
-      // A failing webhook or a full store: the next try would meet the same.
+      // An internal error, such as a failing webhook or a full store, would recur on the next attempt.
       if (reasonOf(error) === "InternalError" || repeats >= UNKNOWN_REPEATS_MAX) throw error;
       unknown = error;
     }
@@ -44,7 +44,7 @@ export async function repeatIfUnknown<T>(write: (mayBeStored: boolean) => Promis
 export interface ConditionalChange<T> {
   read(): Promise<T>;
   isDone(current: T): boolean;
-  /** Must be refused unless the object is still `current`: by its resourceVersion, or as a create. */
+  /** The server must refuse this write unless the object is still `current`, so it must carry the resourceVersion or be a create. */
   write(current: T): Promise<unknown>;
 }
 
@@ -70,14 +70,14 @@ export async function changeOnce<T>({ read, isDone, write }: ConditionalChange<T
   }
 }
 
-/** Creates an object under a name that no other caller can have made up. `stored` answers for it if an earlier try has stored it. */
+/** Creates an object under a name that no other caller can have generated. If an earlier attempt has stored it, `stored` supplies the result. */
 export function createOnce<T>(create: () => Promise<T>, stored: () => T | Promise<T>): Promise<T> {
   return repeatIfUnknown((mayBeStored) =>
     create().catch((error: unknown) => (mayBeStored && isAlreadyExists(error) ? stored() : Promise.reject(error))),
   );
 }
 
-/** Deletes the object that has this name now, and never its successor. False if there is none. */
+/** Deletes the object that has this name now, and never a later one with the same name. Resolves with false if there is none. */
 export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get" | "delete">, name: string): Promise<boolean> {
   const unlessGone = (error: unknown): undefined => {
     if (!isNotFound(error) && !isConflict(error)) throw error;

@@ -7,17 +7,18 @@ import { type Transport, TransportError } from "./transport.js";
 const OK = 200;
 
 export interface Readiness {
-  /** The first server that answered that it is ready. The others are not waited for then. */
+  /** The first server that reported that it is ready. The search then stops waiting for the others. */
   readonly ready: string | undefined;
-  /** Servers that answered something else. */
+  /** Servers that responded but are not ready. */
   readonly unready: readonly string[];
-  /** Servers that neither answered nor refused the connection. */
+  /** Servers that neither responded nor refused the connection. */
   readonly silent: readonly string[];
 }
 
 /**
- * Requests /readyz of all servers at once, over new connections: behind a shared address, these reach a master that accepts. While one is
- * silent, those that are not ready are asked again: a leader that lost power is the silent one, and the others are electing.
+ * Requests /readyz from all servers concurrently. It uses new connections, which behind a shared address reach a master that is accepting.
+ * While any server is silent, the unready ones are polled again: the silent one may be a leader that lost power, and the others are
+ * electing.
  */
 export async function findReady(servers: readonly string[], access: Omit<HttpsOptions, "server">): Promise<Readiness> {
   const over = new AbortController();

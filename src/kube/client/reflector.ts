@@ -153,7 +153,7 @@ export class Reflector<T extends ApiObject> {
         synced();
       }
     };
-    // In the server's own process the events are there without waiting: decoding all at once would keep requests from being served.
+    // In the server's own process, events arrive without any waiting. Decoding them all at once would starve requests.
     const slicer = new TimeSlicer(this.#o.clock);
     for await (const events of await this.#watch(true)) {
       for (const event of events) {

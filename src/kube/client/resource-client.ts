@@ -36,7 +36,7 @@ export interface ListOf<T> {
 export interface WriteOptions {
   readonly fieldManager?: string;
   readonly dryRun?: boolean;
-  /** What the server does about unknown and repeated fields: refuses the write, or drops them. Its default is "Warn". */
+  /** Whether the server rejects a write with unknown or duplicate fields, or drops those fields. Its default is "Warn". */
   readonly fieldValidation?: "Strict" | "Warn" | "Ignore";
   readonly signal?: AbortSignal;
 }
@@ -204,12 +204,12 @@ export class ResourceClient<T extends ApiObject> {
     });
   }
 
-  /** A client for all namespaces writes an object into the one that the object names. */
+  /** A client for all namespaces writes each object to the namespace in the object's metadata. */
   #home(object: unknown): ResourceClient<T> {
     if (!this.of.namespaced || this.namespace !== "") return this;
     return this.in(encodeURIComponent((object as Partial<ObjectToSend> | undefined)?.metadata?.namespace ?? ""));
   }
-  /** Without a namespace the server knows no such path, and says only that. */
+  /** If the namespace is missing, the server only reports an unknown path, so the error gets an explanation here. */
   #send<R>(request: RestRequest): Promise<R> {
     const response = this.#rest.json<R>(request);
     if (!this.of.namespaced || this.namespace !== "" || !request.path.startsWith(this.path())) return response;

@@ -74,12 +74,15 @@ export class RestClient {
     return new RestClient(this.#options, typeof fence === "function" ? fence : () => fence);
   }
 
-  /** That of the kubeconfig's context, or the pod's own. */
+  /** The namespace of the kubeconfig's context, or the pod's own namespace. */
   get defaultNamespace(): string {
     return this.#options.defaultNamespace ?? "default";
   }
 
-  /** Typed by the resource, unless a type argument or the declared type of the result says otherwise. Without a namespace, lists and watches span all of them. */
+  /**
+   * The object type is inferred from the resource, unless a type argument or the declared result type overrides it. Without a namespace,
+   * lists and watches span all namespaces.
+   */
   resource<R extends TypedResource<ApiObject>, T extends ApiObject = R["~type"]>(
     of: R,
     namespace?: string,

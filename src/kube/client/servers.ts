@@ -4,7 +4,7 @@ import type { Readiness } from "./readiness.js";
 
 const HTTPS_PORT = 443;
 
-/** Why a server is in doubt. `leaving`: it sent GOAWAY or 503, which a healthy one may do too. */
+/** Why a server is suspect. `leaving` means that it sent GOAWAY or 503, which a healthy server may do too. */
 export type Doubt = "silent" | "unreachable" | "aside" | "leaving";
 export type FindReady = (servers: readonly string[]) => Promise<Readiness>;
 
@@ -15,8 +15,8 @@ export const serversOf = ({ endpoints, ports }: EndpointSlice): readonly string[
     .map((ip) => `https://${ip.includes(":") ? `[${ip}]` : ip}:${ports?.[0]?.port ?? HTTPS_PORT}`);
 
 /**
- * The addresses of one cluster's API, and the one in use. Clients stay with it until it is in doubt and another one is ready, so a cluster
- * that is slow everywhere loses no connection. All clients of a process may share this.
+ * Tracks the addresses of one cluster's API, and the one in use. Clients stay with it until it is suspect and another one is ready, so a
+ * cluster that is slow everywhere loses no connection. All clients of a process may share one instance.
  */
 export class ApiServers {
   readonly #first: string;
@@ -35,33 +35,33 @@ export class ApiServers {
   get current(): string {
     return this.#current;
   }
-  /** The one in use comes first. */
+  /** All addresses, with the one in use first. */
   get all(): readonly string[] {
     return [...new Set([this.#current, this.#first, ...this.#others])];
   }
-  /** Those that were learned, the latest first. */
+  /** The addresses that were learned, most recent first. */
   get others(): readonly string[] {
     return this.#others;
   }
-  /** Earlier ones are kept behind these: after an outage, the masters that return first may be those that left first. */
+  /** Older addresses are kept after the new ones: after an outage, the masters that left first may be the first to return. */
   learn(servers: readonly string[]): void {
     this.#others = [...new Set([...servers, ...this.#others])].slice(0, SERVERS_MAX);
   }
 
-  /** Called whenever a server was chosen, also the same one again, until `stop` is called. */
+  /** Calls `run` whenever a server is chosen, even the same one again, until `stop` is called. */
   onChosen(run: (chosen: string) => void): { stop(): void } {
     this.#observers.add(run);
     return { stop: () => this.#observers.delete(run) };
   }
 
-  /** Looks for a ready server if `server` is the one in use. Doubts that come meanwhile share the search. Never rejects. */
+  /** Searches for a ready server if `server` is the one in use. Concurrent calls share one search. Never rejects. */
   doubt(server: string, why: Doubt, findReady: FindReady, searches = 1): Promise<void> {
-    // With one address, only silence needs a search: it may be that of one master behind the address.
+    // With a single address, only silence needs a search, because just one of the masters behind that address may be silent.
     if (server !== this.#current || (why !== "silent" && this.all.length === 1)) return Promise.resolve();
     clearTimeout(this.#again);
     this.#search ??= this.#choose(why, findReady).then((isSettled) => {
       this.#search = undefined;
-      // Other doubts come again by themselves, but a server says only once that it leaves.
+      // Other problems are reported again if they persist, but a server announces only once that it is leaving.
       if (isSettled || why !== "leaving" || searches >= SEARCHES_MAX) return;
       this.#again = setTimeout(() => this.doubt(server, why, findReady, searches + 1), SEARCH_AGAIN_MS).unref();
     });
@@ -71,7 +71,7 @@ export class ApiServers {
   async #choose(why: Doubt, findReady: FindReady): Promise<boolean> {
     if (why === "leaving" && (await findReady([this.#current])).ready !== undefined) return true;
     const { ready, unready } = await findReady(this.all);
-    // Without a quorum none is ready, but one that runs still serves its cache.
+    // Without a quorum no server is ready, but a running one still serves from its cache.
     const chosen = ready ?? (why === "unreachable" ? unready[0] : undefined);
     if (chosen === undefined) return false;
     this.#current = chosen;

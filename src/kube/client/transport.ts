@@ -64,5 +64,5 @@ export class TransportError extends Error {
     this.code = code;
   }
 }
-/** There was no connection, so nothing was carried out. */
+/** No connection was established, so the request had no effect. */
 export class NotSentError extends TransportError {}

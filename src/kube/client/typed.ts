@@ -4,8 +4,9 @@ import type { ObjectToSend } from "./objects.js";
 import type { ResourceClient, WriteOptions } from "./resource-client.js";
 
 /**
- * A type as programs write it. Any field may be absent, because the server has defaults. An enumeration is any string, because TypeScript
- * widens the literals of an object that is built in a variable. `Sendable` admits more; this one stays as it is, since programs read it too.
+ * The type of an object as programs write it. Any field may be absent, because the server has defaults. An enumeration is any string,
+ * because TypeScript widens the literals of an object that is built in a variable. `Sendable` accepts more; this type must not change,
+ * because programs also read values of it.
  */
 export type Input<T> = Json extends T
   ? unknown
@@ -17,11 +18,11 @@ export type Input<T> = Json extends T
         ? { readonly [Field in keyof T]?: Input<T[Field]> | undefined }
         : T;
 type Named = { readonly metadata: Pick<Meta, "name"> };
-/** With `Input` too: for a T that is a type parameter, the compiler cannot tell that it is the narrower one. */
+/** `Input` is included because, if T is a type parameter, the compiler cannot tell that it is narrower than `Sendable`. */
 type NewObject<T> = (Input<T> | Sendable<T>) & ObjectToSend;
 type NamedObject<T> = Input<T> & Named;
 
-/** What `Given` must be to fit `Wanted`, if its parts of type `unknown` are left to the server. A field that `Wanted` lacks is `never`. */
+/** The type that `Given` must have to fit `Wanted`, leaving its `unknown` parts for the server to check. A field that `Wanted` lacks is `never`. */
 type Fitting<Given, Wanted> = unknown extends Given | Wanted
   ? unknown
   : Given extends readonly (infer Item)[]
@@ -44,19 +45,19 @@ type FittingFields<Given, Wanted> = [Wanted] extends [never]
 /** An object with parts that the program has not typed, such as a `spec` that it has read from a file. */
 type PartlyTyped<O, T> = O & NoInfer<Fitting<O, Sendable<T>>>;
 /**
- * All that the server accepts, for a call; no more than `Input` while `O` is only its constraint. So a program that reads the parameter's type, or
- * implements the method, does not meet `null` or numbers as quantities.
+ * In a call, this accepts everything that the server does. While `O` is only its constraint, it is no wider than `Input`, so a program
+ * that reads the parameter's type or implements the method does not have to handle `null` or numeric quantities.
  */
 type AtCall<O extends Named, T> = O &
   NoInfer<O extends unknown ? (IsOnlyNamed<O> extends true ? NamedObject<T> : Fitting<O, Sendable<T>>) : never>;
 type IsOnlyNamed<O extends Named> = [keyof O, keyof O["metadata"]] extends ["metadata", "name"] ? true : false;
 
-/** The verbs of a resource whose type is known: the compiler checks what is written, too. */
+/** The verbs of a resource whose type is known. The compiler also checks the objects that are written. */
 export interface TypedResourceClient<T extends ApiObject> extends ResourceClient<T> {
   in(namespace: string): TypedResourceClient<T>;
   create(object: NewObject<T>, options?: WriteOptions): Promise<T>;
   create<O extends ObjectToSend>(object: PartlyTyped<O, T>, options?: WriteOptions): Promise<T>;
-  /** The very signature of `update`, so that a program can choose between the two methods at run time. */
+  /** This overload has the same signature as `update`, so that a program can choose between the two methods at run time. */
   create<O extends Named>(object: T | NamedObject<T> | AtCall<O, T>, options?: WriteOptions): Promise<T>;
   /** A type argument admits another shape, such as fields of a later Kubernetes. */
   create<O extends ObjectToSend = never>(object: NewObject<T> | NoInfer<O>, options?: WriteOptions): Promise<T>;
@@ -75,7 +76,7 @@ export interface ResourceDefinition {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
-  /** As in the path. Default: the kind's regular English plural, in lower case. */
+  /** The name in the URL path. It defaults to the kind's regular English plural, in lower case. */
   readonly plural?: string;
   /** Default true. */
   readonly namespaced?: boolean;
@@ -125,7 +126,7 @@ export function definitionOf(
 }
 const ANY_FIELDS = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
-/** An object that says what it is. */
+/** An object that has its `apiVersion` and `kind`. */
 export interface Manifest {
   readonly apiVersion: string;
   readonly kind: string;

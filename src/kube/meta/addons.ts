@@ -1,10 +1,10 @@
 import { isObject, type Json } from "./json.js";
 
-/** What a node of Trimast gives a cluster beside running pods. The node does the work on its machine, and the masters write the API's objects. */
+/** The services that a Trimast node provides besides running pods. The node does the work on its machine, and the masters write the API objects. */
 export const ADDONS = ["volumes", "load-balancer", "ingress", "metrics"] as const;
 export type Addon = (typeof ADDONS)[number];
 
-/** On a Node: the label "true" if it takes part, and the annotation with the add-ons that it was started with. */
+/** As a Node label, "true" means that the node runs add-ons. As an annotation, it lists the add-ons that the node was started with. */
 export const ADDONS_KEY = "trimast.dev/addons";
 /** An annotation of a Node: its `PortReport` as JSON. */
 export const OPEN_PORTS_KEY = "trimast.dev/open-ports";
@@ -14,9 +14,9 @@ export const INGRESS_CLASS = "trimast";
 export interface PortReport {
   /** The machine's addresses, IPv4 first. */
   readonly addresses: readonly string[];
-  /** The packet filter handles what arrives for a load balancer, so clients keep their addresses. */
+  /** True if the packet filter handles load balancer traffic, which preserves the clients' source addresses. */
   readonly hasFilter: boolean;
-  /** By the Service's uid, then by `portKey`: the port that is open for it, which differs without root. */
+  /** The port that is open on the machine, by Service UID and then by `portKey`. On a rootless node it can differ from the Service's port. */
   readonly balancers: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** The ports for HTTP and HTTPS; empty while they are closed. */
   readonly ingress: readonly number[];
@@ -34,7 +34,7 @@ interface NodeView {
   };
 }
 
-/** An administrator's label, which holds while the node runs. */
+/** True if an administrator has disabled the add-on with a label, which takes effect while the node runs. */
 export const isSwitchedOff = (node: NodeView | undefined, addon: Addon): boolean =>
   node?.metadata.labels?.[`trimast.dev/${addon}`] === "false";
 export const reportsAddons = ({ metadata }: NodeView): boolean => metadata.annotations?.[ADDONS_KEY] !== undefined;
@@ -43,7 +43,10 @@ export const hasAddon = (node: NodeView, addon: Addon): boolean =>
 export const isNodeReady = ({ status }: NodeView): boolean =>
   status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True") === true;
 
-/** Undefined unless the node is ready and has the add-on. A node writes its report itself: what is malformed, or not its own address, is left out. */
+/**
+ * Returns undefined unless the node is ready and has the add-on. The node writes the report itself, so malformed parts and foreign
+ * addresses are dropped.
+ */
 export function livePorts(node: NodeView, addon: Addon): PortReport | undefined {
   if (!isNodeReady(node) || !hasAddon(node, addon)) return undefined;
   const report = parseReport(node.metadata.annotations?.[OPEN_PORTS_KEY] ?? "");
@@ -59,7 +62,7 @@ export function livePorts(node: NodeView, addon: Addon): PortReport | undefined 
     gateways: gateways === undefined ? undefined : listOf(gateways).filter(isPort),
   };
 }
-/** All that `livePorts` and `hasAddon` depend on: nodes write their status far more often than this changes. */
+/** Returns everything that `livePorts` and `hasAddon` depend on. Nodes update their status far more often than this changes. */
 export function addonFacts(node: NodeView): string {
   const report = node.metadata.annotations?.[OPEN_PORTS_KEY];
   return JSON.stringify([isNodeReady(node), ADDONS.map((addon) => hasAddon(node, addon)), report, node.status?.addresses]);

@@ -1,16 +1,16 @@
 import { dnsSubdomainErrors } from "./names.js";
 
-/** Which machine a node's name belongs to. It is a ConfigMap, which nodes cannot write and which outlives the Node. */
+/** Binds a node name to a machine. It is stored in a ConfigMap, which nodes cannot write and which outlives the Node. */
 export interface NodeBinding {
-  /** Hashes of the machine's public keys, the newest first. Empty: the name is free. */
+  /** Hashes of the machine's public keys, newest first. The name is free if the list is empty. */
   readonly keys: readonly string[];
-  /** A machine of this name was removed, so certificates for the name are valid only with one of `keys`. */
+  /** True if a machine with this name was removed. Certificates for the name are then valid only with one of `keys`. */
   readonly wasRemoved: boolean;
   /** Keys of removed machines, the newest first. Binding one again would bring back its old certificates. */
   readonly revokedKeys: readonly string[];
 }
 export const NODE_BINDINGS = { namespace: "kube-system", prefix: "trimast-node.", label: "trimast.dev/node-binding" } as const;
-/** On a renewal: the hash of the key that the node has now. It tells apart two machines that got one name from an earlier release. */
+/** On a renewal request, this holds the hash of the node's current key. It distinguishes two machines that an earlier release gave the same name. */
 export const CURRENT_KEY_ANNOTATION = "trimast.dev/current-key";
 
 export const bindingName = (node: string): string => `${NODE_BINDINGS.prefix}${node}`;

@@ -23,7 +23,7 @@ export function tolerates({ key, operator, value = "", effect }: TolerationField
   return (operator === "Gt" && actual > bound) || (operator === "Lt" && actual < bound);
 }
 
-/** Canonical decimals only: no plus sign and no leading zeros. */
+/** Accepts only canonical decimals, without a plus sign or leading zeros. */
 function parseInt64(value: string): bigint | undefined {
   if (!/^(?:0|-?[1-9]\d{0,18})$/.test(value)) return undefined;
   const number = BigInt(value);

@@ -67,7 +67,7 @@ const pathOf = (operation: JsonObject, field: "path" | "from"): string => {
   return path;
 };
 
-/** Returns the bytes that were copied. `limited` refuses a value that is too deep, before anything recurses into it. */
+/** Returns the number of bytes that were copied. `limited` refuses a value that is too deep, before anything recurses into it. */
 function apply(root: JsonObject, operation: JsonObject, limited: (value: Json) => Json): number {
   const op = operation["op"];
   if (typeof op !== "string" || !OPERATIONS.has(op)) throw failed(`Unexpected kind: ${String(op)}`);

@@ -23,7 +23,7 @@ function depthOf(value: Json): number {
 const isCollection = (value: Json | undefined): value is Json =>
   typeof value === "object" && value !== null && (Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value)));
 
-/** An object that is beyond the limit already, by its managed fields or from an earlier release, can still be patched, but not deepened. */
+/** An object that already exceeds the limit, through its managed fields or from an earlier release, can still be patched but not made deeper. */
 export function isTooDeep(value: Json, original: Json): boolean {
   const depth = depthOf(value);
   return depth > NESTING_MAX && depth > depthOf(original);

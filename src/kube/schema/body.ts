@@ -34,7 +34,7 @@ export function readBody(bytes: Bytes, format: BodyFormat): Body {
   }
   return bodyOf(format === "json" ? parseJsonBody(bytes) : parseYamlBody(bytes));
 }
-/** For YAML that was parsed in steps. Throws like `readBody`. */
+/** Builds the body from YAML that was parsed in steps. Throws like `readBody`. */
 export const parsedYamlBody = (parsed: ParsedYaml): Body => bodyOf(yamlBody(parsed));
 /** A body without a text: `value` is what parsing it would return. Throws like `readBody`. */
 export const valueBody = (value: Json): Body => bodyOf(describeBody({ value, repeated: NO_REPEATED_KEYS }, []));

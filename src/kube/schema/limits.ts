@@ -7,5 +7,8 @@ export const MESSAGE_NESTING_MAX = 200;
 export const PROBLEMS_MAX = 100;
 /** Nodes that all aliases of a YAML document may expand to together: an anchor that names itself ten times a level is a gigabyte in nine lines. */
 export const YAML_NODES_MAX = 100_000;
-/** Messages in a protobuf request body, which is decoded in one piece. An empty one takes two bytes there, and hundreds in memory. */
+/**
+ * Maximum number of messages in a protobuf request body, which is decoded without a pause. An empty one takes two bytes there, but
+ * hundreds in memory.
+ */
 export const BODY_MESSAGES_MAX = 100_000;

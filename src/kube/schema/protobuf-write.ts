@@ -204,15 +204,15 @@ export function encodeProtobuf(object: KubeObject | JsonObject, kind: KindSchema
   return writeFrame(w, object as JsonObject, kind, 0);
 }
 
-/** What follows the object: an empty content encoding and content type. */
+/** The fields after the object: an empty content encoding and an empty content type. */
 const FRAME_TAIL = Uint8Array.of(3 * 8 + LENGTH, 0, 4 * 8 + LENGTH, 0);
 
-/** The bytes before and after the items of a list, which take `itemsBytes`. `list` has none: they follow its other fields. */
+/** Returns the bytes before and after a list's items, whose size is `itemsBytes`. `list` itself has no items; they follow its other fields. */
 export const encodeListFrame = (list: KubeObject, kind: KindSchema, itemsBytes: number): readonly [head: Bytes, tail: Bytes] => [
   writeFrame(new BackWriter(), list as JsonObject, kind, itemsBytes),
   FRAME_TAIL,
 ];
-/** One item as it is written within a list of this kind. */
+/** Encodes one item as it appears within a list of this kind. */
 export function encodeListItem(item: Json, kind: KindSchema): Bytes {
   const items = builtinRoot(kind).wire.find((one) => one.kind !== "inline" && one.field.name === "items");
   check(items !== undefined && items.kind !== "inline", "a list has items");
@@ -225,7 +225,7 @@ function builtinRoot({ root }: KindSchema): BuiltinSchema {
   check(root instanceof BuiltinSchema, "only built-in kinds have a protobuf form");
   return root;
 }
-/** `moreBytes`: of the object's message, sent separately. */
+/** `moreBytes` is the size of the part of the object's message that is sent separately. */
 function writeFrame(w: BackWriter, object: JsonObject, kind: KindSchema, moreBytes: number): Bytes {
   const { group, version, kind: name } = kind.gvk;
   const before = w.length;

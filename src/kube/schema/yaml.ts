@@ -136,7 +136,7 @@ export interface ParsedYaml {
   /** A message for each repeated key. */
   readonly repeated: readonly string[];
 }
-/** By the library's code; go-yaml's sentence if it has one. The library's own messages may quote the body, which can be a Secret. */
+/** Messages by the library's error code, in go-yaml's wording if it has one. The library's own messages may quote the body, which can be a Secret. */
 const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
   ["TOO_DEEP", `exceeded max depth of ${YAML_NESTING_MAX}`],
   ["TOO_LONG", `document has more than ${YAML_TOKENS_MAX} tokens: use JSON`],
@@ -153,7 +153,7 @@ const FAULT_MESSAGES: ReadonlyMap<string, string> = new Map([
 ]);
 /** Parses any YAML value. Throws DecodeError of kind "kind". */
 export const parseYaml = (body: Bytes | string): ParsedYaml => runAll(parseYamlSteps(body));
-/** For a text that a release up to 0.3.0 stored: a CR alone ends no line, and the last of repeated keys counts. Throws DecodeError. */
+/** Parses YAML that a release up to 0.3.0 stored: a lone CR does not end a line, and the last duplicate key wins. Throws DecodeError. */
 export const parseEarlierYaml = (text: string): Json => runAll(parseYamlSteps(text, { keepsLoneCr: true })).value;
 export function* parseYamlSteps(body: Bytes | string, { keepsLoneCr = false } = {}): Steps<ParsedYaml> {
   const text = typeof body === "string" ? body : utf8Text(body);

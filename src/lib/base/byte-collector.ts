@@ -21,7 +21,7 @@ export class ByteCollector {
     this.#buffer.set(piece, this.#length);
     this.#length = length;
   }
-  /** Returns all bytes, which the caller owns, and is empty afterwards. */
+  /** Returns all bytes and empties the collector. The caller owns the result. */
   take(): Bytes {
     const bytes = this.#length === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#length);
     this.#buffer = NO_BYTES;

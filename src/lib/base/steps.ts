@@ -9,7 +9,7 @@ export function runAll<T>(steps: Steps<T>): T {
   }
 }
 
-/** The result, if the work needs no pause; otherwise it is abandoned. */
+/** Returns the result if the work finishes in its first step. Otherwise the work is abandoned. */
 export function runIfShort<T>(steps: Steps<T>): T | undefined {
   const next = steps.next();
   return next.done ? next.value : undefined;

@@ -40,8 +40,8 @@ function checkWhole(bytes: Bytes, again: Bytes): void {
 const lineAt = (bytes: Bytes, end: number): number =>
   bytes.subarray(0, end).reduce((lines, byte) => lines + (byte === LINE_FEED ? 1 : 0), 1);
 
-/** Control characters, but for tabs and ends of lines. */
+/** Matches control characters other than tabs and line endings. */
 const CONTROLS = /[^\P{Cc}\t\n\r]|\r(?!\n)/gu;
-/** Writes characters that a terminal would obey as \u001b and so on. Inside a JSON string that means the same character. */
+/** Escapes characters that a terminal would interpret, as \u001b and so on. Inside a JSON string, the escape denotes the same character. */
 export const escapeControls = (text: string): string =>
   text.replace(CONTROLS, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`);

@@ -10,8 +10,8 @@ interface ServerInternals {
   readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } };
 }
 /**
- * The same for the clients of a tls.Server, which drops that option. Call it again after `setSecureContext`. With a Node.js whose internals
- * differ, only chains that end at a root are trusted.
+ * Makes a tls.Server, which drops the option that `trustIn` sets, trust its whole bundle for clients. Call it again after
+ * `setSecureContext`. On a Node.js whose internals differ, only chains that end at a root are trusted.
  */
 export function trustWholeBundle(server: object): void {
   (server as ServerInternals)._sharedCreds?.context?.setAllowPartialTrustChain?.();

@@ -1,4 +1,4 @@
-/** Stops waiting with the signal's reason. What `promise` stands for goes on, because others may wait for it too. */
+/** Rejects with the signal's reason if it aborts first. The work behind `promise` is not cancelled, because others may wait for it too. */
 export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const leave = (): void => reject(signal.reason);

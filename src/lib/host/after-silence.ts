@@ -2,15 +2,15 @@ import type { Clock } from "./clock.js";
 
 /** After this long without a write, the process may have been stopped. Clients take longer than this to give up on a master. */
 const SILENCE_MS = 250;
-/** Node.js accepts one connection in each turn of the event loop, so the requests of a pause go on arriving for a while after it. */
+/** Node.js accepts one connection per turn of the event loop, so requests sent during a pause keep arriving for a while after it. */
 const BACKLOG_MS = 250;
-/** Node.js needs three turns of the event loop to read the end of a socket behind a request and to close it. This leaves as many to spare. */
+/** Node.js needs three turns of the event loop to read the EOF that follows a request and close the socket. This allows twice as many. */
 const DISCONNECT_TURNS = 6;
 
 /**
- * A process that was stopped finds requests in its sockets whose clients have given up long ago, and it reads each request before the disconnect
- * behind it. Such a create would bring back an object that its client has meanwhile created and deleted at another master. So the first writes
- * after a silence wait a few turns of the event loop. A steady stream of writes has no silences and does not wait.
+ * Delays the first writes after an idle period by a few turns of the event loop. A process that was suspended finds requests in its
+ * sockets whose clients have long given up, and it reads each request before the disconnect that follows it. Such a create would bring
+ * back an object that its client has meanwhile created and deleted at another master. A steady stream of writes is never delayed.
  */
 export class AfterSilence {
   readonly #clock: Pick<Clock, "monotonicMs" | "soon">;

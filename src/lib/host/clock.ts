@@ -14,7 +14,7 @@ export interface Clock {
   soon(run: () => void): void;
 }
 
-/** False if the promise rejects, or is still pending after that time. */
+/** Resolves with false if the promise rejects, or is still pending after `ms`. */
 export function resolvesWithin(promise: Promise<unknown>, ms: number, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
     const late = clock.after(ms, () => resolve(false));

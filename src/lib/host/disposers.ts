@@ -13,7 +13,7 @@ export class Disposers {
     return part;
   }
 
-  /** Runs every disposer once, also after one has failed, and rejects with the first error. A second call joins the first. */
+  /** Runs every disposer once, even if one fails, and rejects with the first error. A second call returns the same promise. */
   readonly dispose = (): Promise<void> => {
     this.#disposing ??= this.#unwind();
     return this.#disposing;
@@ -32,7 +32,7 @@ export class Disposers {
   }
 }
 
-/** If `start` fails, all that it has registered is closed first. If it succeeds, `dispose` is its stop procedure. */
+/** If `start` fails, everything that it has registered is closed before the error is thrown. If it succeeds, `dispose` stops it later. */
 export async function startOrUnwind<T>(start: (disposers: Disposers) => Promise<T>): Promise<T> {
   const disposers = new Disposers();
   try {
@@ -44,7 +44,7 @@ export async function startOrUnwind<T>(start: (disposers: Disposers) => Promise<
   }
 }
 
-/** As `Promise.all`, but if one cannot be opened, the others are closed before it rejects. */
+/** Like `Promise.all`, but if one fails to open, the others are closed before it rejects. */
 export async function openAllOrNone<T extends { close(): unknown }>(opening: readonly Promise<T | readonly T[]>[]): Promise<T[]> {
   const results = await Promise.allSettled(opening);
   const opened = results.flatMap<T>((result) => (result.status === "fulfilled" ? result.value : []));

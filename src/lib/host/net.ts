@@ -14,7 +14,7 @@ export interface LinkHandlers {
   onFrame(frame: Bytes): void;
   /** Called once, also for a link that never opened. */
   onClose(reason: string): void;
-  /** The other side is on this machine, and may take up to `limitMs` to check who dials. Before `onOpen`, if at all. */
+  /** Called before `onOpen` if the listener is on this machine and may take up to `limitMs` to check the dialler's user. */
   onQueued?(limitMs: number): void;
   /** The other side accepted the link. */
   onOpen?(): void;
@@ -28,5 +28,5 @@ export interface Net {
   listen(address: string, accept: (link: Link) => LinkHandlers): Promise<{ close(): Promise<void> }>;
 }
 
-/** For a member that has no peers. */
+/** A network that never connects, for a member without peers. */
 export const NO_NET: Net = { dial: () => ({ send: () => "closed", close: () => {} }), listen: async () => ({ close: async () => {} }) };

@@ -1,9 +1,12 @@
 import type { Steps } from "../base/index.js";
 import type { Clock } from "./clock.js";
 
-/** All jobs together get this much of one loop turn; a single step may take longer. A write needs several turns. Source: ours. */
+/**
+ * All jobs together get this much time per loop turn, although a single step may take longer. A write needs several turns. The value is
+ * Trimast's own.
+ */
 const SHARE_MS_MAX = 2;
-/** The same as a count, for clocks that stand still within a turn, as the simulator's does. */
+/** The same budget as a number of steps, for clocks that do not advance within a turn, such as the simulator's. */
 const SHARE_STEPS_MAX = 32;
 
 /** Runs the steps of many long jobs in turn. With `TimeSlicer`, each job would take its own share of every loop turn. */
@@ -38,7 +41,7 @@ export class RoundRobin {
     });
   }
 
-  /** The same for work of a single step. */
+  /** Like `finish`, for work that has a single step. */
   once<T>(work: () => T): Promise<T> {
     return this.finish({ next: () => ({ done: true, value: work() }) });
   }
@@ -74,7 +77,7 @@ export class JobQueue {
     this.#limits = limits;
   }
 
-  /** The caller must refuse further jobs. */
+  /** True if the caller must refuse further jobs. */
   get isFull(): boolean {
     return this.#waiting.length >= this.#limits.waitingMax;
   }

@@ -6,12 +6,12 @@ import type { ShownCertificate } from "./types.js";
 
 type Pems = string | readonly string[];
 
-/** Verified certificates that are cached: a chain takes longer than the handshake, and most clients connect again. */
+/** Size of the cache of verified certificates. Verifying a chain takes longer than the handshake, and most clients reconnect. */
 const CERTIFICATES_KEPT = 1_000;
 
 const CERTIFICATES = new WeakMap<Socket, ShownCertificate>();
 const REVERIFIERS = new WeakMap<Socket, () => void>();
-/** The client's certificate, if it presented one. Its period must be checked with each request. */
+/** Returns the client's certificate, if it presented one. The caller must check its validity period on each request. */
 export function certificateOf(socket: Socket): ShownCertificate | undefined {
   const certificate = CERTIFICATES.get(socket);
   if (certificate === undefined || Date.now() <= certificate.untilMs) return certificate;
@@ -20,7 +20,7 @@ export function certificateOf(socket: Socket): ShownCertificate | undefined {
   return CERTIFICATES.get(socket);
 }
 
-/** The CAs of a listener's clients. A verdict lasts as long as its connection, so the connections of a CA that is dropped are closed. */
+/** Holds a listener's client CAs. A certificate is verified once per connection, so removing a CA closes the connections that relied on it. */
 export class ClientAuthorities {
   readonly #sockets = new Set<TLSSocket>();
   readonly #verified = new Map<string, ShownCertificate>();
@@ -61,7 +61,7 @@ export class ClientAuthorities {
 
   #cached({ fingerprint256 }: PeerCertificate): ShownCertificate | undefined {
     const cached = this.#verified.get(fingerprint256);
-    // After its end, the client may have a renewed intermediate.
+    // Verify again once the cached chain has expired, because the client may have a renewed intermediate.
     return cached !== undefined && Date.now() <= cached.untilMs ? cached : undefined;
   }
 

@@ -57,7 +57,7 @@ export async function connect(
 
 async function secured(socket: Duplex, { host }: Target, { refuses, ...options }: ClientTls, signal: AbortSignal): Promise<Duplex> {
   const name = options.servername || host;
-  // An address is no server name in TLS, and Node.js 26 throws for one. The certificate is still checked against it.
+  // An IP address is not a valid TLS server name, and Node.js 26 throws for one. The certificate is still checked against the address.
   const servername = isIP(name) === 0 ? (options.servername ?? host) : "";
   const { ca, rejectUnauthorized = true } = options;
   const isJudgedHere = ca !== undefined && rejectUnauthorized;

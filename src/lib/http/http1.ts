@@ -45,7 +45,7 @@ export function http1Server(serving: Serving): http.Server {
   const server = http.createServer({ headersTimeout, connectionsCheckingInterval, keepAliveTimeout, maxHeaderSize });
   // node:http only enforces its timeouts for headers and bodies after it listens; this server gets its sockets from another one.
   server.emit("listening");
-  /** The latest response of each connection, until it is sent: it keeps its request and that one's body alive. */
+  /** The latest response of each connection. It is dropped once it is sent, because it keeps its request and the request's body alive. */
   const answers = new WeakMap<Duplex, http.ServerResponse>();
   server.on("request", (request, response) => {
     const { socket } = request;

@@ -2,12 +2,12 @@ import type { Server as Http1Server, IncomingMessage, ServerResponse } from "nod
 import type { Server, Socket } from "node:net";
 import type { HttpServerSession } from "../wire/http/index.js";
 
-/** Asks the clients of one listener to connect again, so that they may reach another server. Requests in progress are answered. */
+/** Prompts the clients of one listener to reconnect, so that they may reach another server. Requests in progress are completed. */
 export class Leaving {
   readonly #http2 = new Set<HttpServerSession>();
   /** The latest response of each HTTP/1.1 connection; undefined once it is sent. */
   readonly #http1 = new Map<Socket, ServerResponse | undefined>();
-  /** While it is set, a connection ends after its next request. */
+  /** While this is true, every connection is closed after its next request. */
   isLasting = false;
 
   followHttp1(server: Http1Server): void {
@@ -41,7 +41,7 @@ export class Leaving {
   }
 }
 
-/** Node's default length of the queue of connections. */
+/** Node's default listen backlog. */
 const BACKLOG = 511;
 interface ListeningHandle {
   readStart(): number;

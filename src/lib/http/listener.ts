@@ -22,17 +22,17 @@ export interface ListenerTls {
   readonly key: string;
   readonly cert: string;
   readonly ca: string | readonly string[];
-  /** Absent: Node's defaults. `ciphers` has OpenSSL's syntax. */
+  /** If absent, Node's defaults apply. `ciphers` uses OpenSSL's syntax. */
   readonly protocol?: { readonly minVersion?: "TLSv1.2" | "TLSv1.3"; readonly ciphers?: string };
 }
 export interface Listener {
   readonly port: number;
   /** Its socket, for processes that inherit it. */
   readonly fd: number | undefined;
-  /** For connections from now on. Those whose certificates come from a CA that is no longer listed are closed. */
+  /** Applies to new connections. Existing ones are closed if their certificate comes from a CA that is no longer listed. */
   setTls(tls: ListenerTls): void;
   readonly leaving: Pick<Leaving, "sendAway" | "isLasting">;
-  /** For an inherited socket. Returns false if it has no effect. */
+  /** Pauses or resumes accepting on an inherited socket. Returns false if that had no effect. */
   setAccepting(isAccepting: boolean): boolean;
   close(): Promise<void>;
 }

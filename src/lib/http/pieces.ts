@@ -3,7 +3,7 @@ import type { Bytes } from "../base/index.js";
 import { RoundRobin } from "../host/index.js";
 import type { StreamHandlers } from "./types.js";
 
-/** A client that takes no piece for this long loses the response. As kube-apiserver's --request-timeout. */
+/** The response is aborted if the client reads no piece for this long. The value is kube-apiserver's --request-timeout. */
 const STALL_MS_MAX = 60_000;
 const TURNS = new RoundRobin({ monotonicMs: () => performance.now(), soon: (run) => void setImmediate(run) });
 
@@ -15,10 +15,10 @@ export interface PieceSink {
   abort(): void;
 }
 
-/** Produces and writes one piece after the other, in turn with all other such responses of this thread. */
+/** Produces and writes a response piece by piece, round-robin with all other such responses of this thread. */
 export class PieceWriter implements StreamHandlers {
   readonly #sink: PieceSink;
-  /** undefined: the response is over. */
+  /** Undefined once the response has ended. */
   #pieces: Iterator<Bytes> | undefined;
   readonly #stall = setTimeout(() => this.#abort(), STALL_MS_MAX).unref();
 
@@ -55,10 +55,10 @@ export class PieceWriter implements StreamHandlers {
   }
 }
 
-/** RFC 1952: deflate, no name and no time, an unknown system. */
+/** The gzip header (RFC 1952): deflate, no name, no time, and an unknown operating system. */
 const GZIP_HEAD = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
 
-/** Compresses each piece by itself: a compressor's state would cost 256 KB for each client that does not read. */
+/** Compresses each piece independently, because keeping a compressor would cost 256 KB for each client that does not read. */
 export function* gzippedPieces(pieces: Iterable<Bytes>): Generator<Bytes> {
   let checksum = 0;
   let length = 0;

@@ -25,7 +25,7 @@ export class RequestBody {
   /** The body exceeded the limit and is discarded. */
   #refused = false;
   #gone = false;
-  /** The reader of the stream waits for data. Until then pieces are collected here, and not one by one in the stream. */
+  /** True while the stream's reader waits for data. Until then, pieces are collected here instead of being queued one by one in the stream. */
   #isWanted = false;
 
   constructor(exchange: HttpExchange, rules: BodyRules, facts: { readonly announced: number; readonly awaited: boolean }) {

@@ -8,11 +8,14 @@ export interface ShownCertificate {
   readonly organizations: readonly string[];
   /** SHA-256 of the certificate, in hexadecimal digits. */
   readonly fingerprint: string;
-  /** The same of the last certificate of its verified chain; its own unless it is trusted. Kept for programs: Trimast reads `authorities`. */
+  /**
+   * The fingerprint of the last certificate in the verified chain, or the client's own if it is untrusted. It is kept for library users;
+   * Trimast reads `authorities`.
+   */
   readonly rootFingerprint: string;
-  /** It is for clients, and each link of its chain up to one of the listener's CAs is verified. */
+  /** True if the certificate is valid for client authentication and its chain is verified up to one of the listener's CAs. */
   readonly isTrusted: boolean;
-  /** Its `publicKeyHash`. Empty unless it is trusted. Programs that call `handle` themselves may give none. */
+  /** The certificate's `publicKeyHash`, or empty if it is untrusted. Programs that call `handle` themselves may omit it. */
   readonly keyHash?: string;
   /** The `authorityId` of each of the listener's CAs in its chain. Empty or absent like `keyHash`. */
   readonly authorities?: readonly string[];
@@ -34,7 +37,7 @@ export interface IncomingRequest {
   /** The client's certificate, valid or not. */
   readonly certificate: ShownCertificate | undefined;
   readonly remoteAddress: string;
-  /** The response may have `pieces`. */
+  /** True if the response may use `pieces`. */
   readonly takesPieces?: boolean;
   /** The name that the client checks our certificate against. */
   readonly serverName?: string | undefined;
@@ -42,7 +45,7 @@ export interface IncomingRequest {
   readonly signal: AbortSignal;
   /** The same as `signal.aborted`, without the cost of creating the signal. */
   readonly isGone?: boolean;
-  /** Breaks off the response, whether it has begun or not: resets the HTTP/2 stream, or closes the HTTP/1.1 connection. */
+  /** Aborts the response, whether it has begun or not, by resetting the HTTP/2 stream or closing the HTTP/1.1 connection. */
   readonly reset?: () => void;
   /** For requests that are forwarded unchanged: proxies and upgraded connections. Missing without a socket. */
   readonly raw?: RawRequest;
@@ -70,12 +73,12 @@ export interface BytesResponse {
   readonly code: number;
   readonly headers: Headers;
   readonly body: readonly Bytes[];
-  /** Replaces `body`, which is empty then, if the request takes pieces. */
+  /** Replaces `body`, which is then empty. Allowed only if the request has `takesPieces`. */
   readonly pieces?: Pieces;
 }
 /** A large body that is produced as the client reads it. Each piece is little work, and may be empty. It can be iterated more than once. */
 export interface Pieces extends Iterable<Bytes> {
-  /** Memory that it keeps until it is sent. */
+  /** The memory that the body holds until it is sent. */
   readonly heldBytes: number;
 }
 /** Headers go out at once; `start` writes for as long as it likes. */
@@ -116,7 +119,7 @@ export interface ListenerLimits {
   /** Idle time after which an HTTP/2 client gets a PING, and its time to answer: a machine that vanishes closes no connection. */
   readonly silenceMs: number;
   readonly pingMs: number;
-  /** Largest request line and headers over HTTP/1.1. Absent: Node's 16 KiB. */
+  /** Maximum size of the request line and headers over HTTP/1.1. The default is Node's 16 KiB. */
   readonly headBytesMax?: number;
   /** Largest body that `IncomingRequest.body` returns. */
   readonly bodyBytesMax: number;

@@ -15,7 +15,7 @@ import { BACKDATE_MS_MAX, BACKDATE_SHARE, CA_DAYS, LEAF_DAYS } from "./limits.js
 /** A certificate and its key, as PEM. */
 export interface Issued {
   readonly certPem: string;
-  /** As `keyPemOf` writes it. */
+  /** The private key, in the format of `keyPemOf`. */
   readonly keyPem: string;
 }
 /** From when and how long a certificate is valid. */
@@ -54,8 +54,8 @@ export function renewCa(keyPem: string, options: Subject & { readonly old?: X509
 }
 
 /**
- * For a leaf that is kept on disk: it begins with its CA, and covers the whole period of the one that it replaces. If the clock is wrong now,
- * in either direction, the leaf is still valid after the clock is set.
+ * Returns the validity period for a leaf that is stored on disk. It starts when the CA does, and covers the whole period of the leaf that
+ * it replaces. If the clock is wrong now, in either direction, the leaf is still valid after the clock is corrected.
  */
 export function lastingLifetime(ca: Issued, old: X509Certificate | undefined): Lifetime {
   const { from, to } = widen(validityOf(LEAF_DAYS), old);
@@ -118,7 +118,7 @@ function leafExtensions(request: LeafRequest, keyUsages: readonly string[]): rea
 }
 
 export const newKeyPair = (): KeyPair => generateKeyPairSync("ec", { namedCurve: "P-256" });
-/** The forms that kubeadm writes: SEC 1 and PKCS #1. Java's fabric8 client takes every key in PKCS #8 for RSA. */
+/** The key formats that kubeadm writes: SEC 1 and PKCS #1. Java's fabric8 client assumes that every PKCS #8 key is RSA. */
 const KEY_FORMS: Readonly<Record<string, "sec1" | "pkcs1">> = { ec: "sec1", rsa: "pkcs1" };
 export const keyPemOf = ({ privateKey }: Pick<KeyPair, "privateKey">): string =>
   privateKey.export({ type: KEY_FORMS[privateKey.asymmetricKeyType ?? ""] ?? "pkcs8", format: "pem" }).toString();

@@ -25,6 +25,6 @@ export function publicKeyHash(of: X509Certificate | KeyObject | string): string 
     .digest("hex");
 }
 
-/** The CA that has signed a certificate; undefined if it is none of these. */
+/** Returns the CA among `authorities` that has signed the certificate, or undefined. */
 export const findIssuer = (certificate: X509Certificate, authorities: readonly X509Certificate[]): X509Certificate | undefined =>
   authorities.find((authority) => certificate.checkIssued(authority) && certificate.verify(authority.publicKey));

@@ -1,4 +1,4 @@
-// Builds certificate chains by the decisions of `Certificate.Verify` in Go's crypto/x509, which kube-apiserver, the kubelet and etcd use.
+// Builds certificate chains by the rules of `Certificate.Verify` in Go's crypto/x509, which kube-apiserver, the kubelet and etcd use.
 import { createHash, type X509Certificate } from "node:crypto";
 import { findIssuer, publicKeyHash, readBundle } from "./bundle.js";
 import { readConstraints } from "./constraints.js";
@@ -11,12 +11,12 @@ export const authorityId = (authority: X509Certificate): string =>
     .digest("hex");
 export const authorityIds = (bundle: string): ReadonlySet<string> => new Set(readBundle(bundle).map(authorityId));
 
-/** It begins with the leaf and ends with a trusted certificate. Its trusted certificates are the caller's own objects. */
+/** A chain begins with the leaf and ends with a trusted certificate. The trusted certificates in it are the caller's own objects. */
 export type Chain = readonly X509Certificate[];
 export interface ChainTerms {
-  /** Absent: periods are not checked. */
+  /** If absent, validity periods are not checked. */
   readonly nowMs?: number;
-  /** Absent: purposes are not checked. */
+  /** If absent, extended key usages are not checked. */
   readonly usage?: keyof typeof PURPOSES;
   /** No chain goes through a certificate for which this returns true. */
   readonly isRevoked?: (certificate: X509Certificate) => boolean;
@@ -25,9 +25,9 @@ const PURPOSES = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1" } as
 const ANY_PURPOSE = "2.5.29.37.0";
 
 /**
- * All chains from the first of `presented` to one of `trusted`; the others may come in any order. Unlike Go, this also goes on above a trusted
- * certificate, because one bundle here holds the CAs of both users and front proxies. Name constraints, policies and the strength of keys
- * are left to the handshake.
+ * Returns all chains from the first of `presented` to one of `trusted`; the other presented certificates may be in any order. Unlike Go,
+ * this continues above a trusted certificate, because one bundle here holds the CAs of both users and front proxies. Name constraints,
+ * policies and key strength are left to the handshake.
  */
 export function verifyChains(
   presented: readonly X509Certificate[],
@@ -53,11 +53,11 @@ export function verifyChains(
   extend([], trusted.find(({ raw }) => raw.equals(leaf.raw)) ?? leaf);
   return chains;
 }
-/** The longest of them, by signatures and constraints alone. Empty if there is none. */
+/** Returns the longest chain, checking only signatures and constraints. The result is empty if there is none. */
 export const verifyChain = (presented: readonly X509Certificate[], trusted: readonly X509Certificate[]): Chain =>
   verifyChains(presented, trusted, {}).toSorted((a, b) => b.length - a.length)[0] ?? [];
 
-/** A CA's purposes limit those of all certificates below it. */
+/** A CA's extended key usages restrict those of all certificates below it. */
 function meetsTerms(certificate: X509Certificate, { nowMs, usage, isRevoked }: ChainTerms): boolean {
   if (isRevoked?.(certificate)) return false;
   // Do not invert the condition: an invalid date is NaN, and must be refused.
@@ -68,14 +68,14 @@ function meetsTerms(certificate: X509Certificate, { nowMs, usage, isRevoked }: C
   return isCurrent && hasPurpose && !readConstraints(certificate).hasUnknownCritical;
 }
 
-/** `checkIssued` has checked the key usage. As in RFC 5280 and OpenSSL, but not in Go, a CA's link to its own new key adds no length. */
+/** `checkIssued` has checked the key usage. As in RFC 5280 and OpenSSL, but not in Go, a self-issued certificate does not add to the path length. */
 function maySign(issuer: X509Certificate, below: Chain): boolean {
   const { role, pathLengthMax } = readConstraints(issuer);
   const intermediates = below.slice(1).filter((one) => one.subject !== one.issuer);
   return role !== "leaf" && intermediates.length <= pathLengthMax;
 }
 
-/** False also for a CA that the chain has already, since cross-certificates can form a loop. */
+/** Also returns false for a CA that is already in the chain, because cross-certificates can form a loop. */
 function isNextLink(issuer: X509Certificate, chain: Chain, last: X509Certificate): boolean {
   try {
     const isSame = (one: X509Certificate): boolean =>

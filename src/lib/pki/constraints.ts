@@ -11,7 +11,7 @@ export interface Constraints {
   readonly hasUnknownCritical: boolean;
 }
 
-/** These may be critical: those that Go's parser handles, and one more that OpenSSL, and so earlier releases, accept. */
+/** Extensions that may be marked critical: those that Go's parser handles, and one more that OpenSSL (and thus earlier releases) accepts. */
 const KNOWN_EXTENSIONS: ReadonlySet<string> = new Set([
   OBJECT_IDS.keyUsage,
   OBJECT_IDS.alternativeNames,
@@ -32,7 +32,7 @@ export function readConstraints(certificate: X509Certificate): Constraints {
   const hasUnknownCritical = extensions.some(({ id, isCritical }) => isCritical && !KNOWN_EXTENSIONS.has(id));
   const basic = find(OBJECT_IDS.basicConstraints);
   if (basic === undefined) {
-    // Go takes version 1 alone. OpenSSL, and so earlier releases, also take a root whose key usage lets it sign certificates.
+    // Go accepts only version 1 here. OpenSSL, and thus earlier releases, also accept a root whose key usage allows signing certificates.
     const isOldRoot = isVersion1(certificate) || find(OBJECT_IDS.keyUsage) !== undefined;
     return { role: isOldRoot ? "old root" : "leaf", pathLengthMax: Number.POSITIVE_INFINITY, hasUnknownCritical };
   }

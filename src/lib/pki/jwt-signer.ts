@@ -67,7 +67,7 @@ export function createJwtSigner(algorithm: string, keys: JwtKeys): JwtSigner {
   return asymmetricSigner(scheme, publicKey, privateKey);
 }
 
-/** With a private or a public key. The key is not checked: clusters whose key for service accounts came from elsewhere keep working. */
+/** Accepts a private or a public key. The key is not validated, so that clusters with an externally created service account key keep working. */
 export function jwtSignerOf(algorithm: string, key: KeyObject): JwtSigner {
   const scheme = SCHEMES.get(algorithm);
   if (scheme === undefined) throw new JwtKeyError("unknown algorithm");

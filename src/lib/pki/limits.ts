@@ -7,13 +7,13 @@ export const CA_DAYS = 3_650;
 export const LEAF_DAYS = 365;
 /** Random bytes of a serial number: at most 20 are allowed (RFC 5280 4.1.2.2). */
 export const SERIAL_BYTES = 16;
-/** Certificates in a peer's chain. Real ones have up to four; each link costs a signature check. */
+/** Maximum length of a peer's chain. Real chains have up to four certificates, and each link costs a signature check. */
 export const CHAIN_LENGTH_MAX = 10;
-/** Possible issuers that are tried for one peer. Source: Go's crypto/x509. */
+/** Maximum number of candidate issuers that are tried for one peer. Source: Go's crypto/x509. */
 export const SIGNATURE_CHECKS_MAX = 100;
-/** Intermediates of verified chains that a port remembers. */
+/** The number of intermediates from verified chains that a port caches. */
 export const INTERMEDIATES_KEPT = 32;
-/** Certificates of out-of-order chains that a port reads in its lifetime. Node.js leaks about 9 KB for each. */
+/** Maximum number of certificates that a port ever reads from out-of-order chains. Node.js leaks about 9 KB for each. */
 export const OUT_OF_ORDER_READS_MAX = 2_000;
-/** A peer is not read again after it has used so many of them, which keeps one client from using up the limit of all. */
+/** The same limit for a single peer, which keeps one client from using up the total. */
 export const OUT_OF_ORDER_READS_PER_PEER_MAX = 50;

@@ -17,7 +17,7 @@ export function presentedChain(socket: TLSSocket): readonly X509Certificate[] {
 
 /** Finds the chains of peers whose handshake has accepted their certificate. */
 export class PeerChains {
-  /** From verified chains. A resumed session has the peer's own certificate alone. */
+  /** Intermediates from verified chains. They are cached because a resumed session has only the peer's own certificate. */
   readonly #intermediates = new Map<string, X509Certificate>();
   #outOfOrderReads = 0;
   /** Counts the reads of each peer, by its certificate's fingerprint. Each entry stands for at least one read, so the total limit bounds this too. */
@@ -36,8 +36,8 @@ export class PeerChains {
   }
 
   /**
-   * All that the peer sent. Node.js 20 and 24 take these certificates out of the socket and never free them, so this is the last resort,
-   * and it has a limit.
+   * Returns all certificates that the peer sent. Node.js 20 and 24 remove them from the socket and never free them, so this is a last
+   * resort, and is limited.
    */
   #readAllSent(socket: TLSSocket, { fingerprint256 }: X509Certificate): readonly X509Certificate[] {
     const peerReads = this.#readsByPeer.get(fingerprint256) ?? 0;

@@ -77,13 +77,13 @@ export function signRequest(ca: Issued, request: ReadRequest, terms: Terms): str
   });
 }
 
-/** A request for a certificate, as PEM, and the key that it is for. */
+/** A certificate signing request as PEM, with its key. */
 export interface MadeRequest {
   readonly requestPem: string;
   /** PKCS #8. */
   readonly keyPem: string;
 }
-/** `keyPem`: an ECDSA key. Default: a new one. */
+/** `keyPem` must be an ECDSA key. If it is omitted, a new key is generated. */
 export function makeRequest(names: Subject & AlternativeNames, keyPem?: string): MadeRequest {
   const pair = keyPem === undefined ? newKeyPair() : { privateKey: createPrivateKey(keyPem), publicKey: createPublicKey(keyPem) };
   const extensions = alternativeNames(writeAlternativeNames(names), { critical: false });

@@ -90,8 +90,9 @@ export function readInt64(r: Reader): bigint {
 
 const INT64_MAX = 2n ** 63n - 1n;
 /**
- * A safe integer as uint64 or int64 (the same varint for both). An infinity, which the readers return beyond 2^53, is read back as the same
- * infinity: protobufjs would write 0, and the member that proposed a request would apply another number than the members that decode it.
+ * Writes a safe integer as uint64 or int64 (the same varint for both). An infinity, which the readers return beyond 2^53, round-trips as
+ * the same infinity. protobufjs would write 0, so the member that proposed a request would apply a different number than the members that
+ * decode it.
  */
 export function writeCounter(w: Writer, value: number): Writer {
   if (value >= 0 && value < TWO_32) return w.uint32(value);

@@ -4,7 +4,7 @@ import { createNodeClock } from "../../lib/host/node/index.js";
 import { readers } from "../../store/etcd/checked/index.js";
 
 export type * from "../../kube/api/index.js";
-/** The generated types again: here `DeleteOptions`, `Lease` and `ObjectReference` are theirs too. */
+/** All generated types as a namespace. Here `DeleteOptions`, `Lease` and `ObjectReference` are the generated types too. */
 export type * as kinds from "../../kube/api/index.js";
 export { RESOURCES, resource, UNSTORED } from "../../kube/api/index.js";
 export type { DeleteOptions, Lease, ObjectReference } from "../../kube/client/index.js";
@@ -16,14 +16,14 @@ export interface ConnectOptions {
   readonly kubeconfig?: string | undefined;
   /** Default: the current context. */
   readonly context?: string | undefined;
-  /** Its first word is the field manager of what the client writes. */
+  /** Its first word is used as the field manager for the client's writes. */
   readonly userAgent?: string | undefined;
 }
 
 const name = readers.orElse((value, path) => readers.text(value, path) || readers.refuse(path, "a name", value), undefined);
 const readOptions = readers.optionsOf({ kubeconfig: name, context: name, userAgent: name });
 
-/** A client for the cluster of KUBECONFIG, ~/.kube/config or the pod's service account. Sends nothing yet. Rejects with KubeconfigError. */
+/** Creates a client from KUBECONFIG, ~/.kube/config or the pod's service account, without sending a request. Rejects with KubeconfigError. */
 export async function connectCluster(options?: ConnectOptions): Promise<RestClient> {
   const { userAgent = "trimast-client", ...search } = readOptions(options, "connectCluster: options");
   const { https, namespace } = findCluster({ ...search, env: process.env });

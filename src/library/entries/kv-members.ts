@@ -4,7 +4,7 @@ import { type OpenPlan, SINGLE } from "./kv-options.js";
 type Listed = Pick<Member, "name" | "peerUrls">;
 
 export type PeersVerdict =
-  /** `moved`: the store's only member has another address, and can record that by itself. */
+  /** `moved` means that the store's only member has a new address, which it can record by itself. */
   | { readonly kind: "fits" }
   | { readonly kind: "moved"; readonly peerUrls: readonly string[] }
   | { readonly kind: "refused"; readonly why: string };
@@ -19,12 +19,12 @@ export function judgeWithoutPeers(members: readonly (Listed & Pick<Member, "isLe
   return { kind: "refused", why: `a store with the members ${members.map(({ name }) => name).join(", ")}: open it with name and peers` };
 }
 
-/** The data says which members there are. `name` and `peers` only show whether this is the directory that the caller means. */
+/** The member list in the data is authoritative. `name` and `peers` only show whether this is the directory that the caller means. */
 export function judgePeers(plan: Pick<OpenPlan, "cluster" | "name">, own: Listed, members: readonly Listed[]): PeersVerdict {
   const peerUrls = plan.cluster.masters.find((m) => m.name === plan.name)?.peerUrls ?? [];
   const refuse = (why: string): PeersVerdict => ({ kind: "refused", why });
   const isAlone = members.length === 1;
-  // The other peers would found a second store beside this one.
+  // The other peers would bootstrap a second store next to this one.
   if (isAlone && plan.cluster.masters.length > 1)
     return refuse(
       "a store with one member: open it with only that one in peers, then add each other with api.memberAdd. Only their new, empty directories take join: true",

@@ -10,15 +10,18 @@ export interface OpenOptions {
   readonly dataDir: string;
   /** host:port (port 0: any) where etcd clients may connect. Without it, only this process can use the store. */
   readonly listen?: string;
-  /** This member, one of `peers`. */
+  /** The name of this member, which must be a key of `peers`. */
   readonly name?: string;
-  /** Name and host:port of every member, this one included. The same in each process at the first start; later the data has the list. */
+  /**
+   * Name and host:port of every member, including this one. It must be the same in each process at the first start; later the stored list
+   * applies.
+   */
   readonly peers?: Readonly<Record<string, string>>;
-  /** PEM files. Peers, and clients of `listen`, must show a certificate that the CA has signed. */
+  /** PEM files. Peers, and clients of `listen`, must present a certificate that the CA has signed. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string; readonly trustedCaFile: string };
-  /** This member was added to a running store with `api.memberAdd`. */
+  /** Set this if the member was added to a running store with `api.memberAdd`. */
   readonly join?: boolean;
-  /** Older revisions are compacted, such as "1h". Without it all are kept, until the store reaches its quota. */
+  /** How long revisions are kept before they are compacted, such as "1h". Without it all are kept, until the store reaches its quota. */
   readonly history?: string;
   /** Ends the wait for a majority. */
   readonly signal?: AbortSignal;
@@ -42,7 +45,7 @@ function readPeers(value: unknown, path: string): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
   for (const [name, address] of Object.entries(fieldsOf(value, path))) {
     const at = `${path}.${readName(name, `${path}: a key`)}`;
-    // A scheme without a default port, which URL would drop.
+    // Use a scheme without a default port, because URL would drop such a port.
     const url = URL.canParse(`tcp://${text(address, at)}`) ? new URL(`tcp://${address}`) : undefined;
     if (url === undefined || url.host !== address || !(Number(url.port) > 0)) return refuse(at, "host:port", address);
     if (url.hostname === "0.0.0.0" || url.hostname === "[::]") refuse(at, "an address at which the others reach that member", address);
@@ -67,7 +70,7 @@ const LATER_FIELDS = {
 const readAll = optionsOf({ ...FIRST_FIELDS, ...LATER_FIELDS });
 type Options = ReturnType<typeof readAll>;
 
-/** Beside `dataDir` and `listen` alone an unknown field causes only a warning, as in earlier releases. */
+/** If only `dataDir` and `listen` are used, an unknown field causes just a warning, as in earlier releases. */
 function readOptions(options: unknown): Options {
   const isFirstForm = Object.keys(fieldsOf(options, PATH)).every((field) => !Object.hasOwn(LATER_FIELDS, field));
   return readAll(isFirstForm ? record(FIRST_FIELDS)(options, PATH) : options, PATH);
@@ -86,7 +89,7 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
     if (tls !== undefined && listen === undefined) throw new TypeError(`${PATH}.tls has nothing to protect: add peers or listen`);
     const peerSide = { peerUrls: [], advertisePeerUrls: ["http://localhost:2380"] };
     const alone = [{ name: SINGLE, clientUrls, advertiseClientUrls: clientUrls, ...peerSide, ...security }];
-    // No refusal: earlier releases accepted it.
+    // Only warn, because earlier releases accepted this.
     for (const url of offLoopback(alone)) process.emitWarning(exposedText(url), "TrimastWarning");
     return alone;
   }
@@ -95,7 +98,7 @@ function mastersOf({ name, peers, listen, tls, join }: Options): readonly Master
     const peerUrls = [`${scheme}://${address}`];
     const common = { name: peer, peerUrls, advertisePeerUrls: peerUrls, ...security };
     if (peer !== name) return { ...common, clientUrls: [], advertiseClientUrls: [] };
-    // A published client URL is how the others know that a member has run before, and must not return with an empty directory.
+    // A published client URL shows the peers that a member has run before, and must not return with an empty directory.
     return { ...common, clientUrls, advertiseClientUrls: clientUrls.length > 0 ? clientUrls : peerUrls };
   });
   const [exposed] = offLoopback(masters);

@@ -65,7 +65,7 @@ export { LeaseLost, LockLost, OutcomeUnknown, RevisionConflict, StoreClosed, Sto
 export type * from "../kv/types.js";
 export type { OpenOptions } from "./kv-options.js";
 
-/** A member of a store in this process, with the same interface that a quorum elsewhere has. */
+/** A store member that runs in this process. It has the same interface as a remote store. */
 export interface EmbeddedStore {
   readonly api: KvApi;
   /** Ports that the system gave, where `listen` asked for them. */
@@ -74,7 +74,7 @@ export interface EmbeddedStore {
 }
 
 const { bytes, callback, flag, listOf, record, refuse, text } = readers;
-/** A member that has no majority after this time says so. */
+/** A member that has no majority after this time emits a warning. */
 const WAIT_WARNING_MS = 10_000;
 const REPLAY_MS_MAX = 60_000;
 const REPLAY_POLL_MS = 10;
@@ -116,7 +116,7 @@ export async function open(options?: OpenOptions): Promise<EmbeddedStore & Kv> {
   const master = await lifetime
     .run(() => starting)
     .catch(async (error: unknown) => {
-      // The directory must be free for the caller's next try, unless the disk hangs.
+      // Wait for the stop, so that the directory is free for the caller's next attempt. The time limit covers a hanging disk.
       const limit = new Scope().abortAfter(createNodeClock(), CLUSTER_LIMITS.STOP_MS_MAX, () => error);
       await unlessAborted(stop(), limit.signal).catch(() => {});
       limit.detach();
@@ -185,7 +185,7 @@ async function start(
 
 type Plan = Omit<OpenPlan, "signal">;
 
-/** After a crash, the last change of the members may be in the log alone. A single member commits all of its log by itself. */
+/** After a crash, the last membership change may be only in the log. A single member commits its whole log by itself. */
 async function judgeAfterReplay(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
   const { commit, lastIndex } = member.raft.status();
   for (const endMs = member.nowMs() + REPLAY_MS_MAX; ; await sleep(REPLAY_POLL_MS)) {
@@ -197,10 +197,10 @@ async function judgeAfterReplay(plan: Plan, member: StoreMember): Promise<PeersV
 }
 
 async function refuseOtherMember(plan: Plan, member: StoreMember): Promise<PeersVerdict> {
-  // Earlier releases opened these too: with `join`, or with the peers that founded the store, however it has changed since.
+  // Earlier releases also opened a store with `join`, or with the peers that bootstrapped it, however its membership had changed since.
   const isTrusted = plan.initialState === "existing" || member.parts.config.initialMembers.length > 0;
   const verdict = await judgeAfterReplay(plan, member);
-  // A store that never had another member has joined nothing, and the other peers may have founded their own.
+  // A store that never had another member has joined nothing, and the other peers may have bootstrapped their own.
   const { members } = member.state;
   const wasAlwaysAlone = members.list().length === 1 && members.removed().length === 0 && plan.cluster.masters.length > 1;
   if (!isTrusted || wasAlwaysAlone) throwIfRefused(plan, verdict);
@@ -217,7 +217,7 @@ function warnOfOtherPeers(plan: Plan, member: StoreMember, log: Log): void {
   if (members !== "" && members !== peers) log.warn("peers differs from the store's members, which are used", { peers, members, fix });
 }
 
-/** Any response to a linearizable read shows a majority, also a refusal. */
+/** Any response to a linearizable read proves that there is a majority, even a refusal. */
 async function awaitMajority(master: RunningMaster, signal: AbortSignal | undefined): Promise<void> {
   const call = { what: "open", signal, limitMs: Number.POSITIVE_INFINITY };
   const probe = etcd.rangeRequest({ key: utf8("health"), countOnly: true });
@@ -246,7 +246,7 @@ export interface RemoteStore extends KvApi {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** The same interface over a quorum elsewhere, or a real etcd. Throws TypeError for wrong options. */
+/** Connects to a remote store or to etcd, with the same interface as `open`. Throws TypeError for invalid options. */
 export function connect(options: RemoteOptions): RemoteStore {
   const checked = readRemoteOptions(options, "connect: options");
   const remote = new RemoteEtcd(checked);
@@ -260,7 +260,7 @@ export function connect(options: RemoteOptions): RemoteStore {
   return Object.assign(checkedApi(remote, new Lifetime()), { kv, close, moveTo, [Symbol.asyncDispose]: kv.close });
 }
 
-/** Converts the strings among these fields. Whatever else is wrong is left for the call, which rejects. */
+/** Converts those of the fields that are strings to bytes. Other invalid values are left for the call to reject. */
 function withBytes<T extends object>(input: T, ...fields: readonly (keyof T)[]): unknown {
   const converted: Record<keyof T, unknown> = { ...input };
   for (const field of fields) {
@@ -270,10 +270,10 @@ function withBytes<T extends object>(input: T, ...fields: readonly (keyof T)[]):
   return converted;
 }
 
-/** A complete read: one key, linearizable, the newest, unsorted, unless `input` says otherwise. */
+/** Builds a complete range request. By default it is a linearizable, unsorted read of one key at the newest revision. */
 export const rangeRequest = (input: RangeInput): etcd.RangeRequest =>
   etcd.rangeRequest(withBytes(input, "key", "rangeEnd") as etcd.RangeRequest);
-/** A complete put: without a lease and the previous value, unless `input` says otherwise. */
+/** Builds a complete put request. By default it has no lease and does not return the previous value. */
 export const putRequest = (input: PutInput): etcd.PutRequest => etcd.putRequest(withBytes(input, "key", "value") as etcd.PutRequest);
 /** The `rangeEnd` of all keys with this prefix. */
 export const prefixEnd = (prefix: BytesInput): Bytes => etcd.prefixEnd(bytes(prefix, "prefixEnd: prefix"));

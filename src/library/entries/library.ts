@@ -1,4 +1,4 @@
-// `trimast`: low-level functions for programs. Every name here is promised for good, so the command line imports from the rooms instead.
+// `trimast` exports low-level functions for programs. Every name is permanent public API, so the command line imports the modules directly.
 
 import * as kubeApiserver from "../../compat/kube-apiserver/index.js";
 import * as faults from "../../master/faults/index.js";
@@ -32,9 +32,9 @@ export type { RecordedFacts, RecordOptions } from "../../testing/recorder/index.
 export { recordCluster } from "../../testing/recorder/index.js";
 
 export interface MasterOptions extends Omit<internal.MasterOptions, "faults" | "opened"> {
-  /** Through it the caller slows this master's disk, moves its clock and cuts its links. It must come from `new MasterFaults()`. */
+  /** Lets the caller slow this master's disk, shift its clock and cut its links. It must come from `new MasterFaults()`. */
   readonly faults?: ReleasedMasterFaults;
-  /** The member is open. The start goes on after this, and may still fail. */
+  /** Called when the member is open. The start continues afterwards, and may still fail. */
   readonly opened?: (watched: Omit<WatchedMember, "faults"> & { readonly faults: ReleasedMasterFaults }) => void;
 }
 /** A start that fails leaves nothing open, so the caller may try again. */

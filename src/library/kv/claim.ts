@@ -24,7 +24,7 @@ export const queueOf = (name: string) => withPrefix(utf8(`${name}/`));
 export const oldestOf = (name: string): RangeRequest =>
   rangeRequest({ ...queueOf(name), sortTarget: "create", sortOrder: "ascend", limit: 1 });
 
-/** A key without a lease is ordinary data. Taken for a holder, it would block the queue for ever. */
+/** A key without a lease is ordinary data. If it were treated as a holder, it would block the queue forever. */
 export function checkHolder(name: string, entry: Entry): Entry {
   if (entry.lease !== undefined) return entry;
   throw new Error(
@@ -39,7 +39,7 @@ async function awaitDeletion(session: Session, key: Bytes, at: { createRevision:
       if (change.type === "delete" || (change.type === "reset" && change.entries[0]?.createRevision !== at.createRevision)) return;
 }
 
-/** The transaction may be repeated: a second one finds the key of the first. */
+/** The transaction is safe to retry, because a second attempt finds the key that the first one created. */
 async function enqueue(session: Session, lease: KeptLease, { name, value }: Claiming, call: { signal: AbortSignal; limitMs: number }) {
   const key = `${name}/${lease.id.toString(16)}`;
   const keyBytes = utf8(key);
@@ -93,10 +93,10 @@ async function claimOnce(session: Session, claiming: Claiming, waits: boolean): 
     await lease.release();
     return undefined;
   } catch (error) {
-    // Not awaited: the caller may have given up because the store does not answer.
+    // This is not awaited, because the caller may have given up on an unresponsive store.
     void lease.release();
     const isPlaceLost = error instanceof LeaseLost || error instanceof LockLost || hasCode(error, "leaseNotFound");
-    // Such as a watch that is not permitted: another place in the queue would fare no better.
+    // If the store refused a request, such as a watch that is not permitted, queueing again would not help.
     const isRefused = error instanceof LockLost && error.cause !== undefined && !(error.cause instanceof LeaseLost);
     if (!waits || !isPlaceLost || isRefused || claiming.signal?.aborted) throw error;
     return undefined;
@@ -122,7 +122,7 @@ export function toLock({ key, fence, signal, lease }: Claim): Lock {
 
 export type Outcome<T> = { readonly kind: "done"; readonly value: T } | { readonly kind: "lost"; readonly error: LockLost };
 
-/** Releases only after `work` has returned, also if the caller aborts or the handle closes: until then it may still act as the holder. */
+/** Releases only after `work` has returned, even if the caller aborts or the handle closes, because until then it may still act as the holder. */
 export function runHolding<T>(
   session: Session,
   claim: Claim,

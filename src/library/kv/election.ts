@@ -20,7 +20,7 @@ function toLeadership(session: Session, claim: Claim): Leadership {
   };
 }
 
-/** Looks at the candidates only between revisions: one that is deleted together with the leader never led. */
+/** Evaluates the candidates only at revision boundaries, because one that is deleted together with the leader never led. */
 async function* eachLeader(name: string, batches: Batches): AsyncGenerator<Entry | undefined> {
   const candidates = new Map<string, Entry>();
   let reported: string | undefined;

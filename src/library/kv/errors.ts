@@ -4,7 +4,7 @@ import type { Entry } from "./types.js";
 /** A write's `ifRevision` did not match. Nothing was written. */
 export class RevisionConflict extends Error {
   override readonly name = "RevisionConflict";
-  /** What the key holds instead; undefined if it does not exist. */
+  /** The key's current entry, or undefined if it does not exist. */
   readonly current: Entry | undefined;
   constructor(key: string, expected: number, current: Entry | undefined) {
     const state = (revision: number): string => (revision === 0 ? "absent" : `at revision ${revision}`);
@@ -13,7 +13,7 @@ export class RevisionConflict extends Error {
   }
 }
 
-/** A write was sent and not answered. It may have been applied, or may still be. */
+/** A write was sent but got no response. It may have been applied, or may still be. */
 export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown";
   constructor(what: string, cause: unknown) {
@@ -21,7 +21,7 @@ export class OutcomeUnknown extends Error {
   }
 }
 
-/** No majority of the store answered in time. No key was written. */
+/** No majority of the store responded in time. No key was written. */
 export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
   constructor(what: string, cause: unknown) {
@@ -53,10 +53,10 @@ const grpcOf = (error: unknown): number | undefined =>
   error instanceof EtcdError ? error.grpc : error instanceof RemoteError ? error.code : undefined;
 export const hasCode = (error: unknown, code: EtcdError["code"]): boolean => error instanceof EtcdError && error.code === code;
 
-/** Statuses that say nothing about the request itself. etcd's client reconnects after the first two. */
+/** Statuses that are not caused by the request itself. etcd's client reconnects after the first two. */
 const INTERRUPTIONS: readonly (number | undefined)[] = [GRPC.unavailable, GRPC.internal, GRPC.deadlineExceeded, GRPC.cancelled];
-/** Another try may succeed. */
+/** True if a retry may succeed. */
 export const isTransient = (error: unknown): boolean => INTERRUPTIONS.includes(grpcOf(error)) || hasCode(error, "tooManyRequests");
-/** These name a condition of the store or a limit that the caller has to mend, which matters more than the write's outcome. */
+/** These statuses report a condition of the store or a limit that the caller has to fix, which matters more than the write's outcome. */
 const CONDITIONS: readonly (number | undefined)[] = [GRPC.resourceExhausted, GRPC.dataLoss, GRPC.unimplemented];
 export const isCondition = (error: unknown): boolean => CONDITIONS.includes(grpcOf(error));

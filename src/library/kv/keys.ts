@@ -22,7 +22,7 @@ const ZERO = Uint8Array.of(0);
 /** Bytes that are not UTF-8 become U+FFFD. */
 export const toText = (bytes: Bytes): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
 
-/** Copies the bytes: an embedded store returns its own. */
+/** Copies the bytes, because an embedded store returns its own buffers. */
 export function toEntry(kv: Pick<KeyValue, "key" | "value" | "modRevision" | "createRevision" | "lease">): Entry {
   const [key, text] = [toText(kv.key), toText(kv.value)];
   const json = <T>(): T => {
@@ -83,7 +83,7 @@ interface Conditions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** One write with its conditions as a transaction. If they fail, the same transaction reads which one did. */
+/** Runs one write as a transaction with its conditions. If they fail, the same transaction reads which one did. */
 export async function write(
   session: Session,
   operation: PutRequest | DeleteRangeRequest,

@@ -84,14 +84,14 @@ export class KeptLease {
 
   #revoke(): Promise<void> {
     const session = this.#session;
-    // After its TTL it has expired anyway.
+    // Give up after the TTL, because the lease has expired by then anyway.
     const call = { what: "revoking a lease", signal: undefined, limitMs: Math.min(this.ttlSeconds * 1000, CALL_MS_MAX), isCleanup: true };
     const revoking = session.repeat(call, (context) => session.api.leaseRevoke(context, this.id));
     session.closeAfter(revoking);
     return revoking.then(ignore, ignore);
   }
 
-  /** Without this, a closing handle leaves the release to the owner. */
+  /** Releases the lease when the handle closes. Otherwise that is left to the lease's owner. */
   releaseOnClose(): void {
     const release = (): void => void (this.#session.closing.aborted && this.release());
     if (this.signal.aborted) release();

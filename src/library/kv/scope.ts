@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { type Clock, unlessAborted } from "../../lib/host/index.js";
 
-/** A signal that also aborts with its parents. Not AbortSignal.any, whose results stay with a long-lived parent on Node.js 20. */
+/** A signal that also aborts with its parents. AbortSignal.any is avoided because, on Node.js 20, a long-lived parent retains its results. */
 export class Scope {
   readonly #controller = new AbortController();
   readonly #cleanups: (() => void)[] = [];
@@ -31,7 +31,7 @@ export class Scope {
     this.#controller.abort(reason);
   }
 
-  /** From now on only `abort` aborts it. */
+  /** Detaches the scope from its parents, so that only `abort` aborts it. */
   detach(): void {
     for (const cleanup of this.#cleanups.splice(0)) cleanup();
   }

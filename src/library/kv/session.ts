@@ -9,23 +9,23 @@ export interface SessionParts {
   readonly api: EtcdApi;
   readonly clock: Clock;
   readonly random: Random;
-  /** The clock by which `api` reads deadlines, if it is another one. */
+  /** The clock that `api` uses for deadlines, if it differs from this session's. */
   readonly nowMs?: (() => number) | undefined;
 }
 
 type Send<T> = (context: CallContext) => Promise<T>;
 interface Call {
-  /** For messages: `put "a"`. */
+  /** Describes the call in error messages, such as `put "a"`. */
   readonly what: string;
   readonly signal: AbortSignal | undefined;
-  /** Infinity: until the signal aborts. */
+  /** With Infinity, the call is retried until the signal aborts. */
   readonly limitMs?: number;
   readonly tryMs?: number;
-  /** It cleans up, so it goes on while the handle closes. */
+  /** A cleanup call keeps running while the handle closes. */
   readonly isCleanup?: boolean;
 }
 
-/** What the parts of one handle share: the store, the rules for repeating calls, and the handle's end. */
+/** The state that the parts of one handle share: the store, the retry rules, and the handle's lifetime. */
 export class Session {
   readonly api: EtcdApi;
   readonly clock: Clock;
@@ -48,12 +48,12 @@ export class Session {
     return this.#closing.signal;
   }
 
-  /** For reads, and for the calls of leases, which put no key and do no harm if they are applied twice. */
+  /** Retries a read or a lease call. These put no key, and are harmless if they are applied twice. */
   async repeat<T>(call: Call, send: Send<T>): Promise<T> {
     return this.#retry(call, (signal) => this.#try(send, signal, call.tryMs ?? TRY_MS_MAX));
   }
 
-  /** For a write that does no harm if it is applied twice. It ends as `StoreUnavailable` only if no try can have been applied. */
+  /** Retries an idempotent write. It fails with `StoreUnavailable` only if no attempt can have been applied. */
   async repeatWrite<T>(call: Call, send: Send<T>): Promise<T> {
     let mayBeStored = false;
     try {
@@ -68,14 +68,14 @@ export class Session {
     }
   }
 
-  /** Sends again only what certainly was not applied. */
+  /** Retries the write only if it was certainly not applied. */
   async write<T>(call: Pick<Call, "what" | "signal">, send: Send<T>): Promise<T> {
     const dueMs = this.clock.monotonicMs() + CALL_MS_MAX;
     return this.#retry(call, async (signal) => {
       if (this.#startingWatches.size > 0) await unlessAborted(Promise.allSettled(this.#startingWatches), signal);
       signal.throwIfAborted();
       const leftMs = dueMs - this.clock.monotonicMs();
-      // A try that cannot be answered in time would make a certain outcome unknown.
+      // An attempt that cannot get its response in time would turn a known outcome into an unknown one.
       if (leftMs <= VERDICT_MS) throw new EtcdError("contextDeadline");
       try {
         return await this.#try(send, signal, leftMs, VERDICT_MS);
@@ -120,7 +120,7 @@ export class Session {
     keepWhilePending(this.#startingWatches, start);
   }
 
-  /** `close` waits for it. */
+  /** Makes `close` wait for `cleanup`. */
   closeAfter(cleanup: Promise<unknown>): void {
     keepWhilePending(this.#cleanups, cleanup);
   }
@@ -139,7 +139,7 @@ export class Session {
   }
 }
 
-/** The reason of an abort is not the store's answer, whatever its class. */
+/** An abort reason is not a response from the store, whatever its class, so the outcome is unknown. */
 const isUnknown = (error: unknown, signal: AbortSignal): boolean => error === signal.reason || outcomeOf(error) === "unknown";
 
 function keepWhilePending(set: Set<Promise<unknown>>, promise: Promise<unknown>): void {

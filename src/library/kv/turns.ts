@@ -5,7 +5,7 @@ import { UPDATE_TURN_MS_MAX } from "./limits.js";
 import { Scope } from "./scope.js";
 import type { Session } from "./session.js";
 
-/** Updates of one key through one handle run in turn; at once, N of them would take N² tries. Safety still comes from compare-and-set. */
+/** Serializes one handle's updates of a key, because N concurrent ones would take N² attempts. Safety still comes from compare-and-set. */
 export class UpdateTurns {
   readonly #session: Session;
   /** For each key, the functions that start its updates. The first one is running. */

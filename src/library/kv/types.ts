@@ -3,24 +3,24 @@ import type { BytesInput } from "../../store/etcd/checked/index.js";
 /** A key with its value. */
 export interface Entry {
   readonly key: string;
-  /** For keys that are not UTF-8. */
+  /** The raw key, for keys that are not UTF-8. */
   readonly keyBytes: Uint8Array;
   /** The value, read as UTF-8. */
   readonly text: string;
   readonly bytes: Uint8Array;
   /** Parses the value. The type is not checked. */
   json<T = unknown>(): T;
-  /** The store's revision at the last change of this key: what `ifRevision` compares. */
+  /** The store's revision at the last change of this key. `ifRevision` is compared with it. */
   readonly revision: number;
   readonly createRevision: number;
-  /** The ID of the lease that the key ends with. */
+  /** The ID of the lease that the key is attached to. */
   readonly lease: bigint | undefined;
 }
 
 export type Change =
   | ({ readonly type: "put" } & Entry)
   | { readonly type: "delete"; readonly key: string; readonly keyBytes: Uint8Array; readonly revision: number }
-  /** All watched keys at `revision`: they replace what the reader knew. */
+  /** A reset lists all watched keys at `revision`. They replace the reader's previous state. */
   | { readonly type: "reset"; readonly entries: readonly Entry[]; readonly revision: number };
 
 export interface CallOptions {
@@ -30,7 +30,7 @@ export interface KvListOptions extends CallOptions {
   readonly limit?: number | undefined;
 }
 export interface KvWriteOptions extends CallOptions {
-  /** Rejects with RevisionConflict unless the key was last changed at this revision; 0: unless it does not exist. */
+  /** Rejects with RevisionConflict unless the key was last changed at this revision. 0 requires that the key does not exist. */
   readonly ifRevision?: number;
   /** Rejects with LockLost unless the store still has this lock or leadership. */
   readonly ifHeld?: Pick<Hold, "key" | "fence">;
@@ -44,7 +44,7 @@ export interface KvDeleteOptions extends KvWriteOptions {
 }
 export interface KvWatchOptions extends CallOptions {
   readonly prefix?: boolean | undefined;
-  /** Begins with a "reset" that has the present state. */
+  /** Starts the watch with a "reset" that has the current state. */
   readonly initial?: boolean | undefined;
   /** Begins with the first change after this revision. */
   readonly after?: number | undefined;
@@ -54,21 +54,21 @@ export interface HoldOptions extends CallOptions {
   readonly ttl?: string | undefined;
 }
 
-/** Ends when its signal aborts, its loop is left, it is disposed of, or the handle is closed. */
+/** A watch ends when its signal aborts, its loop is left, it is disposed of, or the handle is closed. */
 export interface Watch<T> extends AsyncIterableIterator<T> {
-  /** Every write that begins after this has resolved is seen. Writes through the same handle wait for it by themselves. */
+  /** The watch sees every write that begins after this has resolved. Writes through the same handle wait for it automatically. */
   readonly ready: Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** Renewed in the background until it is released or lost. */
+/** A lease is renewed in the background until it is released or lost. */
 export interface Lease {
   readonly id: bigint;
-  /** As granted: the store raises a TTL that is shorter than an election. */
+  /** The TTL that was granted. The store raises a TTL that is shorter than an election. */
   readonly ttlSeconds: number;
   /** Aborts when the lease ends, and before the store can expire it if renewals fail. */
   readonly signal: AbortSignal;
-  /** Deletes its keys. Never rejects: if the store cannot be reached, the lease expires. */
+  /** Revokes the lease, which deletes its keys. Never rejects: if the store cannot be reached, the lease expires. */
   release(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -76,9 +76,9 @@ export interface Lease {
 /** A lock or a leadership, while it is held. */
 export interface Hold {
   readonly key: string;
-  /** Greater for each later holder. Other systems can refuse requests with a lower one than they have seen. */
+  /** A fencing token, which is greater for each later holder. Other systems can refuse requests with a lower one than they have seen. */
   readonly fence: number;
-  /** Aborts when it is not held any more. */
+  /** Aborts when the lock or leadership is no longer held. */
   readonly signal: AbortSignal;
 }
 export interface Lock extends Hold {
@@ -97,28 +97,28 @@ export interface Election {
   /** Resolves once elected. */
   campaign(value: BytesInput, options?: HoldOptions): Promise<Leadership>;
   leader(options?: CallOptions): Promise<Entry | undefined>;
-  /** The present leader, then each new leader or value; undefined while there is none. */
+  /** Yields the current leader, then each new leader or value, and undefined while there is none. */
   observe(options?: CallOptions): Watch<Entry | undefined>;
 }
 
 /** Keys, watches, leases, locks and elections. All reads are linearizable. */
 export interface Kv {
   get(key: BytesInput, options?: CallOptions): Promise<Entry | undefined>;
-  /** The keys with this prefix, in order and of one revision. */
+  /** Lists the keys with this prefix, in order and at a single revision. */
   list(prefix: BytesInput, options?: KvListOptions): Promise<Entry[]>;
   /** Resolves with the key's new revision. */
   put(key: BytesInput, value: BytesInput, options?: KvPutOptions): Promise<number>;
   /** Resolves with the number of deleted keys. */
   delete(key: BytesInput, options?: KvDeleteOptions): Promise<number>;
-  /** Compare-and-set: calls `change` again if another write came between. The key keeps its lease unless `options` has one. */
+  /** Updates a key by compare-and-set, calling `change` again after a conflict. The key keeps its lease unless `options` has one. */
   update(
     key: BytesInput,
     change: (current: Entry | undefined) => BytesInput | Promise<BytesInput>,
     options?: Omit<KvPutOptions, "ifRevision">,
   ): Promise<Entry>;
-  /** Each change once and in order, across lost connections and members. Throws TypeError for wrong arguments. */
+  /** Yields each change once and in order, even across lost connections and members. Throws TypeError for invalid arguments. */
   watch(key: BytesInput, options?: KvWatchOptions): Watch<Change>;
-  /** `ttl`: whole seconds, such as "10s" or "5m". */
+  /** `ttl` is a duration in whole seconds, such as "10s" or "5m". */
   lease(ttl: string, options?: CallOptions): Promise<Lease>;
   /** Runs `work` under the lock. Rejects with LockLost if the lock was lost before `work` returned. */
   lock<T>(name: string, work: (hold: Hold) => T | Promise<T>, options?: HoldOptions): Promise<T>;

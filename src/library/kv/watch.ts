@@ -16,7 +16,7 @@ import { Scope, sleep } from "./scope.js";
 import type { Session } from "./session.js";
 import type { Change, Watch } from "./types.js";
 
-/** Whole revisions, in order. */
+/** Each batch holds whole revisions, in order. */
 export type Batches = AsyncGenerator<readonly Change[], void>;
 const FOREVER = { what: "watch", limitMs: Number.POSITIVE_INFINITY } as const;
 
@@ -82,7 +82,7 @@ function refusalOf(reason: string): Error {
   return code === undefined ? new RemoteError(GRPC.unknown, `the store ended the watch: ${reason}`) : new EtcdError(code);
 }
 
-/** The changes after a revision, over as many streams as it takes. Ends only by throwing: the signal's reason, or a refusal. */
+/** Yields the changes after a revision, reopening the stream as needed. It ends only by throwing the signal's reason or a refusal. */
 export async function* follow(session: Session, range: KeyRange, after: number, signal: AbortSignal): Batches {
   let seen = after;
   for (;;) {
@@ -111,7 +111,7 @@ interface Start {
   readonly signal: AbortSignal | undefined;
 }
 
-/** By a linearizable read: a member that lags would begin a watch "from now" in the past. */
+/** Uses a linearizable read, because a lagging member would start a watch "from now" in the past. */
 async function readStart(session: Session, range: KeyRange, { initial, after }: Start, signal: AbortSignal): Promise<Change | number> {
   if (initial) return readReset(session, range, signal);
   if (after !== undefined) return after;
@@ -119,7 +119,7 @@ async function readStart(session: Session, range: KeyRange, { initial, after }: 
   return (await session.repeat({ ...FOREVER, signal }, (context) => session.api.range(context, request))).header.revision;
 }
 
-/** Begins now, not at the first `next`. `select` turns the changes into what the reader gets. */
+/** Starts the watch immediately, not at the first `next`. `select` maps the changes to the values that the reader gets. */
 export function openWatch<T>(session: Session, range: KeyRange, start: Start, select: (batches: Batches) => AsyncIterable<T>): Watch<T> {
   const scope = new Scope(start.signal, session.closing);
   const starting = readStart(session, range, start, scope.signal);
@@ -144,7 +144,7 @@ export function openWatch<T>(session: Session, range: KeyRange, start: Start, se
     }
   }
   const items = read();
-  // Aborts first: a generator's `return` waits behind a pending `next`.
+  // Abort first, because a generator's `return` queues behind a pending `next`.
   const stop = () => {
     scope.abort();
     return items.return();

@@ -1,4 +1,4 @@
-// By name: what the room gains for our own loops is not promised by accident.
+// Exports are listed by name, so that additions for Trimast's own controllers do not become public API by accident.
 export {
   type ApiObject,
   ApiServers,

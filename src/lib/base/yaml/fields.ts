@@ -2,10 +2,10 @@ import { isMap, isNode, isScalar, isSeq, type LineCounter, type YAMLMap } from "
 import { nearest } from "../index.js";
 import { noteLookalike } from "./lookalikes.js";
 
-/** A configuration file while it is read: every error names its line and column. */
+/** A configuration file that is being read. Every error names its line and column. */
 export interface YamlFile {
   readonly lines: LineCounter;
-  /** Makes the caller's kind of error. */
+  /** Creates an error of the caller's own class. */
   error(position: { readonly line: number; readonly col: number }, message: string): Error;
 }
 
@@ -15,7 +15,7 @@ export function errorAt(file: YamlFile, node: unknown, message: string): Error {
   return file.error(isNode(node) && node.range ? file.lines.linePos(node.range[0]) : { line: 1, col: 1 }, message + note);
 }
 
-/** Throws unless the node is a mapping. `name` stands for it in the error. */
+/** Throws unless the node is a mapping. The error refers to the node as `name`. */
 export function expectMapping(file: YamlFile, node: unknown, name: string): YAMLMap {
   if (!isMap(node)) throw errorAt(file, node, `${name} must be a mapping of keys to values`);
   return node;

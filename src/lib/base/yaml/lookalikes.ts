@@ -13,7 +13,10 @@ const LOOKALIKES = [
   { characters: "\uff1a", name: "a full-width colon", fix: "write :" },
 ] as const;
 
-/** The end of an error message that names such a character in `text`, or "". They are valid YAML, so they only explain another error. */
+/**
+ * Returns a suffix for an error message if `text` has such a character, or "". These characters are valid YAML, so they only explain
+ * another error.
+ */
 export function noteLookalike(text: string, where: string): string {
   for (const { characters, name, fix } of LOOKALIKES) {
     const character = [...characters].find((one) => text.includes(one));

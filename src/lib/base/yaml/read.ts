@@ -13,18 +13,18 @@ import {
 import { runAll, type Steps } from "../index.js";
 import { noteLookalike } from "./lookalikes.js";
 
-/** Lists and maps within each other. The library's composer overflows the main thread's stack at about 800. */
+/** Maximum nesting depth of lists and maps. The library's composer overflows the main thread's stack at about 800. */
 export const YAML_NESTING_MAX = 500;
 /**
- * Scalars, punctuation, indentation and line ends: about eight for each line of a manifest. The library keeps some 200 bytes for each, and
- * composes the document in one piece.
+ * Maximum number of tokens (scalars, punctuation, indentation and line endings). A manifest has about eight per line. The library keeps
+ * about 200 bytes for each, and composes the document without a pause.
  */
 export const YAML_TOKENS_MAX = 600_000;
 const STEP_TOKENS = 1_000;
 
 export interface YamlFault {
   readonly kind: "fault";
-  /** The library's code, TOO_DEEP or TOO_LONG. */
+  /** The YAML library's error code, or TOO_DEEP or TOO_LONG. */
   readonly code: string;
   readonly message: string;
   readonly line: number;
@@ -36,16 +36,16 @@ interface YamlOptions
   extends Pick<ParseOptions, "uniqueKeys">,
     Pick<DocumentOptions, "version" | "logLevel">,
     Pick<SchemaOptions, "schema"> {
-  /** What becomes of documents after the first. Default: "refused". */
+  /** How to treat documents after the first. Default: "refused". */
   readonly further?: "ignored" | "refused";
-  /** A CR without LF is part of its line, as it was up to release 0.3.0. */
+  /** If set, a CR without LF does not end a line, as in releases up to 0.3.0. */
   readonly keepsLoneCr?: boolean;
 }
 
 /** Parses one document in time that is linear in its errors, and with a bounded stack. */
 export const readYaml = (text: string, options: YamlOptions = {}): YamlRead => runAll(readYamlSteps(text, options));
 
-/** The same in steps. */
+/** Like `readYaml`, but in steps. */
 export function* readYamlSteps(text: string, { keepsLoneCr = false, ...options }: YamlOptions = {}): Steps<YamlRead> {
   const parsed = yield* parseTokens(keepsLoneCr ? text : endLinesAtCr(text), 1);
   return parsed.kind === "fault" ? parsed : withoutStackTraces(() => composeFirst(parsed, options));
@@ -72,10 +72,10 @@ interface Tokens {
   readonly text: string;
 }
 
-/** A CR alone ends a line too (YAML 1.2, section 5.4), which the library does not know. */
+/** A lone CR also ends a line (YAML 1.2, section 5.4), which the library does not implement. */
 const endLinesAtCr = (text: string): string => text.replace(/\r(?!\n)/g, "\n");
 
-/** As the library's `Parser.parse`, which keeps open collections in a list and does not recurse. Stops one document after `documentsMax`. */
+/** Works like the library's `Parser.parse`, which keeps open collections in a list and does not recurse. Stops one document after `documentsMax`. */
 function* parseTokens(text: string, documentsMax: number): Steps<Tokens | YamlFault> {
   const lines = new LineCounter();
   const parser = new Parser(lines.addNewLine);
@@ -138,7 +138,7 @@ function firstError({ errors }: Document): YAMLError | undefined {
 function composeFirst(parsed: Tokens, { further = "refused", ...options }: YamlOptions): YamlRead {
   const { tokens, lines, text } = parsed;
   const documents = new Composer(options).compose(tokens, true, text.length);
-  // With `true` above, an empty text is a document too.
+  // The `true` above makes the composer yield a document even for empty input.
   const document = documents.next().value as Document.Parsed;
   const error = firstError(document);
   if (error !== undefined) return syntaxFault(parsed, error);

@@ -130,7 +130,7 @@ export class Cgroups {
     }
   }
 
-  /** Version 1 refuses a quota below that of a child, even of one without processes. Takes the quota from those that are in the way. */
+  /** Removes the CPU quota of idle children that exceed the new one. cgroup v1 refuses a quota below that of a child, even one without processes. */
   async liftIdleQuotas(path: string, quotaMicros: number): Promise<void> {
     if (this.isVersion2) return;
     for (const child of this.below(path).map((name) => join(path, name))) {
@@ -182,7 +182,7 @@ export class Cgroups {
     }
   }
 
-  /** Removes an empty group, and its parents as far as they are empty then. It stops below `keptParent`. */
+  /** Removes an empty cgroup, and then each ancestor below `keptParent` that has become empty. */
   async remove(path: string, keptParent = this.base): Promise<void> {
     const hierarchies = this.isVersion2 ? [this.#root] : readdirSync(this.#root).map((name) => join(this.#root, name));
     const top = normalize(`/${keptParent}`);

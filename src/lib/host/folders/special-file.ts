@@ -2,8 +2,8 @@ import { readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 /**
- * True for a device, a pipe or a socket, also behind a link. Check a path that a user has named before renaming a file to it or away from it:
- * as root, that would replace `/dev/null` with a regular file.
+ * True for a device, a pipe or a socket, or a symlink to one. Check a user-supplied path before renaming a file to or from it: as root,
+ * that would replace `/dev/null` with a regular file.
  */
 export function isSpecialFile(path: string): boolean {
   // Windows has its null device in every folder, and cannot stat it.

@@ -42,7 +42,7 @@ export function freeBytesAt(path: string): number | undefined {
   }
 }
 
-/** For a `catch` around a write that must not stop the work that frees a full disk. */
+/** Swallows only a full-disk error. Use it around a write whose failure must not stop the work that frees space. */
 export function ignoreFullDisk(error: unknown): undefined {
   if (writeFailureOf(error) !== "noRoom") throw error;
 }

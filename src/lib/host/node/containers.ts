@@ -47,9 +47,9 @@ const filesOf = (pid: string): readonly string[] =>
   read(() => readdirSync(`/proc/${pid}/fd`).join("\n"))
     .split("\n")
     .filter((file) => file !== "");
-/** Processes end while they are looked at, and those of other users are closed to us. */
+/** These errors are expected: processes exit while they are inspected, and those of other users are not readable. */
 const EXPECTED = ["ENOENT", "ESRCH", "EACCES", "EPERM", "EINVAL"];
-/** Other errors, such as running out of descriptors, are thrown: a container must not pass because it could not be looked at. */
+/** Other errors, such as running out of descriptors, are thrown: a container must not pass the check because it could not be inspected. */
 function read(text: () => string): string {
   try {
     return text();

@@ -18,11 +18,11 @@ export const OWNER_SHARE = 0.2;
 export const OWNER_BURST_MS = 1_000;
 /** In a busy process a read mostly waits for the event loop, which costs nothing. Without this limit the pauses would multiply that wait. */
 export const OWNER_PAUSE_MS_MAX = 250;
-/** The user of a connection that sends nothing for so long is looked up, so that other users cannot fill the peer port. */
+/** If a connection sends nothing for this long, its user is looked up, so that other users cannot fill the peer port. */
 export const PROOF_WAIT_MS = 250;
 /** How long a dial over loopback waits for the listener to look up its user. A new dial would only queue for the same lookup again. */
 export const ADMISSION_MS_MAX = 60_000;
-/** Of one read of a connection table: about 3,500 rows. */
+/** The size of one read from a connection table, which is about 3,500 rows. */
 export const TABLE_READ_BYTES = 512 * 1_024;
 /** The kernel formats at most a page for each piece of a `readv`, and stops at the first piece that it does not fill. */
 export const TABLE_PIECE_BYTES = 2_048;

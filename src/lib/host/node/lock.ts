@@ -21,7 +21,7 @@ export async function lockDirectory(directory: string, platform: string = proces
   return prefix === undefined ? lockByFile(directory, platform) : lockBySocket(directory, prefix);
 }
 
-/** Whether a process has the lock. Writes nothing, and keeps no process from taking it. */
+/** Whether any process holds the lock. The check writes nothing, and does not keep a process from taking the lock. */
 export async function isDirectoryLocked(directory: string, platform: string = process.platform): Promise<boolean> {
   const prefix = NAMELESS[platform];
   if (prefix === undefined) {

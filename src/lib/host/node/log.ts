@@ -37,7 +37,7 @@ function logWith(sink: Sink, context: LogFields): Log {
   const at = (level: LogLevel) => (message: string, fields?: LogFields) => {
     if (SEVERITY[level] < sink.severity) return;
     const all = fields === undefined ? context : { ...context, ...withSourceStacks(fields) };
-    // Logs hold what clients sent, and are read in terminals.
+    // Escape control characters, because logs contain client input and are read in terminals.
     sink.write(escapeControls(sink.format === "json" ? jsonLine(sink, level, message, all) : textLine(sink, level, message, all)));
   };
   return {

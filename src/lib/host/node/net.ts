@@ -8,7 +8,7 @@ import { type AdmitSocket, isLoopback } from "./socket-owner.js";
 export interface NetLimits {
   readonly linkQueueBytesMax: number;
   readonly frameBytesMax: number;
-  /** A link on which nothing arrives for so long is closed. Default: PEER_SILENCE_MS. */
+  /** A link on which nothing arrives for this long is closed. Default: PEER_SILENCE_MS. */
   readonly silenceMs?: number;
 }
 
@@ -42,7 +42,10 @@ interface Duplex {
   on(event: "error" | "end" | "close" | "cancelled" | "status", run: (cause?: unknown) => void): unknown;
 }
 
-/** Links as long-lived gRPC streams over plain text, with one message per frame. The library hides the sockets that it dials, so they carry no proof. */
+/**
+ * Implements links as long-lived plaintext gRPC streams, with one message per frame. grpc-js hides the sockets that it dials, so they
+ * carry no user proof.
+ */
 export function grpcNet(limits: NetLimits, admit?: AdmitSocket, calls?: UnaryCalls): Net {
   const options: grpc.ChannelOptions = {
     "grpc.max_receive_message_length": limits.frameBytesMax,

@@ -6,7 +6,7 @@ import type { AdmitSocket } from "./socket-owner.js";
 import { admitByProof } from "./user-proof.js";
 
 interface PeerPortOptions {
-  /** Decides on connections without a proof. Undefined: all are served. */
+  /** Decides whether to serve a connection that has no user proof. If undefined, all connections are served. */
   readonly admit: AdmitSocket | undefined;
   readonly serve: (socket: Socket) => void;
 }
@@ -14,7 +14,7 @@ interface PeerPort {
   close(): Promise<void>;
 }
 
-/** The listening sockets of both transports. */
+/** Opens the listening sockets for either transport. */
 export async function openPeerPort(endpoint: Endpoint, options: PeerPortOptions): Promise<PeerPort> {
   const servers = await openAtEachAddress(endpoint, (at) => listen(at, options));
   return { close: async () => void (await Promise.all(servers.map((server) => server.close()))) };

@@ -31,8 +31,8 @@ export function admitOwner(allowed: AllowedUsers, owners: SocketOwners = new Soc
 }
 
 /**
- * Our own end decides, because a client chooses its source address, and one that reset the connection has none any more. Unix sockets have
- * no addresses: their file's mode guards them.
+ * The local address decides, because a client chooses its source address, and a reset connection no longer has one. Unix sockets have no
+ * addresses, and are protected by their file mode.
  */
 const isGuarded = ({ localAddress = "", remoteAddress = "", destroyed }: Socket): boolean =>
   destroyed || isLoopback(localAddress) || isLoopback(remoteAddress);
@@ -49,13 +49,13 @@ interface Lookup {
 }
 
 /**
- * Finds the user at the other end of a loopback connection in the system's connection tables. A scan takes some milliseconds however few
- * connections there are, so one serves all that wait. If they come without end, scans pause in between.
+ * Finds the user at the other end of a loopback connection in the system's connection tables. A scan takes several milliseconds however
+ * few connections there are, so one scan serves all pending lookups. Under constant load, there is a pause between scans.
  */
 export class SocketOwners {
   readonly #readTable: ReadTable;
   readonly #readContained: typeof socketsOfContainers;
-  /** They wait for the next scan: the one that is running may have passed their rows. */
+  /** Lookups that wait for the next scan, because the running one may already have passed their rows. */
   readonly #waiting: Lookup[] = [];
   #isScanning = false;
   /** Time that may be spent at once; it grows back slowly. */
@@ -80,7 +80,7 @@ export class SocketOwners {
       const lookups = this.#waiting.splice(0);
       const startedMs = performance.now();
       await this.#scan(lookups).catch(() => {});
-      // The owner of the rest is unknown, also if the scan failed.
+      // The remaining lookups have an unknown owner. This also covers a failed scan.
       for (const { resolve } of lookups) resolve(undefined);
       const pauseMs = this.#spend(startedMs);
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
@@ -95,7 +95,7 @@ export class SocketOwners {
     for await (const { index, user, inode } of findClients(sockets, this.#readTable))
       lookups[index]?.resolve({ user, isContained: contained.has(inode) });
   }
-  /** Counts a scan. Returns how long the next one has to wait. */
+  /** Accounts for the time of a scan, and returns how long the next one has to wait. */
   #spend(startedMs: number): number {
     const nowMs = performance.now();
     const grownMs = (nowMs - this.#countedMs) * OWNER_SHARE;

@@ -1,4 +1,4 @@
-// Linux's tables of TCP sockets. One socket can be looked up directly only over netlink, which Node.js cannot open.
+// Reads Linux's tables of TCP sockets. Looking up a single socket would need netlink, which Node.js cannot open.
 import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
@@ -30,17 +30,17 @@ export async function* readSocketTable(path: string): AsyncIterable<string> {
   }
 }
 
-/** The ways in which the row of a connection's client may begin: with its address, then ours. Empty if the connection is gone. */
+/** The address pairs (client, then server) with which the row of a connection's client may begin. Empty if the connection is gone. */
 export type Ends = readonly { readonly client: string; readonly server: string }[];
 
 export interface ClientRow {
-  /** Of the connection, among those that were sought. */
+  /** The connection's index in the list that was searched for. */
   readonly index: number;
   readonly user: number;
   readonly inode: string;
 }
 
-/** Yields the rows of these connections' clients, and stops reading when it has all. */
+/** Yields the rows of these connections' clients, and stops reading once all are found. */
 export async function* findClients(connections: readonly Ends[], read: ReadTable): AsyncIterable<ClientRow> {
   const sought = new Map(connections.flatMap((ends, index) => ends.map(({ client, server }) => [`${client} ${server}`, index] as const)));
   const servers = new Set(connections.flat().map(({ server }) => server));

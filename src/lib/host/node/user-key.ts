@@ -19,9 +19,9 @@ const KEY_BYTES = 32;
 const OPEN_TO_OTHERS = 0o077;
 
 /**
- * A secret that all processes of this user share, made on first use. It names the boot that made it, so one that came with a disk image or a
- * restored cache is replaced. It is read at each use: processes agree again after it was deleted, or made by two at once. Undefined without a
- * cache folder of the user's own, and on other systems than Linux.
+ * Returns a secret that all processes of this user share, creating it on first use. It records the boot that created it, so a key from a
+ * disk image or a restored cache is replaced. It is read on every use, so that processes agree again after it was deleted or created by
+ * two at once. Returns undefined if the user has no cache folder of their own, and on systems other than Linux.
  */
 export function userKey(): Buffer | undefined {
   try {
@@ -51,7 +51,7 @@ function readKey(path: string, boot: Buffer): Buffer | undefined {
 
 function writeKey(path: string, boot: Buffer): void {
   const draft = `${path}.${randomBytes(8).toString("hex")}`;
-  // Not recursively: a missing home is not ours to make, and below /proc that call never returns.
+  // Avoid a recursive mkdir: a missing home directory must not be created, and below /proc that call never returns.
   for (const folder of [dirname(dirname(path)), dirname(path)]) if (!existsSync(folder)) mkdirSync(folder, { mode: 0o700 });
   try {
     writeFileSync(draft, Buffer.concat([boot, randomBytes(KEY_BYTES)]), { flag: "wx", mode: 0o600 });

@@ -20,7 +20,7 @@ const endOf = (address = "", port = 0): string => `${address.replace("::ffff:", 
 const localEnd = (socket: Socket): string => endOf(socket.localAddress, socket.localPort);
 const remoteEnd = (socket: Socket): string => endOf(socket.remoteAddress, socket.remotePort);
 
-/** Addresses and monotonic times have a meaning only within these. Older kernels have no time namespaces. */
+/** Addresses and monotonic times are comparable only within the same namespaces. Older kernels have no time namespaces. */
 const namespaces = (): readonly string[] =>
   ["/proc/self/ns/net", "/proc/self/ns/time"].map((path) => (existsSync(path) ? readlinkSync(path) : ""));
 

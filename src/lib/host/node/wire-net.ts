@@ -26,7 +26,7 @@ export interface WireNetOptions {
   /** Answers clients that only know peer addresses, such as a member that is about to join. */
   readonly calls?: PeerPortCalls;
   readonly security?: PeerSecurity | undefined;
-  /** Admits clients that connect in plain text without a proof of their user. Default: all. */
+  /** Decides on plaintext connections that have no user proof. By default all are admitted. */
   readonly admit?: AdmitSocket | undefined;
   /** Called when a request from an etcd member was refused: it took this port for one of its own members'. */
   readonly etcdRefused?: (caller: EtcdCaller) => void;
@@ -187,7 +187,7 @@ export async function askEtcdVersion(
   return etcdVersionAt(open(endpoint, security, connect), { host: authorityOf(endpoint), timeoutMs });
 }
 
-/** Sends one unary request to a peer port. Resolves with the answer, or with the reason why there is none. */
+/** Sends one unary request to a peer port. Resolves with the response, or with the reason why there is none. */
 export function callPeerPort(address: string, question: PeerQuestion): Promise<Bytes | { readonly why: string }> {
   return new Promise((resolve) => {
     const endpoint = endpointOf(address);
@@ -257,7 +257,7 @@ class Stranger {
   #bytes = 0;
   known = false;
 
-  /** `silenceMs` follows the election timeout, and so does a peer's patience with its hello. */
+  /** `silenceMs` scales with the election timeout, and so does the time for which a peer waits for the response to its hello. */
   constructor(socket: Socket, { silenceMs = 0 }: NetLimits) {
     this.#socket = socket;
     this.#timer = setTimeout(() => socket.destroy(), Math.max(HELLO_TIMEOUT_MS, silenceMs));

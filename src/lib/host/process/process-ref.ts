@@ -71,7 +71,7 @@ export function signalPid(pid: number, name: NodeJS.Signals | number): boolean {
   }
 }
 
-/** For the first process of a group, with all that it started except what left the group. Windows has no groups, but can end a tree. */
+/** Signals a group leader and all descendants that are still in its group. Windows has no process groups, but can kill a process tree. */
 export function signalGroup(pid: number, name: NodeJS.Signals): boolean {
   if (process.platform === "win32" && name === "SIGKILL" && isTaken(pid) && killTree(pid)) return true;
   // -1 would be every process.
@@ -79,7 +79,7 @@ export function signalGroup(pid: number, name: NodeJS.Signals): boolean {
 }
 
 const TASKKILL_MS_MAX = 10_000;
-/** A program that a batch file has started would outlive its cmd.exe. */
+/** Kills the whole tree, because a program that a batch file has started would outlive its cmd.exe. */
 function killTree(pid: number): boolean {
   try {
     const taskkill = `${process.env["SystemRoot"] ?? "C:\\Windows"}\\System32\\taskkill.exe`;
@@ -90,7 +90,7 @@ function killTree(pid: number): boolean {
   }
 }
 
-/** Children, their children and so on. Empty where the system has no /proc. */
+/** Returns all descendants of a process, or none on a system without /proc. */
 export function descendantsOf(pid: number): readonly ProcessRef[] {
   const parents = allPids().map((one) => [one, Number(statFields(one)?.[PARENT_FIELD])] as const);
   const tree = new Set([pid]);
@@ -98,7 +98,7 @@ export function descendantsOf(pid: number): readonly ProcessRef[] {
   return [...tree].slice(1).flatMap((one) => identify(one) ?? []);
 }
 
-/** Those that were started with a variable whose `NAME=value` begins so. Empty where the system has no /proc. */
+/** Returns the processes whose initial environment has a `NAME=value` that starts with `prefix`, or none on a system without /proc. */
 export function startedWith(prefix: string): readonly ProcessRef[] {
   const has = (pid: number): boolean => {
     try {
@@ -113,7 +113,7 @@ export function startedWith(prefix: string): readonly ProcessRef[] {
 }
 const allPids = (): readonly number[] => (process.platform === "linux" ? readdirSync("/proc").map(Number).filter(Number.isInteger) : []);
 
-/** A thread of the process or of a descendant runs, or waits for a CPU. False where the system has no /proc. */
+/** True if a thread of the process or of a descendant is running or waiting for a CPU. Always false on a system without /proc. */
 export function isRunnable(pid: number): boolean {
   try {
     return readdirSync(`/proc/${pid}/task`).some((thread) => {

@@ -28,15 +28,15 @@ export function findBatchFile(program: string, { env, cwd, isFile }: Lookup): st
   return path !== undefined && BATCH.test(path) ? path : undefined;
 }
 
-/** These mean nothing to cmd.exe. A batch file that compares `%1` must get them without quotes. */
+/** Arguments made of these characters are not special to cmd.exe. They stay unquoted, so that a batch file can compare `%1`. */
 const PLAIN = /^[\w#$*+./:?@\\-]+$/;
-/** An empty part of the variable `cd`. After a percent sign, it keeps cmd.exe from reading `%NAME%` as a variable. */
+/** Expands to an empty substring of the variable `cd`. After a percent sign, it keeps cmd.exe from expanding `%NAME%`. */
 const NOTHING = "%cd:~,%";
 
-/** The result also survives the second reading in a batch file that passes `%*` on, which escapes with carets do not. */
+/** Unlike caret escapes, this quoting also survives the second parse in a batch file that forwards `%*`. */
 function quote(argument: string): string {
   if (PLAIN.test(argument) && !argument.endsWith("\\")) return argument;
-  // Backslashes count double before a quote, and a doubled quote leaves cmd.exe inside the string.
+  // Backslashes before a quote must be doubled, and a doubled quote keeps cmd.exe inside the string.
   const escaped = argument.replace(/\\+/g, (run, at: number) => ((argument[at + run.length] ?? '"') === '"' ? run + run : run));
   return `"${escaped.replaceAll('"', '""').replaceAll("%", `%${NOTHING}`)}"`;
 }

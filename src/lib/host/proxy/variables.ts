@@ -3,7 +3,7 @@ import { contains, formatIp, type Ip, parseCidr, parseIp, plainBytes } from "../
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** The first variable that is set counts, as in Go's programs. Go's gRPC takes the proxy of HTTPS for plain text too, and grpc-js has its own variable. */
+/** The first variable that is set wins, as in Go. Go's gRPC uses the HTTPS proxy for plaintext too, and grpc-js has its own variable. */
 const PROXY_VARIABLES = {
   http: ["HTTP_PROXY", "http_proxy"],
   https: ["HTTPS_PROXY", "https_proxy"],
@@ -32,7 +32,7 @@ export function proxyFor({ protocol, host, port }: Server, variables: Variables)
   return isThisMachine(name) || isExcepted(name, port, exceptions) ? undefined : proxy;
 }
 
-/** Returns the variables that keep other programs, such as kubectl, curl and gRPC's libraries, from asking a proxy for these hosts. */
+/** Returns the variables that make other programs, such as kubectl, curl and gRPC libraries, bypass the proxy for these hosts. */
 export function proxyExceptions(hosts: readonly string[], variables: Variables): Variables {
   if (!Object.values(PROXY_VARIABLES).some((names) => names.some((name) => variables[name]))) return {};
   const { NO_PROXY, no_proxy, no_grpc_proxy } = variables;

@@ -14,7 +14,7 @@ export interface SimDiskOptions {
    */
   readonly delay?: (run: () => void, operation: SimOperation) => void;
   readonly capacityBytes?: number;
-  /** What a power cut keeps or loses as a whole; a sector by default. */
+  /** The unit that a power cut keeps or loses as a whole. The default is a sector. */
   readonly unitBytes?: number;
   /** Pid that `lock` reports as the owner's. */
   readonly pid?: number;
@@ -68,7 +68,7 @@ export class SimDisk {
     this.#openWrites.clear();
   }
 
-  /** Kills the process inside its writes: of each that spans pages, only the first pages were written. */
+  /** Simulates a kill during writes: of each write that spans pages, only the first pages are kept. */
   tear(): void {
     for (const { inode, offset, pages, bytesBefore, sizeBefore } of this.#openWrites) {
       const cut = (Math.floor(offset / PAGE_BYTES) + 1 + this.random.below(pages - 1)) * PAGE_BYTES;
@@ -78,12 +78,12 @@ export class SimDisk {
     this.kill();
   }
 
-  /** A write is under way that `tear` would cut short, in a file that does not grow by it. */
+  /** True if `tear` would cut short a running write that does not extend its file. */
   get canTear(): boolean {
     return [...this.#openWrites].some(({ inode, sizeBefore }) => inode.size() === sizeBefore);
   }
 
-  /** @internal Before a write. Returns what to call when it has ended. */
+  /** @internal Call this before a write, and call the returned function when the write has completed. */
   beginWrite(inode: SimInode, offset: number, length: number): () => void {
     const pages = Math.ceil((offset + length) / PAGE_BYTES) - Math.floor(offset / PAGE_BYTES);
     if (pages < 2) return () => {};
@@ -108,7 +108,7 @@ export class SimDisk {
     this.#readFailures.push({ path, left: times });
   }
 
-  /** Ends all failures of reads, syncs and space. */
+  /** Clears all injected read, sync and disk-space failures. */
   heal(): void {
     this.#readFailures = [];
     this.#syncFailures = [];
@@ -125,12 +125,12 @@ export class SimDisk {
     this.#inode(path).flip(offset, mask);
   }
 
-  /** Damage: a zeroed page, or a write that went to the wrong place. */
+  /** Simulates damage, such as a zeroed page or a misdirected write. */
   overwrite(path: string, offset: number, bytes: Bytes): void {
     this.#inode(path).overwrite(offset, bytes);
   }
 
-  /** Puts a file there durably, or takes a file or directory away, as someone at the machine would. */
+  /** Durably writes a file, or removes a file or directory, as an operator on the machine would. */
   place(path: string, bytes: Bytes | undefined): void {
     this.#files.remove(path);
     if (bytes !== undefined) {

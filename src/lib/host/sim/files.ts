@@ -106,7 +106,7 @@ export class SimFiles {
     for (const entry of this.#live.values()) if (entry !== "directory") entry.crash(random, unitBytes);
   }
 
-  /** Makes all changes of names durable. */
+  /** Makes all changes to directory entries durable. */
   settle(): void {
     this.#durable = new Map(this.#live);
     this.#pending = [];

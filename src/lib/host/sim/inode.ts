@@ -92,7 +92,7 @@ export class SimInode {
     for (const place of [this.#live, this.#durable]) place[offset] = (place[offset] ?? 0) ^ mask;
   }
 
-  /** Damage: these bytes take the place of the stored ones. */
+  /** Simulates damage by replacing the stored bytes. */
   overwrite(offset: number, bytes: Bytes): void {
     for (const place of [this.#live, this.#durable]) place.set(bytes.subarray(0, Math.max(0, this.#size - offset)), offset);
   }

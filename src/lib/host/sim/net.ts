@@ -2,7 +2,7 @@ import type { Bytes, Random } from "../../base/index.js";
 import type { Link, LinkHandlers, Net } from "../index.js";
 import type { SimClock } from "./schedule.js";
 
-/** A `Schedule`; or, for a network without latency, anything that runs events in their order. */
+/** The simulator's `Schedule` fits this. For a network without latency, so does anything that runs events in order. */
 interface Schedule {
   readonly nowMs: number;
   at(atMs: number, run: () => void): unknown;
@@ -14,13 +14,13 @@ export interface SimNetOptions {
   readonly schedule: Schedule;
   readonly random: Random;
   readonly latencyMs: { readonly min: number; readonly max: number };
-  /** As a real link's: a larger frame breaks the link, and a longer queue refuses frames. Default: none. */
+  /** As on a real link, a larger frame breaks the link, and a full queue refuses frames. There are no limits by default. */
   readonly limits?: { readonly frameBytesMax: number; readonly linkQueueBytesMax: number };
 }
 
-/** The way from one host to another, which all their connections share. */
+/** The properties of the path from one host to another, which all their connections share. */
 export interface LinkShape {
-  /** On top of the network's latency. */
+  /** This delay is added to the network's latency. */
   readonly delayMs?: number;
   readonly bytesPerMs?: number;
 }
@@ -75,7 +75,7 @@ export class SimNet {
     if (hole) this.#holes.add(`${from}>${to}`);
     else this.#holes.delete(`${from}>${to}`);
   }
-  /** undefined: the way is as all others again. */
+  /** Passing undefined restores the default for this path. */
   shape(from: string, to: string, shape: LinkShape | undefined): void {
     if (shape === undefined) this.#shapes.delete(`${from}>${to}`);
     else this.#shapes.set(`${from}>${to}`, { ...shape, busyUntilMs: 0 });
@@ -96,7 +96,7 @@ export class SimNet {
   isHole(from: string, to: string): boolean {
     return this.#holes.has(`${from}>${to}`);
   }
-  /** @internal When a frame that is sent now arrives, or why it does not. */
+  /** @internal Returns when a frame that is sent now arrives, or why it is refused. */
   carry(from: string, to: string, bytes: number): number | "full" | "tooLarge" {
     const { schedule, limits } = this.#options;
     const shape = this.#shapes.size === 0 ? undefined : this.#shapes.get(`${from}>${to}`);
@@ -110,7 +110,7 @@ export class SimNet {
     this.#bytesTo.set(to, this.bytesSentTo(to) + bytes);
     return leavesMs + this.latency() + (shape?.delayMs ?? 0);
   }
-  /** @internal For the steps of opening a connection. */
+  /** @internal Returns the delay of one step in opening a connection. */
   delay(from: string, to: string): number {
     return this.latency() + (this.#shapes.get(`${from}>${to}`)?.delayMs ?? 0);
   }

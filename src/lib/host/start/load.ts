@@ -29,7 +29,7 @@ export class Parts {
   readonly #loaded = new Map<string, { exports: object }>();
   /** Compiled anew, and not kept yet. */
   #compiled: Compiled[] = [];
-  /** Saved when they were loaded, and not yet with the functions that ran since. */
+  /** Parts whose code was cached when they were loaded, and so lacks the functions that have run since. */
   #cold: Compiled[] = [];
   #depth = 0;
 
@@ -97,7 +97,7 @@ function ensureHome(): void {
   }
 }
 
-/** Node.js prints the error after this. */
+/** Maps the stack to source positions before Node.js prints the error. */
 function showSource(error: unknown): void {
   if (error instanceof Error && error.stack !== undefined) Reflect.set(error, "stack", withSourcePlaces(error.stack, __dirname));
 }

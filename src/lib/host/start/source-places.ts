@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { join } from "node:path";
 
-/** A part of a program with a line and a column, as the end of a stack frame has it. The folder before it is cut separately. */
+/** Matches a bundle's file name, line and column at the end of a stack frame. The folder before it is removed separately. */
 const PLACE = /([\w-]{1,100}-[0-9A-Z]{8}\.js):(\d{1,7}):(\d{1,5})/y;
 
 /** A decoded map takes megabytes, so it may be collected between two errors. */
@@ -25,7 +25,7 @@ function sourcePlaceOf(folder: string, [, part = "", line, column]: RegExpExecAr
   }
 }
 
-/** Replaces each place in the bundled programs of `folder` with its place in the source. The maps are read only if the text has one. */
+/** Replaces positions in the bundles of `folder` with source positions. Source maps are read only if the text has such a position. */
 export function withSourcePlaces(text: string, folder: string = import.meta.dirname): string {
   const prefix = join(folder, "/");
   if (!text.includes(prefix)) return text;

@@ -15,7 +15,7 @@ export interface RequestedNames {
   readonly ips: readonly string[];
   readonly emails: readonly string[];
   readonly uris: readonly string[];
-  /** It has further common names, or alternative names of other types. Clients may match a host against those too. */
+  /** Set if the request has more common names, or alternative names of other types. Clients may match a host against those too. */
   readonly hasOtherNames?: true;
   /** From the request itself, with Kubernetes' names. A signer decides by those of the CertificateSigningRequest. */
   readonly usages: readonly string[];
@@ -48,8 +48,8 @@ const subjectParts = ({ subject }: CertificateRequest): readonly (readonly DerEl
 const joined = (tag: number, parts: readonly Bytes[]): Bytes => tagged(tag, Buffer.concat(parts));
 
 /**
- * Whether the subject is exactly the DER of what `requestedNames` reads in it. OpenSSL also reads BER and wide strings, in which a group would
- * pass the checks unseen.
+ * Whether the subject is exactly the DER encoding of what `requestedNames` reads from it. OpenSSL also accepts BER and wide strings, in
+ * which a group could slip past the checks.
  */
 export function hasPlainSubject({ subject }: CertificateRequest): boolean {
   const rewritePart = (part: DerElement): Bytes[] => {
@@ -61,7 +61,7 @@ export function hasPlainSubject({ subject }: CertificateRequest): boolean {
   return equalBytes(joined(TAG.sequence, relatives), subject.whole);
 }
 
-/** The same for the alternative names: OpenSSL also reads a name or an address that comes in pieces. */
+/** Like `hasPlainSubject`, for the alternative names. OpenSSL also accepts a name or an address that is encoded in several pieces. */
 export function hasPlainAlternativeNames(request: CertificateRequest): boolean {
   const extension = extensionOf(request, ID.alternativeNames);
   const names = elementsIn(elementsIn(extension)[0])

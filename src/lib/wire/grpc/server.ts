@@ -41,9 +41,9 @@ export interface GrpcCall {
   readonly isOpen: boolean;
   /** Reports how many bytes the handler buffers until the client has sent everything. They count against its connection. */
   hold(bytes: number): void;
-  /** Reports state of the call that is no buffer, such as watchers: this many bytes more, or fewer. */
+  /** Adjusts the memory that is charged for the call's state other than buffers, such as watchers. `bytes` may be negative. */
   keep(bytes: number): void;
-  /** Reports the size of the messages that the handler has set aside. Until it is 0 again, the client's window is not enlarged. */
+  /** Reports the size of the handler's backlog. The client gets no window updates until that is 0 again. */
   throttle(backlogBytes: number): void;
   /** Called once when the call ends, however it ended. */
   onOver: (() => void) | undefined;
@@ -308,7 +308,7 @@ class ServerCall implements GrpcCall, Part {
     if (this.#over) return;
     if (message.length <= HTTP2_LIMITS.OUT_PAUSE_BYTES) this.write(message);
     else {
-      // Data in one part waits without being copied.
+      // Send prefix and message separately, so that the message can be queued without being copied.
       this.accept();
       for (const part of [Buffer.from(messageHead(message.length)), message])
         this.#session.connection.sendData(this.#stream, NO_BYTES, part, false);

@@ -70,7 +70,7 @@ export class HttpExchange implements Part {
     this.#host.heldBytes += bytes;
     return this.#host.heldBytes <= HTTP2_LIMITS.HELD_BYTES_MAX;
   }
-  /** Reports state of the request that is no buffer, such as watchers: this many bytes more, or fewer. */
+  /** Adjusts the memory that is charged for the request's state other than buffers, such as watchers. `bytes` may be negative. */
   keep(bytes: number): void {
     this.#host.connection.keep(this.#stream, bytes);
   }

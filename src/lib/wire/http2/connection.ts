@@ -194,7 +194,7 @@ export class Http2Connection<App = unknown> {
   get keptBytes(): number {
     return this.#keptBytes;
   }
-  /** Counts this many bytes more, or fewer, until the stream is closed in both directions. */
+  /** Adjusts the memory that is charged for the stream until it is closed in both directions. `bytes` may be negative. */
   keep(stream: Http2Stream<App>, bytes: number): void {
     if (this.#streams.get(stream.id) !== stream) return;
     stream.keptBytes += bytes;
@@ -541,7 +541,7 @@ export class Http2Connection<App = unknown> {
     if (end - from !== 4) throw new ConnectionError(ERROR.frameSize, "RST_STREAM");
     if (streamId === NO_STREAM || this.#isIdle(streamId)) throw new ConnectionError(ERROR.protocol, "RST_STREAM on an idle stream");
     const stream = this.#streams.get(streamId);
-    // The reset crossed the end of our response.
+    // The reset was sent before the end of the response reached the peer.
     if (stream === undefined) return this.#countEcho();
     // Cancelling is how clients end a watch or a single keep-alive. Only work that is abandoned before any response is a rapid reset.
     if (!stream.headersSent) this.#countReset();
@@ -761,13 +761,13 @@ export class Http2Connection<App = unknown> {
       this.#writeFrame(streamId, NO_BYTES, bytes.subarray(at, at + frameBytes), endStream && at + frameBytes >= bytes.length);
   }
 
-  /** Continues large data. Call it in a later loop turn, when the socket has drained. */
+  /** Resumes sending large data. Call it in a later loop turn, when the socket has drained. */
   nextBurst(): void {
     if (!this.#isBurstOver) return;
     this.#isBurstOver = false;
     this.#pumpBlocked();
   }
-  /** With wide windows, a response of 100 MB would be copied into frames in one turn. Small data is never delayed. */
+  /** Splits large data into bursts. With large windows, a 100 MB response would otherwise be framed in one turn. Small data is never delayed. */
   #endsBurst(bytes: Bytes): boolean {
     if (bytes.length <= BURST_BYTES || this.#pacing === undefined) return false;
     if (this.#out.length + this.#pacing.socketBytes() < BURST_BYTES) return false;

@@ -35,8 +35,8 @@ export class FloodGuard {
   }
 
   /**
-   * Counts a PING, a WINDOW_UPDATE, or the reset of a closed stream. It is idle only beyond what our own DATA frames explain:
-   * otherwise a busy client would count as a flood.
+   * Counts a PING, a WINDOW_UPDATE, or the reset of a closed stream. Only frames beyond those that the sent DATA frames explain count as
+   * idle. Otherwise a busy client would look like a flood.
    */
   echo(): boolean {
     return ++this.#echoes > this.dataFramesSent * ECHOES_A_DATA_FRAME && this.idle();

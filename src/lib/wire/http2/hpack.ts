@@ -55,7 +55,7 @@ export class HpackDecoder {
       size += field[0].length + field[1].length + FIELD_OVERHEAD;
       if (size <= this.#listMax) list.push(field);
     }
-    // The block is a view of the socket's chunk.
+    // Drop the reference, because the block is a view that keeps the socket's chunk alive.
     this.#bytes = NO_BYTES;
     return size <= this.#listMax ? list : "tooLarge";
   }

@@ -3,7 +3,7 @@ import { DEFAULT_MAX_FRAME } from "./constants.js";
 
 /** Largest frame payload that we accept and announce (the protocol's minimum). */
 export const FRAME_BYTES_MAX = DEFAULT_MAX_FRAME;
-/** Pieces of an incomplete frame before they are joined: each takes some hundred bytes, however small it is. */
+/** The pieces of an incomplete frame are joined at this count, because each takes a few hundred bytes, however small it is. */
 export const FRAME_PIECES_MAX = 64;
 /** A header block over all its CONTINUATIONs, and the header list it decodes to (names + values + 32 a field, RFC 9113 6.5.2). */
 export const HEADER_BLOCK_BYTES_MAX = 32 * 1024;
@@ -15,9 +15,9 @@ export const HEADER_TABLE_BYTES = 4_096;
 /** Decoded header blocks cached per connection: clients repeat a handful. */
 export const HEADER_CACHE_ENTRIES = 64;
 export const HEADER_CACHE_BLOCK_BYTES_MAX = 1_024;
-/** Their decoded size together: a block of 1 KiB can name 64 KiB of fields. */
+/** Limit on the total decoded size of the cached header blocks. A block of 1 KiB can decode to 64 KiB of fields. */
 export const HEADER_CACHE_BYTES_MAX = 32 * 1024;
-/** Counted for the objects of each open stream, beside its headers. */
+/** The memory that is charged for the objects of each open stream, in addition to its headers. */
 export const STREAM_OVERHEAD_BYTES = 2 * 1024;
 /** Bytes that a peer may send on a stream, and on the whole connection, before we have processed them. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
@@ -28,7 +28,7 @@ export const STREAMS_MAX = 10_000;
 export const OUT_PAUSE_BYTES = 1024 * 1024;
 /** ... and before a peer that does not read is disconnected. */
 export const OUT_CUT_BYTES = 256 * 1024 * 1024;
-/** Larger data is framed this much at a time, as the socket takes it. At least a socket's high-water mark, or no `drain` follows. */
+/** Larger data is framed in bursts of this size, as the socket drains. It must be at least a socket's high-water mark, or no `drain` follows. */
 export const BURST_BYTES = 512 * 1024;
 /** Frames per period without useful work (PING, SETTINGS, PRIORITY, empty DATA, WINDOW_UPDATE, RST_STREAM); more are a flood. */
 export const IDLE_FRAMES_MAX = 10_000;

@@ -10,7 +10,10 @@ interface Shelf {
   readonly bytes: number;
   readonly countMax: number;
   readonly spares: Buffer[];
-  /** More than `countMax`, until the next full collection: TLS keeps each buffer beyond the turn, and one event may go to hundreds of connections. */
+  /**
+   * Buffers beyond `countMax`, kept until the next full GC. TLS holds each buffer beyond the turn, and one event may go to hundreds of
+   * connections.
+   */
   surplus: WeakRef<Buffer[]> | undefined;
 }
 /** The buffers that were made here, by the memory that their parts are views of. */

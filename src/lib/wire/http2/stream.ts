@@ -18,7 +18,7 @@ export class Http2Stream<App = unknown> {
   consumed = 0;
   /** The window is not enlarged for now. */
   paused = false;
-  /** A window update is due, and waits for memory. */
+  /** True if a window update is due but is waiting for memory. */
   isUpdateWaiting = false;
   remoteClosed = false;
   localClosed = false;
@@ -26,7 +26,7 @@ export class Http2Stream<App = unknown> {
   headersSent = false;
   pending: Pending[] | undefined;
   pendingBytes = 0;
-  /** Its share of the connection's `keptBytes`. */
+  /** This stream's share of the connection's `keptBytes`. */
   keptBytes = 0;
   app: App | undefined;
 

@@ -8,7 +8,7 @@ import { type Holder, type SharedMemory, UNCOUNTED } from "./memory.js";
 /** A connection that has sent less cannot have left much in its parser. */
 const SCRUBBED_BYTES_MIN = 1024;
 
-/** What an HTTP/1.1 connection keeps: heads, bodies that are read or not sent yet, and what waits in its socket. */
+/** Tracks the memory of an HTTP/1.1 connection: request heads, bodies that are being read or not sent yet, and its socket's write buffer. */
 class Http1Holder implements Holder {
   readonly memory: SharedMemory;
   readonly #socket: Socket;
@@ -19,10 +19,10 @@ class Http1Holder implements Holder {
   #requestBytes = 0;
   #upgradeBytes = 0;
   #bodyBytes = 0;
-  /** Since the last head, without bodies of a known length. */
+  /** The bytes received since the last head, excluding bodies of a known length. */
   #arrivingBytes = 0;
   #lastChunkBytes = 0;
-  /** The last one whose head was complete, until it has ended. */
+  /** The last request whose head was complete, until it has ended. */
   #request: IncomingMessage | undefined;
 
   constructor(socket: Socket, memory: SharedMemory) {
@@ -32,7 +32,7 @@ class Http1Holder implements Holder {
   get keptBytes(): number {
     return this.#requestBytes + this.#upgradeBytes + this.#arrivingBytes;
   }
-  /** What waits in the socket is mostly a part of a counted body, so the larger of the two counts. */
+  /** The socket's write buffer is mostly part of a body that is already counted, so only the larger of the two is charged. */
   get heldBytes(): number {
     const buffered = Math.max(this.#bodyBytes, this.#socket.writableLength) + (this.upgraded?.heldBytes ?? 0);
     return this.keptBytes + buffered;
@@ -55,7 +55,7 @@ class Http1Holder implements Holder {
     const bytes = this.#endHead(request);
     this.#request = request;
     this.keep(bytes);
-    // It stays counted until the connection is closed.
+    // The parser's memory stays charged until the connection is closed.
     if (this.#slots.bytes > PARSER_BYTES_MAX) {
       response.shouldKeepAlive = false;
       return;
@@ -66,14 +66,14 @@ class Http1Holder implements Holder {
       if (this.#request === request) this.#request = undefined;
       this.keep(-bytes);
     };
-    // A body may go on after its response.
+    // The request's body may still be arriving after the response has ended.
     response.on("close", () => (request.complete ? end() : request.once("end", end)));
   }
   beginUpgrade(request: IncomingMessage): void {
     this.#upgradeBytes = this.#endHead(request);
     this.memory.note(this);
   }
-  /** Returns the memory of the request. */
+  /** Returns the memory to charge for the request. */
   #endHead({ url = "", rawHeaders }: IncomingMessage): number {
     let textBytes = url.length;
     for (const text of rawHeaders) textBytes += text.length;
@@ -82,7 +82,7 @@ class Http1Holder implements Holder {
     const lines = rawHeaders.length / 2;
     this.#slots.note(lines, bytes);
     this.#arrivingBytes = 0;
-    // Once in the parser, and once as strings.
+    // The head is stored twice: in the parser, and as strings.
     return 2 * bytes + lines * ITEM_OVERHEAD_BYTES + REQUEST_OVERHEAD_BYTES;
   }
   keep(bytes: number): void {
@@ -104,7 +104,7 @@ class Http1Holder implements Holder {
 const HOLDERS = new WeakMap<Duplex, Http1Holder>();
 const isChunked = ({ headers }: IncomingMessage): boolean => headers["transfer-encoding"] !== undefined;
 
-/** From now on the connection counts against `memory`. For other sockets the functions below count nothing. */
+/** Starts charging the connection to `memory`. The functions below do nothing for sockets that are not registered here. */
 export function countHttp1(socket: Socket, memory: SharedMemory): void {
   if (socket.destroyed) return;
   const holder = new Http1Holder(socket, memory);
@@ -137,7 +137,7 @@ export function countUpgraded(socket: Duplex, protocol: { readonly heldBytes: nu
   const holder = HOLDERS.get(socket);
   if (holder !== undefined) holder.upgraded = protocol;
 }
-/** Reports state of a request that is no buffer, such as watchers: this many bytes more, or fewer. */
+/** Adjusts the memory that is charged for a request's state other than buffers, such as watchers. `bytes` may be negative. */
 export const keepFor = (socket: Duplex, bytes: number): void => HOLDERS.get(socket)?.keep(bytes);
 
 /** Call it when a write has returned false, or the buffers of an upgraded connection have grown. */
@@ -159,7 +159,7 @@ export function whenRoomForBody(response: ServerResponse, bytesMax: number, read
   const holder = bytes < COUNTED_BYTES_MIN ? undefined : HOLDERS.get(request.socket);
   if (holder === undefined) return read();
   holder.memory.whenRoom(bytes, () => {
-    // A chunked body counts as the largest one only while it arrives: most are small, and a watch's response lasts for hours.
+    // A chunked body is charged at the maximum size only while it arrives: most are small, and a watch's response lasts for hours.
     if (!response.writableEnded) holder.holdUntilClosed(isUnknown ? request : response, bytes);
     read();
   });

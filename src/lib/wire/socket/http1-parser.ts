@@ -5,9 +5,9 @@ import { Duplex } from "node:stream";
 
 const SLOTS = 32;
 
-/** An upper bound of what one connection's parser keeps. */
+/** Tracks an upper bound on the memory that one connection's parser retains. */
 export class ParserSlots {
-  /** Heads that have not been overwritten whole: each has fewer lines than the one before. */
+  /** Heads that have not been completely overwritten. Each has fewer lines than the one before. */
   readonly #heads: { readonly lines: number; readonly bytesWithEarlier: number }[] = [];
 
   get bytes(): number {

@@ -4,7 +4,7 @@ export const HANDSHAKE_TIMEOUT_MS = 10_000;
 export const LINGER_MS = 2_000;
 /** The same for a WebSocket, whose last messages may still be on their way. */
 export const WEBSOCKET_LINGER_MS = 5_000;
-/** Memory limit for all connections of a process together: incomplete requests and unsent answers. */
+/** Memory limit for all connections of a process together. It covers incomplete requests and unsent responses. */
 export const CONNECTIONS_BYTES_MAX = 512 * 1024 * 1024;
 /** Checks for idle connections per keep-alive interval or timeout, whichever is shorter. */
 export const KEEPALIVE_LOOKS = 4;
@@ -16,10 +16,10 @@ export const MUCH_BYTES = 4 * 1024;
 export const DESCRIPTORS_RESERVED = 150;
 /** An upload begins when this many times its size is free, or half of the limit. */
 export const ROOM_FACTOR = 64;
-/** How often waiting uploads are checked, and when one begins anyway: then the connection that uses most may be closed for it. */
+/** How often waiting uploads are checked, and how long until one starts anyway. The connection that uses the most memory may then be closed. */
 export const ROOM_LOOK_MS = 50;
 export const ROOM_WAIT_MS_MAX = 10_000;
-/** A large response is produced only while its thread's connections use less than this part of the limit, and only so many at a time. */
+/** Large responses are produced only while the thread's connections use less than this share of the limit, and only this many at a time. */
 export const RESPONSES_SHARE = 1 / 4;
 export const RESPONSES_RUNNING_MAX = 2;
 /** While large responses wait for memory, a connection that uses this much and makes no progress for this long is closed. */
@@ -27,14 +27,14 @@ export const STALLED_BYTES_MIN = 1024 * 1024;
 export const STALLED_MS_MAX = 5_000;
 /** Smaller HTTP/1.1 bodies are not counted: a connection's own buffers are as large. */
 export const COUNTED_BYTES_MIN = 16 * 1024;
-/** Unsent bytes of a connection at which responses that are produced on demand wait. At least a socket's high-water mark, or no `drain` follows. */
+/** Responses that are produced on demand pause at this many unsent bytes. It must be at least a socket's high-water mark, or no `drain` follows. */
 export const BUSY_BYTES = 64 * 1024;
-/** Counted for the objects of an open HTTP/1.1 request, and for each of its header lines or WebSocket messages. */
+/** The memory that is charged for the objects of an open HTTP/1.1 request, and for each header line or WebSocket message. */
 export const REQUEST_OVERHEAD_BYTES = 4 * 1024;
 export const ITEM_OVERHEAD_BYTES = 200;
 /** An HTTP/1.1 connection is closed after a response if Node's parser would keep more than this of its heads. */
 export const PARSER_BYTES_MAX = 16 * 1024;
 /** A chunked request may end with trailers, which Node limits like a head. No listener allows larger heads. */
 export const TRAILER_BYTES_MAX = 1024 * 1024;
-/** Messages of a WebSocket that wait for their reader before the socket is paused. */
+/** The socket is paused when this many WebSocket messages are unread. */
 export const WEBSOCKET_UNREAD_MAX = 16;

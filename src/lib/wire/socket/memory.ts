@@ -30,7 +30,7 @@ interface Waiting {
 export class SharedMemory {
   readonly #max: number;
   readonly #holders = new Set<Holder>();
-  /** At most one for each request that is being served. */
+  /** There is at most one entry for each request that is being served. */
   readonly #waiting = new Set<Waiting>();
   #total = 0;
   #kept = 0;
@@ -45,7 +45,7 @@ export class SharedMemory {
     return this.#total;
   }
 
-  /** Without the `keptBytes` that the last `recount` found. */
+  /** The total, less the `keptBytes` that the last `recount` found. */
   get buffered(): number {
     return this.#total - this.#kept;
   }
@@ -74,7 +74,7 @@ export class SharedMemory {
   get #isOver(): boolean {
     return this.#total > this.#max / 2 && this.#processTotal > this.#max;
   }
-  /** The other thread may exceed the limit while nothing happens on this one. */
+  /** Polls the total, because the other thread may push it over the limit while this one is idle. */
   #watch(): void {
     if (this.#isWatching || this.#threads === undefined || this.#total <= this.#max / 2) return;
     this.#isWatching = true;
@@ -129,7 +129,7 @@ export class SharedMemory {
     if (this.#waiting.size > 0) setTimeout(this.#admit, ROOM_LOOK_MS).unref();
   };
 
-  /** Updates `total`, and returns the holder that uses most. */
+  /** Updates `total`, and returns the holder that uses the most memory. */
   recount(): Holder | undefined {
     let largest: Holder | undefined;
     let kept = 0;
@@ -153,7 +153,7 @@ export class SharedMemory {
 }
 
 const BY_LIMIT = new Map<number, SharedMemory>();
-/** The budget of all listeners of this thread that name this limit, whatever their address and protocol. */
+/** Returns the budget that all listeners of this thread with the same limit share, regardless of their address and protocol. */
 export function sharedMemory(bytesMax = CONNECTIONS_BYTES_MAX): SharedMemory {
   const memory = BY_LIMIT.get(bytesMax) ?? new SharedMemory(bytesMax);
   BY_LIMIT.set(bytesMax, memory);

@@ -6,7 +6,7 @@ import { DESCRIPTORS_RESERVED } from "./limits.js";
 export class OpenSockets implements Iterable<Socket> {
   readonly #max: number;
   readonly #all = new Set<Socket>();
-  /** Those that may not have sent anything yet, oldest first. */
+  /** Sockets that may not have sent anything yet, oldest first. */
   readonly #silent = new Set<Socket>();
 
   constructor(max: number) {
@@ -14,8 +14,8 @@ export class OpenSockets implements Iterable<Socket> {
   }
 
   /**
-   * Returns false, and closes the socket, if there is no room for it. The system gives out the lowest free descriptor, so a high one proves
-   * that all lower ones are taken, by whichever listener or thread: nothing has to be counted.
+   * Closes the socket and returns false if there is no room for it. The kernel assigns the lowest free descriptor, so a high one proves
+   * that all lower ones are in use, by any listener or thread. Nothing has to be counted.
    */
   admit(socket: Socket, descriptor: number | undefined): boolean {
     const isReserved = descriptor !== undefined && descriptor >= firstReservedDescriptor();
@@ -63,7 +63,7 @@ function firstReservedDescriptor(): number {
   return firstReserved;
 }
 
-/** RLIMIT_NOFILE, which only Linux shows cheaply. */
+/** Returns RLIMIT_NOFILE, which only Linux exposes cheaply. */
 function openFilesMax(): number {
   try {
     return Number(/Max open files\s+(\d+)/.exec(readFileSync("/proc/self/limits", "utf8"))?.[1] ?? Number.POSITIVE_INFINITY);

@@ -25,7 +25,7 @@ export class ResponseQueue {
     return this.#waiting.length;
   }
 
-  /** Resolves when the response may be produced. Call `leave` when its connection counts it, or when it has failed. */
+  /** Resolves when the response may be produced. Call `leave` once it is charged to its connection, or has failed. */
   enter(): Promise<void> {
     return new Promise((begin) => {
       this.#waiting.push(begin);
@@ -46,7 +46,7 @@ export class ResponseQueue {
     if (this.#waiting.length > 0) this.#timer ??= setInterval(() => this.#look(), ROOM_LOOK_MS).unref();
     else this.#stopLooking();
   }
-  /** Clients that read very slowly are never stalled, so after ROOM_WAIT_MS_MAX one response begins without room. */
+  /** Clients that read very slowly never count as stalled, so after ROOM_WAIT_MS_MAX one response starts even without free memory. */
   #mayBegin(): boolean {
     return this.#hasRoom || this.#blockedMs >= ROOM_WAIT_MS_MAX;
   }

@@ -81,7 +81,7 @@ export class Http2Sockets {
   take(socket: Socket, session: (events: SessionEvents, at: Http2Socket) => Session): void {
     this.#sockets.add(new Http2Socket(socket, this.#shared, session));
   }
-  /** Sends GOAWAY on all connections. Their streams go on. */
+  /** Sends GOAWAY on all connections. Open streams continue. */
   sendAway(): void {
     for (const socket of this.#sockets) socket.sendAway();
   }
@@ -243,7 +243,7 @@ export class Http2Socket implements Holder {
     // Include output that this turn has not written yet: otherwise a producer that always has data would never see the socket fill.
     return this.#socket.writableLength + this.#session.connection.unwrittenBytes > HTTP2_LIMITS.OUT_PAUSE_BYTES;
   }
-  /** The same for producers that lose nothing by waiting, and so need not fill a buffer. */
+  /** True if producers that lose nothing by waiting should pause, instead of filling a buffer. */
   get isBusy(): boolean {
     return this.#socket.writableLength + this.#session.connection.unwrittenBytes > BUSY_BYTES;
   }

@@ -31,8 +31,8 @@ export const hasBody = ({ headers }: IncomingMessage): boolean =>
 const RAW_UPGRADES_NODE_MAX = 24;
 
 /**
- * Newer versions of Node.js parse the body of an upgrade, and hand over a wrapper that is no socket, so its memory would not be counted.
- * There such requests are served as ordinary ones, if `applies`.
+ * Newer versions of Node.js parse the body of an upgrade and pass a wrapper instead of the socket, so its memory would not be counted. On
+ * those versions, such a request is served as an ordinary one if `applies` returns true.
  */
 export function declineUpgradesWithBody(server: Server, applies: (request: IncomingMessage) => boolean = () => true): void {
   if (Number.parseInt(process.versions.node, 10) <= RAW_UPGRADES_NODE_MAX) return;

@@ -29,9 +29,9 @@ export function acceptance(request: Asking, protocol: string): Readonly<Record<s
 }
 
 export interface WebSocketOptions {
-  /** Messages that are written are text in UTF-8. */
+  /** If set, written messages are sent as UTF-8 text. */
   readonly text?: boolean;
-  /** Of a message of the client. */
+  /** Maximum size of a message from the client. */
   readonly bytesMax?: number;
   /** Time for the client to read the rest and to close the connection. */
   readonly lingerMs?: number;
@@ -48,7 +48,7 @@ export class WebSocketStream extends Duplex {
   /** Sizes of the messages that were pushed, of which the last `readableLength` are unread. */
   readonly #pushed: number[] = [];
   #pushedBytes = 0;
-  /** The last ping that came while a pong was unsent. RFC 6455, 5.5.3 allows to answer only that one. */
+  /** The last ping that arrived while a pong was unsent. RFC 6455, 5.5.3 allows responding to only that one. */
   #ping: Bytes | undefined;
   #isPongUnsent = false;
   #closeCode: number = CLOSE.normal;

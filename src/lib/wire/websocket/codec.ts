@@ -28,7 +28,7 @@ interface Head {
 export class WebSocketReader {
   readonly #masked: boolean;
   readonly #bytesMax: number;
-  /** The beginning of a frame, and how many bytes it needs. */
+  /** The received part of an incomplete frame, and the number of bytes that the frame needs. */
   readonly #rest = new ByteCollector();
   #restNeeds = 0;
   readonly #message = new ByteCollector();

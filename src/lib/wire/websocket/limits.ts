@@ -2,5 +2,5 @@
 export const MESSAGE_BYTES_MAX = 1024 * 1024;
 /** Payload of a control frame. Source: RFC 6455, 5.5. */
 export const CONTROL_BYTES_MAX = 125;
-/** Frames in one message. Ours: empty ones could go on for ever. */
+/** Maximum number of frames in one message. This limit is Trimast's own: empty frames could otherwise continue forever. */
 export const FRAGMENTS_MAX = 1_024;

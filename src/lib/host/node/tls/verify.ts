@@ -31,7 +31,7 @@ export function refuseCertificate(socket: TLSSocket, files: TlsFiles, loaded: Lo
 
 const CHAINS = new PeerChains();
 
-/** A peer needs a chain without a revoked certificate, and Node.js must not have linked a revoked one to its own. */
+/** The peer needs a chain without a revoked certificate, and the chain that Node.js has linked for it must not contain one either. */
 function refuseRevoked(socket: TLSSocket, { revoked, authorities }: Loaded): string | undefined {
   let refusal: string | undefined;
   const isRevoked = ({ serialNumber }: X509Certificate): boolean => {
