@@ -1,23 +1,23 @@
 import type { Caller } from "./callers.js";
 
-/** A right in all namespaces. */
+/** A permission that applies in all namespaces. */
 interface Right {
   readonly verb: string;
   readonly group: string;
   readonly resource: string;
 }
 
-/** Paths of the API that are not Kubernetes'. Each needs the right to its URL first. */
+/** Describes API paths that Kubernetes does not have. A request must first be authorized for its URL. */
 export interface Route {
   readonly methods: readonly string[];
-  /** One that ends with `*` is a prefix. */
+  /** A path that ends with `*` is a prefix. */
   readonly paths: readonly string[];
   readonly purpose: string;
-  /** What gives the same in Kubernetes. */
+  /** The permissions that give equivalent access in Kubernetes. */
   readonly needs: readonly Right[];
-  /** A rule for the URL that begins with this replaces `needs`. */
+  /** An authorization rule for the URL with this prefix is accepted instead of `needs`. */
   readonly orRuleFor?: string;
-  /** So does membership in this group. */
+  /** Membership in this group is also accepted instead of `needs`. */
   readonly orGroup?: string;
   readonly admits: readonly Caller[];
 }

@@ -21,7 +21,7 @@ import {
   type VolumeFolder,
 } from "../../node/kubelet/index.js";
 
-/** The one key of a controller that looks at all nodes. */
+/** The only queue key of a controller that reconciles all nodes together. */
 const ALL = "nodes";
 
 const ingressClassRow: ControllerRow = {
@@ -41,7 +41,7 @@ const ingressClassRow: ControllerRow = {
   },
 };
 
-/** Runs the provisioner from the moment at which a node has volumes. */
+/** Starts the provisioner as soon as any node has the volumes add-on. */
 const volumesRow: ControllerRow = {
   name: "node-folder",
   account: "node-folder",
@@ -68,7 +68,7 @@ const volumesRow: ControllerRow = {
     };
   },
 };
-/** A node whose volumes are switched off makes no new ones, but still grows and removes those that it has. */
+/** A node whose volumes add-on is switched off creates no new volumes, but still expands and removes existing ones. */
 function folderOf(client: RestClient, node: Node | undefined): VolumeFolder | undefined {
   if (node === undefined || !reportsAddons(node) || !isNodeReady(node)) return undefined;
   const { name } = node.metadata;
@@ -77,7 +77,7 @@ function folderOf(client: RestClient, node: Node | undefined): VolumeFolder | un
   return { ...folder, make: async () => ({ impossible: `volumes are switched off on node ${name}; run the pod on another node` }) };
 }
 
-/** Stands for election and writes what nodes may not. */
+/** Runs the add-on controllers under leader election. They write the objects that nodes are not authorized to write. */
 export const startAddonControllers = (options: ControllersOptions): RunningControllers =>
   runControllers([volumesRow, ingressClassRow, balancerAddressRow, ingressAddressRow], options);
 

@@ -11,7 +11,7 @@ export interface ClusterBackup {
   readonly formatVersion: typeof BACKUP_VERSION;
   /** Checksum at the end of the snapshot that it was written with. */
   readonly snapshot?: string;
-  /** An ISO time, since release 0.5.0. The file's own time changes when it is copied. */
+  /** An ISO timestamp, present since release 0.5.0. The file's modification time is no substitute, because copying changes it. */
   readonly savedAt?: string;
   readonly spec: ClusterSpec;
   readonly provenance?: ClusterFile["provenance"];
@@ -61,7 +61,7 @@ export function clusterBackupOf(dataDir: string, file: Pick<ClusterFile, "spec" 
   };
 }
 
-/** The file beside the snapshot that ends with `checksum`. */
+/** Returns the contents of the `.cluster` file that accompanies the snapshot with this `checksum`. */
 export const clusterBackupText = (backup: ClusterBackup, checksum: string): string =>
   `${JSON.stringify({ ...backup, snapshot: checksum, savedAt: new Date().toISOString() }, undefined, 2)}\n`;
 
@@ -97,7 +97,7 @@ function parse(path: string): ClusterBackup {
   return checkNames(path, value as ClusterBackup);
 }
 
-/** The file may come from elsewhere, and these names become folders that a restore writes and `reset` deletes. */
+/** Validates names, because the file may be untrusted and they become folders that a restore writes and `reset` deletes. */
 function checkNames(path: string, backup: ClusterBackup): ClusterBackup {
   const volumes = backup.volumes ?? [];
   if (!Array.isArray(volumes)) throw new ClusterBackupUnreadable(`${path} is incomplete`);
@@ -122,7 +122,7 @@ export function placeKeys(dataDir: string, { keys }: ClusterBackup): void {
   if (existsSync(join(directory, "ca.crt"))) return;
   mkdirSync(directory, { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE });
   // Only names that are expected: the file may come from elsewhere.
-  // ca.crt comes last: a repeated restore takes it as the sign that all keys are there.
+  // Write ca.crt last, because a repeated restore takes it as the sign that all keys are present.
   for (const name of KEPT_KEYS.toReversed()) {
     const text = keys[name];
     if (text !== undefined) replaceFile(join(directory, name), text);

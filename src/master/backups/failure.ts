@@ -1,6 +1,6 @@
 import { writeFailureOf } from "../../lib/host/folders/index.js";
 
-/** A backup could not be saved, or an expired one not be deleted. */
+/** Thrown if a backup could not be saved, or an expired one could not be deleted. */
 export class BackupFailed extends Error {
   override readonly name = "BackupFailed";
   readonly fix: string;

@@ -15,7 +15,7 @@ const FOLDER_OPTIONS = { recursive: true, mode: CLUSTER_LIMITS.DIRECTORY_MODE } 
 
 const defaultFolder = (dataDir: string): string => resolve(dataDir, "backups");
 
-/** One master of one data directory. */
+/** Identifies the master that owns a backup folder. */
 export interface Owner {
   readonly dataDir: string;
   readonly name: string;
@@ -43,7 +43,7 @@ export function findFolder({ dataDir, name, spec }: Owner): string {
 }
 export const createFolder = async (folder: string): Promise<void> => void (await mkdir(folder, FOLDER_OPTIONS));
 
-/** Windows allows no colon in a file's name. */
+/** Colons are removed from the time, because Windows does not allow them in file names. */
 export const fileNameOf = ({ name, time, reason, release }: Omit<Backup, "path">): string =>
   `${name}_${time.toISOString().replaceAll(":", "")}_${reason}_${release}.db`;
 
@@ -56,7 +56,7 @@ function parseBackup(folder: string, file: string): Backup | undefined {
 const parseBackups = (folder: string, files: readonly string[]): Backup[] => files.flatMap((file) => parseBackup(folder, file) ?? []);
 const newestFirst = (a: Backup, b: Backup): number => b.time.getTime() - a.time.getTime();
 
-/** What the masters of this data directory have saved, newest first: in the configured folder, and in the default one. */
+/** Lists the backups of this data directory's masters, newest first, from both the configured folder and the default one. */
 export function listBackups(dataDir: string, spec: Pick<ClusterSpec, "backups">): readonly Backup[] {
   const filesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : []);
   const names = filesIn(defaultFolder(dataDir)).flatMap((file) => (file.endsWith(ID_SUFFIX) ? [file.slice(0, -ID_SUFFIX.length)] : []));
@@ -68,7 +68,7 @@ async function readFiles(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch((error: NodeJS.ErrnoException) => (error.code === "ENOENT" ? [] : Promise.reject(error)));
 }
 
-/** One master's, newest first. */
+/** Reads one master's backups, newest first. */
 export async function readBackups(folder: string, name: string): Promise<readonly SizedBackup[]> {
   const own = parseBackups(folder, await readFiles(folder)).filter((backup) => backup.name === name);
   return Promise.all(own.sort(newestFirst).map(async (backup) => ({ ...backup, bytes: (await stat(backup.path)).size })));
@@ -81,7 +81,7 @@ export async function readDisk(folder: string): Promise<Disk> {
   return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
 }
 
-/** The snapshot loses its name first, so that an interruption leaves what `removeUnfinished` removes. */
+/** Renames the snapshot first, so that `removeUnfinished` cleans up after an interruption. */
 export async function removeBackup(path: string): Promise<void> {
   await rename(path, `${path}${PART}`);
   await removeParts(path);
@@ -91,7 +91,7 @@ async function removeParts(path: string): Promise<void> {
   for (const file of [cluster, `${cluster}${PART}`, `${path}${PART}`]) await rm(file, { force: true });
 }
 
-/** What a killed process left. A `.cluster` file without such a part stays: its snapshot may have been compressed or moved. */
+/** Removes the partial files that a killed process left. A `.cluster` file without one is kept: its snapshot may have been compressed or moved. */
 export async function removeUnfinished(folder: string, name: string): Promise<void> {
   const files = await readFiles(folder);
   const begun = files.flatMap((file) => (file.endsWith(PART) ? [file.slice(0, -PART.length)] : [])).filter((file) => !files.includes(file));

@@ -10,10 +10,10 @@ import { type BackupReason, findLast, type NextBackup, planNext, type SizedBacku
 import { saveBackup } from "./save.js";
 import type { Chunks } from "./write.js";
 
-/** The member of this process. */
+/** The store member that runs in this process. */
 export interface BackupSource {
   snapshot(): Chunks;
-  /** Why its data must not replace a good backup; undefined if it may. */
+  /** Returns why the member's data must not replace a good backup, or undefined if it may. */
   doubt(): string | undefined;
 }
 
@@ -21,25 +21,25 @@ export interface KeeperOptions {
   /** The cluster's directory. */
   readonly dataDir: string;
   readonly name: string;
-  /** As the master was started with. */
+  /** The cluster's spec as it was when the master started. */
   readonly cluster: ClusterSpec;
   readonly settings: BackupSettings;
   readonly source: BackupSource;
   readonly host: Pick<Host, "clock" | "log">;
 }
 
-/** The backups of one running master. */
+/** Schedules and saves the backups of one running master. */
 export class BackupKeeper {
   readonly #options: KeeperOptions;
   readonly #task: DelayedTask;
   readonly #startedAtMonotonicMs: number;
-  /** As of the last look at the folder, newest first. */
+  /** The backups found by the last scan of the folder, newest first. */
   #backups: readonly SizedBackup[] = [];
   #failure: BackupFailed | undefined;
-  /** The last failure to read the folder. It ends when that works again; any other ends with the next backup. */
+  /** The last failure to read the folder. A successful read clears it, whereas other failures are cleared only by the next backup. */
   #unreadable: BackupFailed | undefined;
   #failures = 0;
-  /** Ends when the folder is not in use. */
+  /** Serializes access to the folder. */
   #queue: Promise<unknown> = Promise.resolve();
   /** Callers with the same reason share a backup, which bounds the queue. */
   readonly #requested = new Map<BackupReason, Promise<{ readonly path: string }>>();
@@ -49,7 +49,7 @@ export class BackupKeeper {
     this.#options = options;
     const { clock } = options.host;
     this.#startedAtMonotonicMs = clock.monotonicMs();
-    // The failure is in the status and the log already.
+    // The failure has already been logged and recorded in the status.
     const failed = (): void => {};
     this.#task = new DelayedTask({ clock, failed, againMs: Math.min(RETRY_MS, options.settings.intervalMs), run: () => this.#look() });
   }
@@ -69,7 +69,7 @@ export class BackupKeeper {
     });
   }
 
-  /** Saves one now, or after the one under way. Rejects with BackupFailed. */
+  /** Saves a backup now, or after the one in progress. Rejects with BackupFailed. */
   save(reason: BackupReason): Promise<{ readonly path: string }> {
     const saved = this.#requested.get(reason) ?? this.#enqueue(() => this.#save(reason)).finally(() => this.#requested.delete(reason));
     this.#requested.set(reason, saved);
@@ -140,7 +140,7 @@ export class BackupKeeper {
   async #save(reason: BackupReason): Promise<{ readonly path: string }> {
     const { dataDir, name, cluster, settings, host } = this.#options;
     this.#refuseToContinue();
-    // The directory's file follows the masters and nodes that were added since the start.
+    // Read the cluster file again, because it includes the masters and nodes that were added since the start.
     const { spec, addedNodes = [] } = readClusterFile(dataDir) ?? { spec: cluster };
     const file = { spec: { ...spec, ...((cluster.backups ?? spec.backups) && { backups: settings }) }, addedNodes };
     const saved = await saveBackup({ dataDir, name, reason, file, chunks: this.#readChunks(), time: new Date(host.clock.wallMs()) });

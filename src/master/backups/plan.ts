@@ -8,10 +8,10 @@ export interface Backup {
   readonly path: string;
   /** The master that saved it. */
   readonly name: string;
-  /** When it was begun. */
+  /** When the backup was started. */
   readonly time: Date;
   readonly reason: BackupReason;
-  /** Of the program that saved it. */
+  /** The release of the program that saved the backup. */
   readonly release: string;
 }
 export interface SizedBackup extends Backup {
@@ -27,7 +27,7 @@ export interface Schedule {
   readonly backups: readonly Backup[];
   readonly release: string;
   readonly intervalMs: number;
-  /** Both by the wall clock. */
+  /** Both times are wall-clock times. */
   readonly startedMs: number;
   readonly nowMs: number;
 }
@@ -54,12 +54,12 @@ export interface RoomRequest {
   readonly disk: Disk;
   readonly reason: BackupReason;
   readonly bytes: number;
-  /** The part of `bytes` that is on the disk already. */
+  /** The part of `bytes` that is already on disk. */
   readonly writtenBytes: number;
   readonly diskPercent: number;
 }
 
-/** Why a backup may not be written, or not be continued. */
+/** Returns an error if there is not enough disk space to start or continue the backup. */
 export function refuseRoom(request: RoomRequest): BackupFailed | undefined {
   const { folder, disk, reason, bytes, writtenBytes, diskPercent } = request;
   if (reason !== "recovery" && bytes > shareOf(disk, request))
@@ -76,14 +76,14 @@ export function refuseRoom(request: RoomRequest): BackupFailed | undefined {
 }
 
 export interface Retention extends Pick<BackupSettings, "keep" | "diskPercent"> {
-  /** One master's, newest first. */
+  /** The backups of one master, newest first. */
   readonly backups: readonly SizedBackup[];
-  /** The one that was just verified. */
+  /** The backup that was just verified. */
   readonly saved: Backup;
   readonly disk: Disk;
 }
 
-/** The backups to delete. That of a recovery may have the only copy of some writes: it stays, and takes no other's place. */
+/** Selects the backups to delete. A recovery's backup may hold the only copy of some writes, so it is kept and does not count toward the limit. */
 export function selectExpired(retention: Retention): readonly SizedBackup[] {
   const { backups, saved, keep, disk } = retention;
   if (saved.reason === "recovery") return [];

@@ -10,7 +10,7 @@ import { type Chunks, type WriteBackup, writeBackup } from "./write.js";
 export interface SaveBackup {
   /** The cluster's directory, not the member's. */
   readonly dataDir: string;
-  /** The master's. Only one backup at a time may be saved under a name. */
+  /** The master's name. Only one backup at a time may be saved under a name. */
   readonly name: string;
   readonly reason: BackupReason;
   readonly chunks: Chunks;

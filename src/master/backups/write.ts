@@ -6,7 +6,7 @@ import * as CLUSTER_LIMITS from "../../cluster/limits/index.js";
 import { type ClusterBackup, clusterBackupPath, clusterBackupText } from "./cluster-backup.js";
 import { STEP_BYTES } from "./limits.js";
 
-/** The stream of the Maintenance service. Its last chunk is the SHA-256 of all before. */
+/** The Maintenance service's snapshot stream. Its last chunk is the SHA-256 of all previous ones. */
 export type Chunks = AsyncIterable<{ readonly blob: Uint8Array; readonly remainingBytes: number }>;
 
 export class SnapshotDamaged extends Error {
@@ -18,13 +18,13 @@ export const PART = ".part";
 export interface WriteBackup {
   readonly path: string;
   readonly chunks: Chunks;
-  /** What goes into the `.cluster` file; there is none without. */
+  /** The contents of the `.cluster` file. If this is absent, no such file is written. */
   readonly cluster?: ClusterBackup | undefined;
-  /** Called before the first byte and at intervals. It rejects to end the backup. */
+  /** Called before the first byte and at intervals. A rejection aborts the backup. */
   readonly checkRoom?: (size: { readonly bytes: number; readonly writtenBytes: number }) => Promise<void>;
 }
 
-/** The files get their names when both were read back, the snapshot last. A failure leaves nothing. Resolves with the snapshot's size. */
+/** Resolves with the snapshot's size. The files get their final names after both were read back, the snapshot last. A failure leaves no files. */
 export async function writeBackup(backup: WriteBackup): Promise<number> {
   const { path, cluster } = backup;
   const [part, clusterPart] = [`${path}${PART}`, `${clusterBackupPath(path)}${PART}`];
@@ -77,7 +77,7 @@ async function receive(handle: FileHandle, { chunks, checkRoom }: WriteBackup): 
     }
     hash.update(last);
     last = blob;
-    // Unlike `write`, this goes on after a short write.
+    // Unlike `write`, `writeFile` continues after a short write.
     await handle.writeFile(blob);
     bytes += blob.length;
   }

@@ -14,9 +14,9 @@ export class ActRefused extends Error {
 export interface Asked {
   readonly act: Act;
   readonly name: string;
-  /** For `slow` and `slowDisk`. */
+  /** The delay for `slow` and `slowDisk`. */
   readonly delayMs?: number;
-  /** For `cutLink` and `cutOneWay`: the link's other end. */
+  /** The other end of the link, for `cutLink` and `cutOneWay`. */
   readonly peer?: string;
 }
 
@@ -51,7 +51,7 @@ export async function actOn(dataDir: string, { act, name, delayMs = SLOW_MS, pee
     case "start":
       return startMasters(dataDir, { file, spec: file.spec }, [name]);
     case "restart":
-      // It could end itself, but not start again.
+      // This master could stop itself but not start itself again, so a separate process restarts it.
       if (livingMasters(file).some((m) => m.name === name && m.pid === process.pid))
         return void runApart(["restart", name, `--data-dir=${dataDir}`]);
       return restartMasters(dataDir, { file, spec: file.spec }, [name]);

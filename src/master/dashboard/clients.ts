@@ -14,13 +14,13 @@ import { runApart } from "./command.js";
 import { COMMAND_START_MS_MAX } from "./limits.js";
 import { observeCluster } from "./quorum.js";
 
-/** Each call keeps the masters observing for some minutes. */
+/** Each call keeps the masters observing their clients for a few minutes. */
 export async function clientsFrame(dataDir: string, nowMs: () => number): Promise<ClientsFrame> {
   const view = await observeCluster(dataDir);
   return { ...(await observeClients(view)), atMs: nowMs(), isReplay: view.file.recording !== undefined };
 }
 
-/** What the page may say of a fault; the command line has more. */
+/** The fields of a fault that the page may set. The command line has more. */
 const FIELDS: Readonly<Record<string, string>> = {
   kind: "string",
   side: "string",
@@ -44,7 +44,7 @@ export function faultOrderIn(text: string): FaultOrder | undefined {
   }
 }
 
-/** Does what `trimast fault` does, or ends one fault. `hits`: of open watches, as it was set. */
+/** Sets a fault as `trimast fault` does, or ends one. `hits` is the number of open watches that the fault hit when it was set. */
 export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ readonly hits?: number }> {
   const view = await observeCluster(dataDir);
   if (view.file.recording !== undefined) throw new ActRefused("this cluster replays a recording, and takes no faults");
@@ -62,11 +62,14 @@ export async function orderFault(dataDir: string, order: FaultOrder): Promise<{ 
 const waitsToKill = (view: ClusterView): boolean => clientFaultsIn(view).some(({ kind }) => kind === "kill-leader");
 let isStarting = false;
 
-/** This master may be the leader by then, and the write must be released after the kill: so a command waits for it, until the fault ends. */
+/**
+ * A separate process waits for the write until the fault ends: this master may be the leader by then, and the write must be released after
+ * the kill.
+ */
 async function killLeaderAtWrite(dataDir: string, view: ClusterView, fault: ClientFault): Promise<void> {
   const problem = problemOf(fault);
   if (problem !== undefined) throw new ActRefused(problem);
-  // Two that wait for one write would kill two leaders.
+  // Two faults that wait for the same write would kill two leaders.
   if (isStarting || waitsToKill(view)) throw new ActRefused("another kill-leader waits for its write: end that one first");
   isStarting = true;
   try {

@@ -1,7 +1,7 @@
 import { bundled } from "../../cluster/processes/index.js";
 import { startChild } from "../../lib/host/programs/index.js";
 
-/** Runs the command line in a process that outlives this master: for orders in the middle of which the master may end. Resolves with whether it succeeded. */
+/** Runs the CLI in a process that outlives this master, for actions during which the master may exit. Resolves with whether it succeeded. */
 export function runApart(args: readonly string[]): Promise<boolean> {
   return new Promise((resolve) => {
     const child = startChild(process.execPath, [bundled("trimast.js"), ...args], { detached: true, stdio: "ignore", windowsHide: true });

@@ -14,9 +14,9 @@ export const DASHBOARD_LIMITS: ListenerLimits = {
   gzipBytesMin: 1_400,
 };
 
-/** Time between two looks at the clients: each one carries the journals of all masters. */
+/** Interval between updates of the clients view. Each update fetches the journals of all masters. */
 export const CLIENTS_FRAME_MS = 1_000;
-/** A master that is told to kill or pause itself answers first, and gives the answer so long to leave. */
+/** A master that is asked to kill or pause itself responds first, and waits this long for the response to be sent. */
 export const ANSWER_LEAVES_MS = 50;
-/** For a command that was started to set its fault. */
+/** How long a spawned command may take to set its fault. */
 export const COMMAND_START_MS_MAX = 30_000;

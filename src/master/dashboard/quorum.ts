@@ -32,7 +32,7 @@ export function frameOf(view: ClusterView, atMs: number): QuorumFrame {
 function remedyOf(view: ClusterView, { what, fix }: { readonly what: string; readonly fix: string }): Remedy | undefined {
   const fault = clientFaultsIn(view).find((one) => describeClientFault(one) === what);
   if (fault !== undefined) return { kind: "client", id: fault.id, user: fault.user };
-  // Whichever master is named, all are healed.
+  // Healing applies to all masters, whichever one is named.
   if (fix === "trimast heal") return { kind: "masters", act: "heal", name: view.members[0]?.name ?? "" };
   const [program, act, name = ""] = fix.split(" ");
   if (program !== "trimast") return undefined;

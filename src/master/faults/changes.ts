@@ -4,12 +4,12 @@ import { type Bytes, utf8Text } from "../../lib/base/index.js";
 import type { StoreMember } from "../../store/etcd/member/index.js";
 
 const READ_MS_MAX = 20_000;
-/** Longer than any name in a journal. */
+/** This exceeds the length of any name in a journal. */
 const KEY_BYTES_MAX = 4_096;
-/** Of a longer stretch of history, only the end is read. */
+/** If the history is longer than this, only its end is read. */
 const COUNTED_REVISIONS_MAX = 200_000;
 
-/** This member's history without values, after it has caught up with the leader. Journals do not see this read. */
+/** Reads this member's history without values, after it has caught up with the leader. The read is not recorded in journals. */
 export async function changedKeys(member: StoreMember, { from, to }: RevisionRange): Promise<ChangesPage> {
   await member.readable({ deadlineMonotonicMs: member.nowMs() + READ_MS_MAX });
   const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));

@@ -4,16 +4,16 @@ import type { FaultView } from "../../faults/table/index.js";
 import { createNodeClock } from "../../lib/host/node/index.js";
 import { openTally } from "./tally.js";
 
-/** The injector in the thread of the API. */
+/** The interface to the injector in the API thread. */
 export interface ApiInjector {
   ask(request: InjectorRequest): Promise<InjectorAnswer>;
-  /** As the thread last reported them. */
+  /** Returns the faults that the thread last reported. */
   faults(): readonly FaultView[];
 }
 
-/** The faults that are aimed at this master's clients: one injector for the store, and one in the thread of the API. */
+/** Holds the faults that target this master's clients. There is one injector for the store, and one in the API thread. */
 export class ClientFaults {
-  /** On the machine's clock: `trimast clock` must not reorder the merged journals. */
+  /** This uses the real clock, so that `trimast clock` does not reorder the merged journals. */
   readonly store = new Injector(createNodeClock());
   /** Undefined for a master without an API. */
   api: ApiInjector | undefined;

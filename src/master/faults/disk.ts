@@ -2,7 +2,7 @@ import type { DiskFault } from "../../cluster/control/index.js";
 import type { Disk, DiskFile } from "../../lib/host/index.js";
 import type { Backend } from "../../store/backend/index.js";
 
-/** Holds back writes and syncs. Each writer awaits its call before the next one, so no more calls wait than there are writers. */
+/** Delays writes and syncs. Each writer awaits its call before making the next, so the number of writers bounds the pending calls. */
 export class DiskBrake {
   #fault: DiskFault | undefined;
   readonly #waiting = new Set<() => void>();
@@ -11,7 +11,7 @@ export class DiskBrake {
     return this.#fault;
   }
 
-  /** Calls that wait go on, unless the disk hangs now. */
+  /** Releases the pending calls, unless the new fault is a hang. */
   set(fault: DiskFault | undefined): void {
     this.#fault = fault;
     if (fault?.kind !== "hang") for (const release of [...this.#waiting]) release();
@@ -32,10 +32,10 @@ export class DiskBrake {
     };
   }
 
-  /** LevelDB writes its files by itself, not through `Disk`. */
+  /** Wraps the backend separately, because LevelDB writes its files directly and not through `Disk`. */
   backend(backend: Backend): Backend {
     const checkpoint = backend.checkpoint.bind(backend);
-    // The call comes first: it decides which changes belong to `meta`.
+    // Delay after the call and not before it, because the time of the call determines which changes belong to `meta`.
     backend.checkpoint = (meta) => checkpoint(meta).then(() => this.#sync(() => Promise.resolve()));
     return backend;
   }
@@ -43,7 +43,7 @@ export class DiskBrake {
   #file(file: DiskFile): DiskFile {
     return {
       read: (offset, length) => file.read(offset, length),
-      // A slow disk takes plain writes into the page cache immediately.
+      // Even on a slow disk, plain writes go to the page cache immediately.
       write: (offset, bytes) => (this.#fault?.kind === "hang" ? this.#sync(() => file.write(offset, bytes)) : file.write(offset, bytes)),
       writeDurably: (offset, bytes) => this.#sync(() => file.writeDurably(offset, bytes)),
       sync: () => this.#sync(() => file.sync()),

@@ -6,11 +6,11 @@ import { DiskBrake } from "./disk.js";
 
 type Links = Pick<Peers, "setFault" | "views">;
 
-/** Injected faults with their ends: a partition heals even if the command that made it has been killed. */
+/** Holds injected faults and their expiry timers, so that a partition heals even if the command that created it has been killed. */
 export class MasterFaults {
   readonly brake = new DiskBrake();
   readonly clients = new ClientFaults();
-  /** One element, shared with the thread of the API. */
+  /** The array has one element, and is shared with the API thread. */
   readonly clockOffsetMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
   readonly #ends = new Map<MemberId | "disk" | "clock", NodeJS.Timeout>();
 
@@ -23,7 +23,7 @@ export class MasterFaults {
     this.#endAfter("disk", forMs, () => this.setDisk(undefined));
   }
 
-  /** `offsetMs`: from the machine's time, not from an earlier jump. */
+  /** `offsetMs` is relative to the machine's time, not to an earlier jump. */
   setClock(offsetMs: number, forMs?: number): void {
     this.clockOffsetMs[0] = offsetMs;
     this.#endAfter("clock", forMs, () => this.setClock(0));

@@ -4,12 +4,12 @@ import type { Tally, TallyPlace } from "../../faults/injector/index.js";
 const [STORED, OPEN_WATCHES, FIRST_SEAT] = [0, 1, 2];
 const OWNER_ONLY = 0o600;
 const READ_BYTES = 4_096;
-/** A fault without a count goes on hitting beyond this, uncounted. */
+/** A fault without a count keeps hitting beyond this limit, but those hits are not counted. */
 const COUNTED_HITS_MAX = 10_000_000;
 
 /**
- * A file to which each master appends one byte for each event. The system orders the appends, so all agree on who got the last hit,
- * without a lock that a paused master could hold, and without a quorum.
+ * A file to which each master appends one byte per event. The kernel orders the appends, so all masters agree on which one got the last
+ * hit. That needs neither a quorum nor a lock that a paused master could hold.
  */
 class FileTally implements Tally {
   readonly isShared = true;
@@ -20,7 +20,7 @@ class FileTally implements Tally {
   #hits = 0;
   #stored = 0;
   #hasOpenWatches = false;
-  /** The number of this master's latest claim among all. */
+  /** The position of this master's latest claim among the claims of all masters. */
   #claimed = 0;
 
   constructor({ file, seat }: TallyPlace) {
@@ -57,7 +57,7 @@ class FileTally implements Tally {
     try {
       writeSync(this.#fd, Uint8Array.of(mark));
     } catch {
-      // On a full disk, this master counts for itself.
+      // If the disk is full, this master counts locally.
       this.#count(mark);
     }
     this.#read();

@@ -19,7 +19,7 @@ export interface FrontPlace {
 export interface Machine {
   readonly platform: string;
   readonly links: readonly Link[];
-  /** Those that a child process gets, as a bit mask. */
+  /** The capabilities that a child process gets, as a bit mask. */
   readonly capabilities: bigint;
   readonly hasPerl: boolean;
 }
@@ -28,7 +28,7 @@ const CAPABILITIES = { CAP_NET_ADMIN: 12n, CAP_NET_RAW: 13n } as const;
 const NO_MAC = "00:00:00:00:00:00";
 const WITHOUT = "or use a load balancer as spec.front, without spec.holdFront";
 
-/** Links without a carrier are not among them. */
+/** Links without a carrier are not listed. */
 export const readLinks = (): readonly Link[] =>
   Object.entries(networkInterfaces()).flatMap(([label, addresses = []]) =>
     addresses.flatMap(({ cidr: text, mac, internal }) => {
@@ -58,7 +58,7 @@ const hostBitsOf = ({ ip, bits }: Cidr): number => 8 * ip.bytes.length - bits;
 export const findLink = (links: readonly Link[], ip: Ip): Link | undefined =>
   links.filter(({ cidr }) => hostBitsOf(cidr) > 0 && contains(cidr, ip)).sort((a, b) => b.cidr.bits - a.cidr.bits)[0];
 
-/** The subnet's own address, or IPv4's broadcast address. */
+/** True for the subnet's network address, and for IPv4's broadcast address. */
 function isReserved(cidr: Cidr, { bytes }: Ip): boolean {
   const offset = bytes.reduce((sum, byte, i) => 256 * sum + byte - (masked(cidr)[i] ?? 0), 0);
   return hostBitsOf(cidr) > 1 && (offset === 0 || (bytes.length === 4 && offset === 2 ** hostBitsOf(cidr) - 1));
@@ -88,7 +88,7 @@ export function checkFrontOn(machine: Machine, spec: FrontSpec): FrontPlace {
   const ip = checkAddress(spec);
   const address = formatIp(ip.bytes);
   if (machine.platform !== "linux") throw new FrontRefused("masters can hold the front only on Linux", `run them on Linux, ${WITHOUT}`);
-  // One with a full-length prefix is ours, from an earlier process.
+  // An address with a full-length prefix was added by an earlier Trimast process, and is ignored.
   const own = machine.links.find(({ cidr }) => hostBitsOf(cidr) > 0 && isSame(cidr.ip.bytes, ip.bytes));
   if (own !== undefined)
     throw new FrontRefused(

@@ -21,28 +21,28 @@ import {
   type View,
 } from "./plan.js";
 
-/** Between two looks at the member's own copy of the lease. */
+/** Interval at which the member's local copy of the lease is polled. */
 const LOOK_MS = 50;
-/** A master that cannot add the address leaves it to the others for so long. */
+/** A master that fails to add the address leaves it to the others for this long. */
 const FAILED_PAUSE_MS = 5_000;
-/** All masters may be stopping, and then there is no successor. */
+/** The wait for a successor is limited, because all masters may be stopping. */
 const SUCCESSOR_MS_MAX = 500;
 const AS_ROOT = { user: "root" } as const;
 
 export interface HolderOptions {
-  /** From `checkFront`. */
+  /** The result of `checkFront`. */
   readonly place: FrontPlace;
   readonly member: Pick<StoreMember, "id" | "isLeader" | "isLearner" | "health" | "status" | "mvcc" | "hasState" | "observe" | "peers">;
   readonly store: LeaseStore;
   readonly host: Pick<Host, "clock" | "log">;
   readonly electionMs: number;
-  /** The API has a socket at the address. */
+  /** True if the API has a socket at the address. */
   readonly isListening: () => boolean;
-  /** Another cluster with the same front may have the address. */
+  /** True if another cluster with the same front may hold the address. */
   readonly isContested: () => boolean;
 }
 
-/** One master's part in holding the front's address. */
+/** Acquires, renews and releases the front's address for one master. */
 export class FrontHolder {
   readonly #options: HolderOptions;
   readonly #times: Times;
@@ -64,7 +64,7 @@ export class FrontHolder {
     this.#link = options.place.link;
   }
 
-  /** Removes what an earlier process left. The master is a candidate once `ready` resolves. */
+  /** Removes any address that an earlier process left. The master becomes a candidate once `ready` resolves. */
   start(ready: Promise<void>): void {
     void ready.then(() => {
       if (this.#phase === "starting") this.#phase = "serving";
@@ -72,7 +72,7 @@ export class FrontHolder {
     this.#run(() => this.#address.remove(this.#link));
   }
 
-  /** Hands the address over. The member must still run. */
+  /** Hands the address over. The member must still be running. */
   async stop(): Promise<void> {
     this.#phase = "stopped";
     this.#timer?.cancel();
@@ -83,7 +83,7 @@ export class FrontHolder {
     this.#address.close();
     if (wasHeld && this.#options.member.peers.views().some(({ up }) => up)) await this.#waitForSuccessor();
   }
-  /** If this member leads, its stop would delay the successor's claim until the next leader is there. */
+  /** If this member is the leader, stopping it would delay the successor's claim until the next leader is elected. */
   async #waitForSuccessor(): Promise<void> {
     const untilMs = this.#nowMs() + SUCCESSOR_MS_MAX;
     while (this.#nowMs() < untilMs && (await this.#readView()).lease === undefined)
@@ -156,7 +156,7 @@ export class FrontHolder {
     return this.#options.member.isLeader && this.#fullInTerm() === fullInTerm;
   }
 
-  /** False without an answer in time. A request that went to a lost leader is given up as soon as there is a new one, and repeated. */
+  /** Resolves with false on a timeout. A request to a lost leader is abandoned and retried as soon as there is a new one. */
   async #ask(request: (context: CallContext) => Promise<boolean>): Promise<boolean> {
     const { member } = this.#options;
     const [askedMs, { leader }, abort] = [this.#nowMs(), member.status, new AbortController()];
@@ -171,7 +171,7 @@ export class FrontHolder {
   async #hold(askedMs: number): Promise<void> {
     const { place, host } = this.#options;
     if (this.#held === undefined) {
-      // Links are renamed, replaced and readdressed while a master runs.
+      // Look the link up again, because links can be renamed, replaced or readdressed while a master runs.
       const link = findLink(readLinks(), place.ip);
       if (link === undefined) throw new Error("no link of this machine is up in its subnet");
       this.#link = link;
@@ -186,7 +186,7 @@ export class FrontHolder {
 
   async #drop(): Promise<void> {
     if (this.#held === undefined) return;
-    // If this fails, the lease is not released before the lifetime has removed the address.
+    // If this fails, the lease is not released until the address's lifetime has expired.
     if (this.#nowMs() < this.#held.untilMs) await this.#address.remove(this.#link);
     this.#held = undefined;
     this.#options.host.log.info("front address removed", { address: this.#text, link: this.#link.name });

@@ -6,7 +6,7 @@ export type LeaseStore = Pick<EtcdApi, "range" | "txn">;
 
 const KEY = utf8("/trimast.dev/front");
 
-/** A value that is not ours counts as another holder's, and is replaced after `leaseMs`. */
+/** A value in an unknown format counts as another holder's lease, and is replaced after `leaseMs`. */
 function parseLease(value: Uint8Array, leaseMs: number): Omit<Lease, "modRevision"> {
   const [holder = "", written] = Buffer.from(value).toString().split(" ");
   return { holder, leaseMs: Number.isSafeInteger(Number(written)) ? Number(written) : leaseMs };
@@ -21,7 +21,7 @@ export async function readLease(
   return pair && { ...parseLease(pair.value, leaseMs), modRevision: pair.modRevision };
 }
 
-/** Writes `next`, or deletes the key without one. False if the key is not at `modRevision` any more. */
+/** Writes `next`, or deletes the key if it is undefined. Resolves with false if the key is no longer at `modRevision`. */
 export async function replaceLease(
   store: LeaseStore,
   context: CallContext,

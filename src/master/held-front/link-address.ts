@@ -4,8 +4,9 @@ import { hasEnded, type PipedChild, signalChild, startProgram } from "../../lib/
 import type { Link } from "./check.js";
 
 /**
- * A request is a line: the verb, the link, its MAC address and a lifetime in seconds. The answer is an empty line, or what went wrong.
- * The program removes the address when its master ends, and at the end of the lifetime: the kernel's own timer may be a second late.
+ * A request is one line: the verb, the link, its MAC address and a lifetime in seconds. The response is an empty line or an error message.
+ * The program removes the address when its master exits, and at the end of the lifetime, because the kernel's own timer may be a second
+ * late.
  * Sources: rtnetlink(7), packet(7), RFC 5227 section 2.3 (ARP announcement), RFC 4861 section 7.2.6 (unsolicited advertisement).
  */
 const PROGRAM = String.raw`use strict;
@@ -76,7 +77,7 @@ select(undef, undef, undef, 0.1) if defined $held;
 remove_held();
 `;
 
-/** The program answers within a millisecond. One that does not is replaced. */
+/** The program normally responds within a millisecond. It is replaced after this timeout. */
 const ANSWER_MS_MAX = 5_000;
 
 interface Helper {
@@ -84,7 +85,7 @@ interface Helper {
   readonly answers: AsyncIterator<string>;
 }
 
-/** One address on a link of this machine. One call at a time. */
+/** Manages one address on a link of this machine. Calls must not overlap. */
 export class LinkAddress {
   readonly #ip: Ip;
   #helper: Helper | undefined;
@@ -100,7 +101,7 @@ export class LinkAddress {
   announce(link: Link): Promise<void> {
     return this.#ask("announce", link);
   }
-  /** It need not be there. */
+  /** Removes the address, and succeeds if it is already absent. */
   remove(link: Link): Promise<void> {
     return this.#ask("remove", link);
   }
@@ -121,7 +122,7 @@ export class LinkAddress {
 
   async #start(): Promise<Helper> {
     const child = await startProgram("perl", ["-e", PROGRAM, Buffer.from(this.#ip.bytes).toString("hex")], { stdio: "pipe" });
-    // Its end shows as the end of its answers.
+    // The program's exit is detected by the end of its output.
     child.stdin.on("error", () => {});
     child.stderr.resume();
     return { child, answers: createInterface({ input: child.stdout })[Symbol.asyncIterator]() };

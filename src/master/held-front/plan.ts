@@ -1,17 +1,17 @@
-/** The key in the store. */
+/** The front's lease, as it is stored in its key. */
 export interface Lease {
   /** The member's ID, in hexadecimal. */
   readonly holder: string;
-  /** The holder's own: masters may be configured differently. */
+  /** The holder's own lease duration, because masters may be configured differently. */
   readonly leaseMs: number;
   readonly modRevision: number;
 }
 
 export interface Times {
   readonly renewMs: number;
-  /** The address may stay so long after a renewal was begun. */
+  /** The address may be held for this long after the start of a renewal. */
   readonly holdMs: number;
-  /** Others claim a lease that they have not seen change for so long. The margin is for timers that run late. */
+  /** Other masters claim a lease that they have not seen change for this long. The margin allows for timers that run late. */
   readonly leaseMs: number;
 }
 /** The kernel counts an address's lifetime in seconds, so shorter election timeouts change nothing. */
@@ -23,10 +23,10 @@ export function timesOf(electionMs: number): Times {
   return { renewMs: unit / 2, holdMs: 2.2 * unit, leaseMs: 2.5 * unit };
 }
 
-/** What this master's own member knows now. */
+/** The current state as this master's own member sees it. */
 export interface View {
   readonly id: string;
-  /** A healthy voter whose API answers. */
+  /** True for a healthy voter whose API responds. */
   readonly isFit: boolean;
   readonly isLeader: boolean;
   readonly lease: Lease | undefined;
@@ -34,12 +34,15 @@ export interface View {
   readonly fullInTerm: number | undefined;
 }
 
-/** Times are of the monotonic clock. */
+/** All times are from the monotonic clock. */
 export interface Memory {
   readonly modRevision: number;
   readonly changedMs: number;
   readonly fullInTerm: number | undefined;
-  /** Until then, a master that held the address by the other rule, or as an earlier leader, may still have it. */
+  /**
+   * Until this time, a master that held the address under the other rule (by lease, or as leader of a full store), or as an earlier
+   * leader, may still have it.
+   */
   readonly blockedUntilMs: number;
   /** When this master last began a request to the store. */
   readonly askedMs: number;
@@ -63,11 +66,11 @@ export type Step =
   | "wait"
   /** Remove the address, if this master has it. */
   | "drop"
-  /** The same, then delete the lease, so that another master need not wait for it. */
+  /** Remove the address and then delete the lease, so that another master need not wait for it to expire. */
   | "release"
-  /** Write the lease, unless it has changed. The address follows. */
+  /** Write the lease unless it has changed, and then hold the address. */
   | "claim"
-  /** Prove by a read that this member still leads a full store. The address follows. */
+  /** Prove by a read that this member still leads a full store, and then hold the address. */
   | "confirm";
 
 export function planStep(memory: Memory, view: View, { nowMs, renewMs }: Times & { readonly nowMs: number }): Step {
@@ -85,10 +88,10 @@ export function planStep(memory: Memory, view: View, { nowMs, renewMs }: Times &
   return isFree && isDue ? "claim" : "drop";
 }
 
-/** Whole seconds for which the address may stay after a request that took `tookMs`; 0 if the answer came too late. */
+/** Returns the whole seconds for which the address may be held after a request that took `tookMs`, or 0 if the response came too late. */
 export const lifetimeOf = ({ holdMs }: Times, tookMs: number): number => Math.max(0, Math.floor((holdMs - tookMs) / SECOND_MS));
 
-/** Announcements are repeated, because one may be lost, and because a master that was frozen may answer for the address once more. */
+/** Announcements are repeated, because one may be lost, and because a master that was frozen may reply for the address once more. */
 const EAGER_MS = 3_000;
 const ANNOUNCE_EAGER_MS = 500;
 const ANNOUNCE_MS = 10_000;
@@ -101,7 +104,7 @@ export interface Held {
   readonly announcedMs: number | undefined;
 }
 
-/** Clients are called to the address only when it accepts their connections. */
+/** The address is announced only once it accepts connections. */
 export function isAnnouncementDue(
   { sinceMs, announcedMs }: Held,
   { nowMs, isListening }: { readonly nowMs: number; readonly isListening: boolean },

@@ -14,7 +14,10 @@ export interface AddonsOptions extends Omit<ControllersOptions, "client"> {
 }
 const AGAIN_MS = 10_000;
 
-/** Volumes, addresses and metrics for Trimast's nodes. Many clusters have none: the code is loaded, and the Lease is taken, with the first one. */
+/**
+ * Provides volumes, addresses and metrics for Trimast's nodes. Many clusters have none, so the code is loaded and the Lease is acquired
+ * only when the first one appears.
+ */
 export function startAddons({ api, client, nodesClient, ...options }: AddonsOptions): Pick<RunningControllers, "nudge" | "stop"> {
   const { clock, log } = options;
   const informers = new InformerFactory({ ...options, client: nodesClient });

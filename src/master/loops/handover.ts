@@ -13,12 +13,12 @@ import type { Host } from "../../lib/host/index.js";
 const NAMESPACE = "kube-system";
 export const ADDONS_LEASE = "trimast-addons";
 const LEASES: readonly string[] = ["kube-scheduler", "kube-controller-manager", ADDONS_LEASE];
-/** A renewal that was under way may still change the Lease. */
+/** Releasing is retried, because a renewal that was in flight may still change the Lease. */
 const RELEASE_TRIES_MAX = 3;
 
 /**
- * Gives back the Leases that `identity` holds, through a client of another master. This is safe at any time: the store refuses the writes
- * of an acquisition that has ended.
+ * Releases the Leases that `identity` holds, through a client of another master. This is safe at any time, because the store refuses
+ * writes that are fenced by an acquisition that has ended.
  */
 export async function releaseLeases(client: RestClient, identity: string): Promise<void> {
   const leases = client.resource<Lease>(RESOURCES.leases, NAMESPACE);
@@ -34,7 +34,10 @@ export async function releaseLeases(client: RestClient, identity: string): Promi
   await Promise.all(LEASES.map((name) => repeatIfUnknown(() => release(name, 1))));
 }
 
-/** Calls `released` when a loop's Lease was given back: standbys would notice only at their next try, seconds later. */
+/**
+ * Calls `released` when a controller's or the scheduler's Lease is released. Standbys would otherwise notice only at their next attempt,
+ * seconds later.
+ */
 export function onReleased(client: RestClient, host: Pick<Host, "clock" | "random" | "log">, released: () => void): InformerFactory {
   const informers = new InformerFactory({ ...host, client });
   const changed = ({ metadata, spec }: Lease): void => {

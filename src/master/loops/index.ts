@@ -28,9 +28,9 @@ export interface LoopsOptions {
   readonly links: Links;
   /** How often the holder renews its Lease, and when it counts as dead. Default: Kubernetes' times. */
   readonly election?: Pick<ElectionOptions, "leaseMs" | "renewDeadlineMs" | "retryPeriodMs">;
-  /** Read at each use. */
+  /** This is read on every use, because it can change. */
   readonly caPem: string;
-  /** Calls `run` when `caPem` has changed. Returns what ends that. */
+  /** Calls `run` when `caPem` has changed. Returns a function that unsubscribes. */
   readonly onCaPem?: (run: () => void) => () => void;
   readonly signer: CertificateSigner | undefined;
   readonly masters?: () => MasterNames;
@@ -44,7 +44,7 @@ export interface LoopsOptions {
   readonly addons?: AddonsOptions["api"];
 }
 export interface RunningLoops {
-  /** The loops of a master that has stepped aside end at once, and do not stand for election. */
+  /** While a master has stepped aside, its controllers and scheduler stop immediately and do not campaign. */
   setAside(isAside: boolean): void;
   stop(): Promise<void>;
 }
@@ -111,7 +111,7 @@ const STARTS: Readonly<Record<Loop, (context: LoopContext) => RunningLoop>> = {
  */
 export function startLoops(options: LoopsOptions): RunningLoops {
   const { loops, api, host, name, links } = options;
-  // The loops wait longer than other clients: a master that still loads its pods must not win their Leases.
+  // Controllers and scheduler wait longer than other clients: a master that is still loading its pods must not win their Leases.
   let isReady = false;
   api.ready.then(
     () => (isReady = true),

@@ -5,8 +5,8 @@ import { encodeJson, parseEarlierYaml } from "../../kube/schema/index.js";
 import { readText } from "../../lib/host/text/index.js";
 
 /**
- * A user's file is read strictly. The copy in a data directory may be one that release 0.2.0 took, also by way of a backup: if it is refused
- * now, it is read as then, with a note. Throws SchedulerConfigError, or what the file system says.
+ * A user's file is parsed strictly. The copy in a data directory may be one that release 0.2.0 accepted, possibly restored from a backup.
+ * If that copy is invalid now, it is parsed by that release's rules, with a note. Throws SchedulerConfigError or a file system error.
  */
 export function readSchedulerConfig(file: string): Profiles {
   const text = readText(file);
@@ -19,7 +19,7 @@ export function readSchedulerConfig(file: string): Profiles {
   }
 }
 
-/** Undefined if that release refused it too. */
+/** Returns undefined if release 0.2.0 would have refused the file too. */
 function parseEarlier(text: string, file: string): Profiles | undefined {
   try {
     const profiles = changeList(parseEarlierYaml(text), "profiles", (list) => list.map(earlierProfile));
@@ -29,10 +29,10 @@ function parseEarlier(text: string, file: string): Profiles | undefined {
   }
 }
 
-/** Release 0.2.0 did not look at the arguments of these plugins. */
+/** Release 0.2.0 ignored the arguments of these plugins. */
 const UNREAD_PLUGINS: readonly Json[] = ["DefaultPreemption", "VolumeBinding", "DynamicResources"];
 
-/** Of several entries for a plugin the last one counted, and arguments that were no mapping counted as none. */
+/** In release 0.2.0 the last entry for a plugin won, and arguments that were not a mapping were ignored. */
 function earlierProfile(profile: Json): Json {
   return changeList(profile, "pluginConfig", (configs) => {
     const byName = new Map(configs.filter(isObject).map((config) => [config["name"] ?? "", config["args"]]));

@@ -7,7 +7,7 @@ export interface LinkAddress {
   readonly address: string;
 }
 
-/** Links of pods, tunnels and container engines. */
+/** Name prefixes of the interfaces that belong to pods, tunnels and container engines. */
 const INNER_LINKS = ["tri", "docker", "cni", "veth", "virbr", "br-", "flannel"];
 const isLinkLocal = (address: string): boolean => address.startsWith("169.254.") || address.startsWith("fe80:");
 
@@ -17,7 +17,7 @@ export const ownAddresses = (): readonly LinkAddress[] =>
     all.flatMap(({ address, internal }) => (internal || isLinkLocal(address) ? [] : [{ link, address }])),
   );
 
-/** Where other machines most likely reach this one: on the link of the default route, and by IPv4 if it has that. */
+/** Returns the address at which other machines most likely reach this one. It prefers the link of the default route, and then IPv4. */
 export function usualAddress(own: readonly LinkAddress[] = ownAddresses(), routed = defaultLink()): LinkAddress | undefined {
   const rank = ({ link, address }: LinkAddress): number => (link === routed ? 0 : 2) + (isIP(address) === 4 ? 0 : 1);
   const outer = own.filter(({ link }) => link === routed || !INNER_LINKS.some((start) => link.startsWith(start)));
@@ -36,8 +36,10 @@ function defaultLink(): string | undefined {
   }
 }
 
-/** The address that has replaced this one on its link. Undefined while the machine has the old one, or the link has none. `shared` moves
- *  between machines, and is no machine's own. */
+/**
+ * Returns the address that has replaced this one on its link, or undefined if the machine still has the old one or the link has none.
+ * `shared` is ignored, because it moves between machines.
+ */
 export function movedAddress({ link, address }: LinkAddress, shared: string | undefined, own = ownAddresses()): string | undefined {
   if (own.some((one) => one.address === address)) return undefined;
   return own.find((one) => one.link === link && isIP(one.address) === isIP(address) && one.address !== shared)?.address;

@@ -4,10 +4,13 @@ import { type CallContext, type EtcdApi, type EtcdCode, EtcdError, isUnavailable
 import { admit, type Candidate } from "./join/admission.js";
 import { CHANGE_MS_MAX, CHANGE_RETRY_MS } from "./limits.js";
 
-/** Refusals that end by themselves. A new id is made of the address and the second, so it may be that of a member which was just removed. */
+/** These errors are transient. A new ID is derived from the address and the current second, so it may be that of a member that was just removed. */
 const PASSING: ReadonlySet<EtcdCode> = new Set(["unhealthy", "learnerNotReady", "notForLearner", "memberNotFound", "peerUrlExists"]);
 
-/** Repeats a change of the members until it is accepted. `change` reads the list again each time: an attempt that timed out may have been applied. */
+/**
+ * Retries a membership change until it is accepted. `change` must reread the list each time, because an attempt that timed out may have
+ * been applied.
+ */
 export async function untilAccepted<T>(change: (context: CallContext) => Promise<T>, attemptMs = CHANGE_MS_MAX / 2): Promise<T> {
   for (const deadlineMs = performance.now() + CHANGE_MS_MAX; ; await sleep(CHANGE_RETRY_MS)) {
     try {
@@ -37,7 +40,10 @@ interface Admitted {
   readonly replaced: Member | undefined;
 }
 
-/** The admission of `join` and `rejoin`. A learner costs the quorum nothing if it never starts. Rejects with AdmissionRefused. */
+/**
+ * Admits a member for `join` and `rejoin`. It is added as a learner, which does not affect the quorum if it never starts. Rejects with
+ * AdmissionRefused.
+ */
 export async function admitMember(candidate: Candidate, { etcd, isSilent, approve, attemptMs }: AdmitOptions): Promise<Admitted> {
   const { name, peerUrls } = candidate;
   let replaced: Member | undefined;

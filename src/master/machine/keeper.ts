@@ -10,15 +10,15 @@ import { mayChange, nextVoteChange, type Seat } from "./votes.js";
 
 export interface KeeperOptions {
   readonly member: StoreMember;
-  /** A member's status from its client port; undefined without an answer. */
+  /** Requests a member's status from its client port. Resolves with undefined if there is no response. */
   readonly ask: (clientUrl: string) => Promise<MasterStatus | undefined>;
-  /** Called with the member list at first, and whenever it has changed. */
+  /** Called with the initial member list, and whenever it has changed. */
   readonly listed: (members: readonly Member[]) => void;
 }
 
 const AS_ROOT = { user: "root" } as const;
 
-/** Keeps this master's entry in the member list right: its address, and whether it votes. Finds masters that have moved. */
+/** Keeps this master's address and voter status in the member list up to date, and finds masters that have moved. */
 export class MembershipKeeper {
   readonly #options: KeeperOptions;
   readonly #api: MemberApi;
@@ -27,7 +27,7 @@ export class MembershipKeeper {
   readonly #search: DelayedTask;
   #listed = "";
   #failure = "";
-  /** Since when the rule has asked for this change of the master's own vote. */
+  /** The pending change of this master's own vote, and since when the rule has called for it. */
   #due: { readonly kind: string; readonly sinceMs: number } | undefined;
 
   constructor(options: KeeperOptions) {
@@ -63,7 +63,10 @@ export class MembershipKeeper {
     this.#failure = "";
   }
 
-  /** Two masters that have both moved cannot tell each other, and the log does not reach one that the leader cannot find. A third may reach both. */
+  /**
+   * Two masters that have both moved cannot notify each other, and the log does not reach one that the leader cannot find. A third may
+   * reach both.
+   */
   async #findMoved(): Promise<void> {
     const { member, ask } = this.#options;
     const views = member.peers.views();
@@ -97,7 +100,7 @@ export class MembershipKeeper {
     }
     if (this.#due?.kind !== change.kind) this.#due = { kind: change.kind, sinceMs: member.nowMs() };
     if (member.nowMs() - this.#due.sinceMs < change.afterMs) return;
-    // The list that the rule went by may be older than the cluster's.
+    // The decision may be based on a stale member list, so check it after a linearizable read.
     await member.readable({});
     if (seatsText(member.state.members.list()) !== seatsText(members)) return;
     if (change.kind === "promote") await this.#api.memberPromote(AS_ROOT, member.id);
@@ -115,7 +118,7 @@ export class MembershipKeeper {
     return { ...seat, state: isReady ? "ready" : "behind", followsRule: status.service === "serve" };
   }
 
-  /** The same refusal may come twice a second. */
+  /** Logs only a changed error, because the same refusal may recur twice a second. */
   #report({ message }: Error): void {
     if (message !== this.#failure) this.#log.warn("cannot update this master's member entry, retrying", { why: message });
     this.#failure = message;

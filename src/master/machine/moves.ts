@@ -4,12 +4,13 @@ import { urlAt } from "./address.js";
 import { hostOf } from "./settings.js";
 
 type Listed = Pick<Member, "id" | "peerUrls">;
-/** No master listens there. */
+/** A placeholder port on which no master listens. */
 const PARKING_PORT = 1;
 
 /**
- * What a master that now listens at `present` writes into its entry; undefined if nothing. The list takes no address twice, so masters that
- * have exchanged addresses would wait for each other. One whose old address is in use by another (`linked`) first gives that up.
+ * Returns the URLs that a master that now listens at `present` writes into its member entry, or undefined if they are unchanged. The list
+ * refuses duplicate addresses, so masters that have swapped addresses would wait for each other. A master whose old address is in use by
+ * another (`linked`) therefore releases it first.
  */
 export function nextPeerUrls(
   own: { readonly id: MemberId; readonly present: readonly string[] },

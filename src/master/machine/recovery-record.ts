@@ -4,11 +4,11 @@ import { type CallContext, type EtcdApi, EtcdError, putRequest, rangeRequest } f
 import { ANCESTORS_MAX, OLD_MASTERS_MAX, RECORD_TRIES_MAX } from "./limits.js";
 import { hostOf } from "./settings.js";
 
-/** In the store, so that every master has it, and a recovery from a later backup inherits it. */
+/** The record is kept in the store, so that every master has it and a recovery from a later backup inherits it. */
 export const RECOVERY_KEY = "/trimast.dev/recovery";
 
 export interface RecoveryRecord extends RecoveryFacts {
-  /** Of the cluster that `recover` made. A cluster that is restored from its backup has the key too, and ignores it. */
+  /** The ID of the cluster that `recover` created. A cluster that is restored from its backup has the key too, but ignores it. */
   readonly clusterId: string;
 }
 type Store = Pick<EtcdApi, "range" | "txn">;
@@ -24,13 +24,13 @@ export function parseRecovery(value: Uint8Array): RecoveryRecord | undefined {
   }
 }
 
-/** From the member's own copy, so it needs no quorum. */
+/** Reads the member's local copy, so it needs no quorum. */
 export async function readRecovery(store: Store, context: CallContext): Promise<RecoveryRecord | undefined> {
   const [pair] = (await store.range(context, rangeRequest({ key: utf8(RECOVERY_KEY), serializable: true }))).kvs;
   return pair && parseRecovery(pair.value);
 }
 
-/** Resolves with whether it wrote. It does not if `change` returns undefined or the same contents. */
+/** Resolves with whether the record was written. Nothing is written if `change` returns undefined or the same contents. */
 export async function changeRecovery(
   store: Store,
   context: CallContext,
@@ -49,7 +49,7 @@ export async function changeRecovery(
   throw new EtcdError("unhealthy");
 }
 
-/** Ends the notices to an old master, by its name or address. False if there is none. */
+/** Stops notifying an old master, given its name or address. Resolves with false if there is no such master. */
 export const forgetOldMaster = (store: Store, context: CallContext, which: string): Promise<boolean> =>
   changeRecovery(
     store,
@@ -60,13 +60,13 @@ export const forgetOldMaster = (store: Store, context: CallContext, which: strin
 export const asOldMasters = (members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[]): readonly OldMaster[] =>
   members.flatMap(({ name, peerUrls }) => peerUrls.map((peerUrl) => ({ name, peerUrl })));
 
-/** The first entry for each address that no present member has. */
+/** Returns the first entry for each address, except for addresses of current members. */
 export const withoutMembers = (masters: readonly OldMaster[], memberUrls: readonly string[]): readonly OldMaster[] =>
   masters
     .filter(({ peerUrl }, at) => !memberUrls.includes(peerUrl) && masters.findIndex((m) => m.peerUrl === peerUrl) === at)
     .slice(0, OLD_MASTERS_MAX);
 
-/** Adds what earlier recoveries knew: their clusters are replaced too, and their old masters may still return. */
+/** Merges in the records of earlier recoveries: their clusters are replaced too, and their old masters may still return. */
 export function inheritRecoveries(facts: RecoveryFacts, earlier: readonly RecoveryRecord[], ownUrls: readonly string[]): RecoveryFacts {
   const ancestors = new Set([...facts.ancestors, ...earlier.flatMap((record) => [record.clusterId, ...record.ancestors])]);
   const masters = [facts, ...earlier].flatMap(({ oldMasters }) => oldMasters.map(({ name, peerUrl }) => ({ name, peerUrl })));

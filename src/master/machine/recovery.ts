@@ -5,7 +5,7 @@ type Answer = Pick<
   "name" | "role" | "leader" | "raftIndex" | "lastTerm" | "members" | "sickness" | "repairing" | "outOfService"
 >;
 
-/** Asks at these client addresses, then at those that only the answers name. */
+/** Queries these client addresses, and then any further ones that the responses list. */
 export async function askForMembers(
   urls: readonly string[],
   ask: (clientUrl: string) => Promise<MasterStatus | undefined>,
@@ -18,27 +18,30 @@ export async function askForMembers(
 }
 
 export interface Survivors {
-  /** Of the master that is to go on. */
+  /** The name of the master from which the cluster is recovered. */
   readonly name: string;
-  /** False: from a backup. */
+  /** False if the cluster is recovered from a backup. */
   readonly usesOwnData: boolean;
-  /** Its own is among them if it runs. */
+  /** The masters' responses, including this master's own if it is running. */
   readonly answers: readonly Answer[];
 }
 
-/** A member whose data is in doubt helps no majority. */
+/** A member whose data is in doubt does not count toward a majority. */
 const isWhole = ({ repairing, outOfService }: Answer): boolean => repairing === undefined && outOfService === undefined;
 
-/** A log that lost its end is still right as far as it goes, and may go further than a whole one. */
+/** A truncated log is still correct up to its end, and may be longer than an intact one. */
 const hasUsableLog = ({ repairing, outOfService }: Answer): boolean => repairing !== "state" && outOfService === undefined;
 
-/** Raft's order: a deposed leader may have a long tail that was never committed. Releases before 0.5.0 report only the index. */
+/**
+ * Sorts by term and then index, as Raft does, because a deposed leader may have a long uncommitted tail. Releases before 0.5.0 report only
+ * the index.
+ */
 function newestFirst(answers: readonly Answer[]): readonly Answer[] {
   const hasTerms = answers.every(({ lastTerm }) => lastTerm !== undefined);
   return answers.toSorted((a, b) => (hasTerms ? (b.lastTerm ?? 0) - (a.lastTerm ?? 0) : 0) || b.raftIndex - a.raftIndex);
 }
 
-/** Why a recovery would do harm; undefined if nothing that answers speaks against it. */
+/** Returns why a recovery would do harm, or undefined if no response gives a reason against it. */
 export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { readonly why: string; readonly fix: string } | undefined {
   const whole = answers.filter(isWhole);
   const names = whole.map((one) => one.name);
@@ -59,7 +62,7 @@ export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { rea
       fix: `systemctl start trimast; if ${name} cannot start, recover on ${names[0]}`,
     };
   const own = answers.find((one) => one.name === name);
-  // Of equal logs, the master's own stays first.
+  // If logs are equal, this master's own is preferred.
   const [best] = newestFirst([...(own === undefined ? [] : [own]), ...answers].filter(hasUsableLog));
   if (best === undefined || best.name === name) return undefined;
   return own === undefined

@@ -12,14 +12,14 @@ import {
 import { filled, placeOfUrl } from "../../lib/base/index.js";
 import { urlAt } from "./address.js";
 
-/** Settings that people edit. Each start reads the file; what it leaves out is as the cluster was founded. */
+/** The settings file that operators edit. It is read at each start, and omitted settings keep the values that the cluster was created with. */
 export const settingsPath = (dataDir: string): string => join(dataDir, "settings.yaml");
 export const settingsText = (dataDir: string): string | undefined =>
   existsSync(settingsPath(dataDir)) ? readFileSync(settingsPath(dataDir), "utf8") : undefined;
 
 interface MachineSources {
   readonly masters?: readonly MasterSpec[];
-  /** The settings of the last start. With them, the result passes the guard of protections. */
+  /** The settings of the last start. If they are given, the result is checked by the guard against lost protections. */
   readonly last?: ClusterSpec | undefined;
 }
 
@@ -62,7 +62,7 @@ export interface ListedMaster {
   readonly clientUrls: readonly string[];
 }
 
-/** This master at its present address, and the others as they are listed. */
+/** Builds the spec with this master at its current address, and the others at their listed addresses. */
 export function specOf(settings: MasterSettings, own: MasterSpec, listed: readonly ListedMaster[]): ClusterSpec {
   const others = listed.flatMap(({ name, peerUrls, clientUrls }): MasterSpec[] => {
     const [client] = clientUrls;
@@ -80,7 +80,7 @@ export const listedIn = ({ masters }: Pick<ClusterSpec, "masters">): readonly Li
     clientUrls: advertiseClientUrls,
   }));
 
-/** The settings for new masters of a cluster that a configuration describes, or why it can have none. */
+/** Derives the settings for new masters from a cluster's configuration, or returns why that cluster cannot get new masters. */
 export function settingsOf({ masters, ...cluster }: ClusterSpec): MasterSettings | string {
   const { tls, serving, apiUrl, advertiseClientUrls: [client] = [], advertisePeerUrls: [peer] = [] } = masters[0] ?? {};
   if (apiUrl === undefined || client === undefined || peer === undefined) return "its masters serve no Kubernetes API";

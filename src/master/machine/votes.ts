@@ -5,19 +5,19 @@ export interface Seat {
   readonly id: bigint;
   readonly isLearner: boolean;
   readonly isLeader: boolean;
-  /** `ready`: it answers, is healthy and has caught up. */
+  /** `ready` means that the member responds, is healthy and has caught up. */
   readonly state: "ready" | "behind" | "silent";
-  /** It runs `serve`, so it goes by this rule too. */
+  /** True if the member runs `serve`, and therefore follows this rule too. */
   readonly followsRule: boolean;
 }
 
-/** `afterMs`: for how long the rule must have said so. */
+/** `afterMs` is how long the rule must have called for the change before it is made. */
 export type VoteChange = { readonly kind: "promote" | "demote"; readonly id: bigint; readonly afterMs: number };
 
-/** Learners that must be ready before one is promoted: none is promoted unless the voters end up odd. */
+/** Returns how many learners must be ready before one is promoted. None is promoted unless the number of voters can end up odd. */
 const neededLearners = (voters: number): number => (voters >= VOTERS_MAX ? Number.POSITIVE_INFINITY : voters % 2 === 0 ? 1 : 2);
 
-/** Whether the member list alone allows a change. Otherwise no member has to be asked. */
+/** Whether the member list alone allows a change. If it does not, no member has to be queried. */
 export function mayChange(members: readonly Pick<Seat, "isLearner">[]): boolean {
   const learners = members.filter((m) => m.isLearner).length;
   const voters = members.length - learners;
@@ -31,7 +31,7 @@ export function nextVoteChange(seats: readonly Seat[]): VoteChange | undefined {
   const ready = learners.filter((seat) => seat.followsRule && seat.state === "ready");
   const [first] = ready;
   if (first !== undefined && ready.length >= neededLearners(voters.length)) return { kind: "promote", id: first.id, afterMs: 0 };
-  // With a voter missing, the vote that is given up might be the one that the majority needs next.
+  // While a voter is missing, a demotion might remove the vote that the majority needs next.
   if (voters.length % 2 === 1 || voters.some((seat) => seat.state !== "ready")) return undefined;
   const isComing = voters.length < VOTERS_MAX && learners.some((seat) => seat.followsRule && seat.state === "behind");
   const last = voters.findLast((seat) => seat.followsRule && !seat.isLeader);

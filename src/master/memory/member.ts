@@ -20,13 +20,13 @@ const memberNumber = (number: number) => ({
   isLearner: false,
 });
 
-/** What a member keeps when it is killed. */
+/** The state that survives when a member is killed. */
 export class MemoryFiles {
   readonly store: MemoryStore;
   readonly log: MemoryLog;
   readonly disk = new SimDisk({ random: seededRandom(1) });
 
-  /** `image`: what the member with this number begins with. Values never change once they are stored: the copy shares them. */
+  /** `image` is the initial data of the member with this number. Stored values never change, so the copy shares them. */
   constructor(image: MemoryStore | undefined, number: number) {
     this.store = image === undefined ? createMemoryStore() : { pairs: new Map(image.pairs), meta: image.meta, life: 0 };
     const start = image?.meta && { index: image.meta.appliedIndex, term: image.meta.appliedTerm };
@@ -49,7 +49,7 @@ export interface MemoryMember {
   stop(): Promise<void>;
 }
 
-/** The only member of its cluster. `from`: what an image held. */
+/** Opens a single-member cluster, optionally from the data of an image. */
 export function openInMemory(
   from?: MemoryStore,
   host: Pick<Host, "clock" | "random"> = { clock: createNodeClock(), random: createNodeRandom() },
@@ -57,7 +57,7 @@ export function openInMemory(
   return openMember(new MemoryFiles(from, 1), { ...host, net: NO_NET }, { number: 1, of: 1 });
 }
 
-/** One of so many members, which count from 1. */
+/** Opens one member of a cluster. Members are numbered from 1. */
 export async function openMember(
   { store, log, disk }: MemoryFiles,
   { clock, random, net }: Pick<Host, "clock" | "random" | "net">,

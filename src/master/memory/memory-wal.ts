@@ -4,14 +4,14 @@ const NO_TIME = Promise.resolve();
 
 type Head = Pick<WalContents, "identity" | "start" | "hardState">;
 
-/** A member's log in memory. What is appended is durable at once, and outlives the member that is killed, but not the process. */
+/** A member's log in memory. Appends are durable immediately, and survive a kill of the member but not the end of the process. */
 export class MemoryLog {
   #head: Head | undefined;
   #entries: WalEntry[] = [];
-  /** A member that was killed writes nothing more. */
+  /** Incremented by each kill, so that a killed member can no longer write. */
   #life = 0;
 
-  /** `head`: the log begins behind a checkpoint. Absent: there is none yet. */
+  /** `head` makes the log start after a checkpoint. Without it, the log does not exist yet. */
   constructor(head?: Head) {
     this.#head = head;
   }

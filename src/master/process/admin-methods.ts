@@ -14,7 +14,7 @@ export interface AdminParts {
   readonly checkNextStart?: (() => Promise<void>) | undefined;
   readonly backups: BackupKeeper | undefined;
 }
-/** The response has left by then. */
+/** The delay lets the response be sent before the restart. */
 const RESTART_AFTER_MS = 50;
 
 /**

@@ -41,7 +41,7 @@ export interface WatchedMember {
 
 export interface ControlOptions extends WatchedMember {
   readonly socket: string;
-  /** The client port is not open yet, because the member started without a state. */
+  /** True while the client port is still closed because the member started without a state. */
   readonly isWaiting?: () => boolean;
   readonly start: (request: StartOthersRequest) => Promise<StartOthersAnswer>;
   readonly stop: (request: StopRequest) => void;

@@ -2,7 +2,10 @@ import { MemberApi } from "../../store/etcd/member/index.js";
 
 const noFastPath = (): undefined => undefined;
 
-/** The store of a master, with the methods that 0.1.0 had beside `range`, `put` and `leaseKeepAlive`. As then, undefined means: call those. */
+/**
+ * A master's store API, with the fast-path methods of release 0.1.0. They return undefined, which makes callers use `range`, `put` and
+ * `leaseKeepAlive`.
+ */
 export class MasterApi extends MemberApi {
   readonly rangeSoon = noFastPath;
   readonly putSoon = noFastPath;

@@ -157,7 +157,7 @@ async function runChecks(at: Served, type: string, names: readonly CheckName[], 
   return answer(200, `${query.has("verbose") ? lines.join("") : ""}ok\n`, NOSNIFF);
 }
 
-/** A sick member says so without waiting for a read to time out, also to a probe that is already waiting. */
+/** An unhealthy member reports that without waiting for a read to time out, even to a probe that is already pending. */
 function quorumFault({ health }: StoreMember, api: EtcdApi): Promise<string | undefined> {
   const sick = (): string => `the member is sick: ${health.sickness}`;
   if (health.sickness !== undefined) return Promise.resolve(sick());

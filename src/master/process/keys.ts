@@ -42,7 +42,7 @@ export function keepKeys({ dataDir, cluster, member, api, thread, security, back
       reissue: () => prepareOwnCertificates(dataDir, cluster),
       reload: async () => thread?.reloadKeys(),
       dropped: () => security.closeUntrusted?.(),
-      // All earlier backups have the old keys. A failure is in the log and the status.
+      // Save a backup, because all earlier ones have the old keys. A failure is logged and shown in the status.
       finished: () => void backups?.save("scheduled").catch(() => {}),
     }),
   );

@@ -4,9 +4,9 @@ import { filled, hexId, type MemberId } from "../../lib/base/index.js";
 import type { Timer } from "../../lib/host/index.js";
 import { type Ping, pingPeer, type StoreMember } from "../../store/etcd/member/index.js";
 
-/** Rounds without a frame from a peer, or without a connection to it, until that is reported. A round is half an election timeout. */
+/** A link is reported after this many rounds without a frame from the peer, or without a connection. A round is half an election timeout. */
 const BROKEN_ROUNDS = 4;
-/** A link is slow when so many round trips in a row were: one alone may have waited for a busy process. */
+/** A link counts as slow after this many consecutive slow round trips, because a single one may have waited for a busy process. */
 const SLOW_TRIPS = 3;
 
 interface Link {
@@ -14,12 +14,12 @@ interface Link {
   silentRounds: number;
   downRounds: number;
   tripsMs: readonly number[];
-  /** As last logged. */
+  /** The problem that was last logged for this link. */
   trouble: string | undefined;
   clockAheadMs?: number | undefined;
 }
 
-/** By how much a peer's clock is ahead, if that is over the limit. A round trip that is too slow to tell leaves `beforeMs` standing. */
+/** Returns how far a peer's clock is ahead, if that exceeds the limit. If the round trip was too slow to measure it, returns `beforeMs`. */
 export function judgeClock({ roundTripMs, wallMs }: Ping, ownWallMs: number, beforeMs: number | undefined): number | undefined {
   if (wallMs === undefined) return undefined;
   const errorMs = roundTripMs / 2;
@@ -30,8 +30,9 @@ export function judgeClock({ roundTripMs, wallMs }: Ping, ownWallMs: number, bef
 }
 
 /**
- * Pings every peer, because followers send each other nothing until they need to vote. Both ends do, so each one knows whether it hears the
- * other, and `status` has the direction of a broken link. Time is counted in rounds: a process that stood still blames no peer.
+ * Pings every peer, because followers send each other nothing until they need to vote. Both ends ping, so each knows whether it hears the
+ * other, and `status` can show the direction of a broken link. Time is counted in rounds, so that a process that was stalled does not
+ * blame a peer.
  */
 export class LinkWatch {
   readonly #member: StoreMember;
@@ -46,7 +47,7 @@ export class LinkWatch {
     this.#timer = member.parts.host.clock.after(this.#roundMs, () => this.#round());
   }
 
-  /** False in the first rounds of a process: the others may not have noticed yet that it is back. */
+  /** False during the first rounds of a process, when the peers may not have noticed yet that it is back. */
   get isSettled(): boolean {
     return this.#rounds >= BROKEN_ROUNDS;
   }
@@ -62,7 +63,7 @@ export class LinkWatch {
     };
   }
 
-  /** After injected faults have ended, what was measured under them says nothing. */
+  /** Discards all measurements. Those taken under injected faults are meaningless once the faults have ended. */
   forget(): void {
     this.#links.clear();
   }
@@ -104,7 +105,7 @@ export class LinkWatch {
     link.trouble = trouble;
     const { log } = this.#member.parts.host;
     const peer = hexId(id);
-    // The first words are etcd's, which operators search for.
+    // The messages start like etcd's, because operators search for those.
     if (trouble === undefined) log.info("peer became active", { peer });
     else if (trouble === "slow") log.warn("prober found high round-trip time", { peer, roundTripMs: ms, expectedMs: this.#roundMs });
     else log.warn("peer became inactive", { peer, why: trouble });

@@ -22,7 +22,7 @@ type ProcessArguments = MasterArguments & Pick<MasterOptions, "checkNextStart">;
 export async function runMaster(
   args: ProcessArguments,
   log: Log = createNodeLog(logOptions(args)),
-  /** Called when the control socket answers, which may be long before the master serves. */
+  /** Called when the control socket is listening, which may be long before the master serves. */
   controlled: () => void = () => {},
 ): Promise<RunningMaster> {
   return startOrUnwind((disposers) => startProcess(args, log, controlled, disposers));
@@ -50,7 +50,7 @@ async function startProcess(args: ProcessArguments, log: Log, controlled: () => 
     running.control = await openControl({ ...running.watched, socket: args.controlSocket, isWaiting, start, stop });
     controlled();
   };
-  // The wait lasts as long as the others are down: `status` must be able to tell.
+  // The wait lasts as long as the other members are down, so `status` must be able to report it.
   const waiting = (): Promise<void> => {
     log.info("waiting for the state from the other members: no client is served until then", { member: args.name });
     tell({ kind: "waiting" });
@@ -137,7 +137,7 @@ async function main(file: string): Promise<void> {
   const log = createNodeLog(logOptions(args));
   try {
     await runMaster(args, log);
-    // No orderly stop: it would write into the directory again.
+    // Exit without a graceful stop, which would write into the directory again.
     if (args.clusterDir !== undefined) whenDirectoryIsGone(args.clusterDir, () => die(log, `its directory ${args.clusterDir} is gone`));
   } catch (error) {
     const failure = startFailureOf(error);

@@ -62,19 +62,19 @@ export function lockedError(directory: string, { heldBy, doubtful }: DiskLockHel
 
 export interface MasterOptions extends Omit<MasterArguments, "controlSocket" | "attached" | "logFormat" | "logLevel"> {
   readonly log: Log;
-  /** Through it the caller slows this master's disk, moves its clock and cuts its links. */
+  /** Lets the caller slow this master's disk, shift its clock and cut its links. */
   readonly faults?: MasterFaults;
-  /** The API begins when this resolves; the start does not wait for that. Absent: it begins with the master. */
+  /** The API starts when this resolves, and the master's start does not wait for it. By default the API starts with the master. */
   readonly mayServe?: Promise<void>;
   /** All threads have their programs. `isAlone`: there is none besides this one. */
   readonly loaded?: (isAlone: boolean) => void;
-  /** The member is open, and has not published its name yet. A rejection ends the start. */
+  /** Called when the member is open but has not published its name yet. A rejection aborts the start. */
   readonly inspect?: (member: StoreMember) => Promise<void>;
-  /** The member is open. The start goes on after this, and may still fail. */
+  /** Called when the member is open. The start continues afterwards, and may still fail. */
   readonly opened?: (watched: WatchedMember) => void;
-  /** The member is open, has no state, and serves no client until the others have sent it one. The start goes on after this. */
+  /** Called if the member opens without a state, and so serves no client until its peers have sent one. The start continues afterwards. */
   readonly waiting?: (member: StoreMember) => Promise<void>;
-  /** An operator has asked for a restart; the process should stop the master and end. */
+  /** Called when an operator has requested a restart. The process should stop the master and exit. */
   readonly restart?: () => void;
   /** Runs before `restart`. If it rejects, the master keeps running, and the operator gets the reason. */
   readonly checkNextStart?: () => Promise<void>;
@@ -90,7 +90,7 @@ export interface RunningMaster {
   readonly clientPorts: readonly ClientPort[];
   /** Resolves when the apiserver answers; undefined without that role. */
   readonly serving: Promise<void> | undefined;
-  /** Undefined if this master saves none by itself. */
+  /** Undefined if this master saves no automatic backups. */
   readonly backups?: Pick<BackupKeeper, "save"> | undefined;
   /** The socket of the address that all masters share, if this one has it. */
   frontFd(): number | undefined;
@@ -153,7 +153,7 @@ function createFrontHolder(
   return place && thread && new FrontHolder({ ...parts, place, isListening: () => thread.frontFd() !== undefined });
 }
 
-/** All that comes before the member opens. */
+/** Does all the work that precedes opening the member. */
 async function prepare(options: StartOptions, spec: MasterSpec, disk: Host["disk"]) {
   const { dataDir, start } = options;
   const clock = offsetClock(createNodeClock(), options.faults.clockOffsetMs);

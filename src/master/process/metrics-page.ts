@@ -129,7 +129,7 @@ const DISK: readonly Row[] = [
   ),
 ];
 
-/** No lines for a master that saves none. */
+/** Produces no samples for a master that saves no backups. */
 const ofBackups =
   (read: (status: BackupStatus) => number): Row["read"] =>
   ({ metrics }) => {

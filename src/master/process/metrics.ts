@@ -26,7 +26,7 @@ const CALL_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 /** etcd's default of --warning-apply-duration. */
 const SLOW_REQUEST_MS = 100;
-/** A disk is judged by so many syncs, if they are not older than this. */
+/** A disk is judged by this many recent syncs, none older than RECENT_SYNC_MS_MAX. */
 const RECENT_SYNCS = 3;
 const RECENT_SYNC_MS_MAX = 30_000;
 
@@ -40,7 +40,7 @@ export class Metrics {
   lateHeartbeats = 0;
   readonly health = { success: 0, failures: 0 };
   readonly checks = new Map<string, { readonly labels: Labels; count: number }>();
-  /** 1 if the check passed when it last ran. */
+  /** The value is 1 if the check passed when it last ran. */
   readonly lastChecks = new Map<string, { readonly labels: Labels; readonly value: number }>();
   readonly calls = new Map<string, CallCounts>();
   /** To each other member that was there since the start. */
@@ -54,7 +54,7 @@ export class Metrics {
   #syncedAtMs = 0;
   #syncingSinceMs: number | undefined;
 
-  /** The shortest of the latest syncs of the log, so that one outlier does not count; or the one under way, if it has taken longer. */
+  /** The shortest of the latest log syncs, so that one outlier does not count. If the running sync has taken longer, its duration is returned. */
   get syncMs(): number | undefined {
     const now = performance.now();
     const recent = this.#syncsMs.length > 0 && now - this.#syncedAtMs < RECENT_SYNC_MS_MAX ? Math.min(...this.#syncsMs) : undefined;

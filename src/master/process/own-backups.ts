@@ -12,7 +12,7 @@ interface BackupParts {
   readonly host: Host;
 }
 
-/** Undefined for a master that saves no backups by itself. It begins with `start`. */
+/** Returns undefined for a master that saves no automatic backups. The keeper does nothing until its `start` is called. */
 export function keepBackups(
   { cluster, name, start }: Pick<MasterArguments, "cluster" | "name"> & { readonly start: StartKind },
   { member, api, metrics, host }: BackupParts,

@@ -20,7 +20,7 @@ export interface Security {
   /** For client ports that are secure. */
   readonly client?: Secure;
   readonly peer?: PeerSecurity;
-  /** Closes the connections of clients whose CA was dropped. Only with the cluster's own certificates. */
+  /** Closes the connections of clients whose CA was dropped. It is present only if the cluster's own certificates are used. */
   readonly closeUntrusted?: () => void;
 }
 
@@ -77,7 +77,7 @@ export async function credentialsOf(files: TlsFiles, versions: TlsSettings | und
   return { tls, credentials };
 }
 
-/** `clients`: gets the open connections. */
+/** Open connections are tracked in `clients`. */
 async function clientSecurity(files: TlsFiles, versions: TlsSettings | undefined, log: Log, clients?: Set<Socket>): Promise<Secure> {
   const { tls, credentials } = await credentialsOf(files, versions, log);
   return (secured) =>

@@ -6,6 +6,6 @@ import { credentialsOf } from "./security.js";
 export async function checkSettingFiles(spec: ClusterSpec): Promise<void> {
   for (const { tls } of spec.masters)
     for (const side of [tls?.client, tls?.peer]) if (side?.kind === "files") await credentialsOf(side, tls, createNodeLog({}));
-  // The API's code is loaded only now, because the store's thread otherwise does without it.
+  // Load the API's code lazily, because the store's thread does not otherwise need it.
   if (spec.loops !== undefined) (await import("./api/api-settings.js")).readSettingFiles(spec);
 }

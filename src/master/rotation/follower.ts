@@ -15,21 +15,24 @@ export interface FollowerOptions {
   /** This master's member id, in hexadecimal digits. */
   readonly member: string;
   readonly etcd: EtcdApi;
-  /** Changes with the keys below `KEYS_PREFIX` in this member's copy of the store; "" if there are none. */
+  /** Returns a value that changes with the keys below `KEYS_PREFIX` in this member's copy of the store, or "" if there are none. */
   readonly recordStamp: () => string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Issues this master's certificates again if their CA no longer signs. */
+  /** Reissues this master's certificates if their CA is no longer the signing one. */
   readonly reissue: () => void;
-  /** Resolves when the running master uses what its files contain. */
+  /** Resolves when the running master uses the current contents of its files. */
   readonly reload: () => Promise<void>;
-  /** The former CAs were dropped. */
+  /** Called when the former CAs were dropped. */
   readonly dropped: () => void;
-  /** A rotation in which this process took part has ended. */
+  /** Called when a rotation in which this process took part has ended. */
   readonly finished: () => void;
 }
 
-/** A master's part: it brings its files to the phase that the store names, uses them, and confirms. Idle, it costs one stat and one lookup. */
+/**
+ * Updates a master's files to the rotation phase in the store, reloads them, and confirms the phase. When idle, a poll costs one stat and
+ * one lookup.
+ */
 export class KeyFollower {
   readonly #o: FollowerOptions;
   readonly #record: KeyRecord;

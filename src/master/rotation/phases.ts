@@ -6,17 +6,17 @@ export const KINDS = { tokens: ["sa"], authority: ["ca", "front-proxy-ca", "etcd
 >;
 export type Kind = keyof typeof KINDS;
 
-/** trust: the new key is accepted beside the old one. sign: it is used. drop: the old one is refused. */
+/** In "trust" the new key is accepted alongside the old one, in "sign" it is used, and in "drop" the old one is refused. */
 export const PHASES = ["trust", "sign", "drop"] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** What follows when all masters have confirmed a phase. */
+/** The work that follows when all masters have confirmed a phase. */
 export interface Step {
   /** Objects of the API that are rewritten. */
   readonly objects: "none" | "tokenSecrets" | "bundles";
-  /** The nodes that must confirm. Hollow ones give no tokens to pods. */
+  /** The nodes that must confirm. Hollow nodes give no tokens to pods. */
   readonly nodes: "none" | "real" | "all";
-  /** Programs need time to read what was rewritten, before the next phase makes the old content useless. */
+  /** True if programs need time to read the rewritten objects before the next phase invalidates the old content. */
   readonly hasGrace: boolean;
 }
 export const STEPS: Readonly<Record<Kind, Readonly<Record<Phase, Step>>>> = {
@@ -35,7 +35,7 @@ export const STEPS: Readonly<Record<Kind, Readonly<Record<Phase, Step>>>> = {
 /** A master, node or object that has not confirmed the phase. */
 export interface Pending {
   readonly name: string;
-  /** What it has reported. */
+  /** The problem that it has reported, if any. */
   readonly problem?: string | undefined;
 }
 export interface Progress {
@@ -44,7 +44,7 @@ export interface Progress {
   /** The last phase to run. */
   readonly until: Phase;
   readonly masters: readonly Pending[];
-  /** Undefined: not examined yet. */
+  /** Undefined if they have not been examined yet. */
   readonly objects?: readonly Pending[];
   readonly nodes?: readonly Pending[];
   readonly isGraceOver?: boolean;

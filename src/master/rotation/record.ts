@@ -13,10 +13,10 @@ export interface Rotation {
   /** Hashes of the new public keys. */
   readonly next: Readonly<Partial<Record<RingName, string>>>;
 }
-/** What is sealed for a master. */
+/** The new keys, which are sealed for each master. */
 export type NewKeys = Readonly<Partial<Record<RingName, RingKey>>>;
 
-/** A master's answer to a phase. */
+/** A master's response to a phase. */
 export type Report = { readonly phase: Phase } & (
   | { readonly kind: "confirmed" }
   | { readonly kind: "needsKeys"; readonly publicKey: string }
@@ -26,16 +26,16 @@ export type Report = { readonly phase: Phase } & (
 export interface Recorded {
   readonly cluster: string;
   readonly rotation: Rotation | undefined;
-  /** Of the rotation's last change; 0 without one. */
+  /** The revision of the rotation's last change, or 0 if there is no rotation. */
   readonly revision: number;
-  /** Both by member id. */
+  /** Both maps are keyed by member ID. */
   readonly reports: ReadonlyMap<string, Report>;
   readonly deliveries: ReadonlyMap<string, Sealed>;
   /** PEMs of renewed CA certificates, by the hash of their key. */
   readonly renewed: ReadonlyMap<string, string>;
 }
 
-/** Outside /registry, so no resource of the Kubernetes API. */
+/** The prefix is outside /registry, so these keys are not Kubernetes resources. */
 export const KEYS_PREFIX = "/trimast.dev/keys/";
 const ROTATION = `${KEYS_PREFIX}rotation`;
 const PARTS = `${ROTATION}/`;
@@ -47,7 +47,7 @@ const below = (prefix: string) => ({ key: utf8(prefix), rangeEnd: prefixEnd(utf8
 const put = (key: string, value: unknown) => putRequest({ key: utf8(key), value: utf8(JSON.stringify(value)) });
 const remove = (prefix: string): RequestOp => ({ kind: "deleteRange", ...below(prefix), prevKv: false });
 
-/** Reads a member's own copy, which needs no quorum and may be behind. */
+/** Reads a member's local copy, which needs no quorum but may be stale. */
 export function peekRotation(
   valueAt: (key: string) => Uint8Array | undefined,
   cluster: string,
@@ -62,7 +62,10 @@ export function peekRotation(
   }
 }
 
-/** What masters and the command share through the store. A write that names `seen` is dropped if the rotation has changed since. */
+/**
+ * The rotation state that masters and the command share through the store. A write that takes `seen` is dropped if the rotation has
+ * changed since.
+ */
 export class KeyRecord {
   readonly #etcd: Pick<EtcdApi, "range" | "txn" | "put">;
   readonly #context: () => CallContext;
@@ -71,7 +74,7 @@ export class KeyRecord {
     this.#context = context;
   }
 
-  /** Linearizable: a master that replays its log must not act on a phase of the past. */
+  /** The read is linearizable, because a master that is replaying its log must not act on a past phase. */
   async read(): Promise<Recorded> {
     const { header, kvs } = await this.#etcd.range(this.#context(), rangeRequest(below(KEYS_PREFIX)));
     const entries = kvs.map(({ key, value, modRevision }) => ({ key: utf8Text(key), text: utf8Text(value), modRevision }));

@@ -19,7 +19,7 @@ const isWorthSharing = (certificate: X509Certificate): boolean => isRenewedCa(ce
 export const hasRenewedAuthority = (dataDir: string): boolean =>
   authoritiesOf(dataDir).some(({ certificate }) => isWorthSharing(certificate));
 
-/** Takes the CA certificates that other masters have renewed, and offers those that were renewed here. Returns whether a file has changed. */
+/** Adopts the CA certificates that other masters have renewed, and publishes those that were renewed here. Returns whether a file has changed. */
 export async function exchangeRenewed(dataDir: string, record: KeyRecord, { renewed }: Recorded): Promise<boolean> {
   let hasChanged = false;
   for (const { ring, certificate } of authoritiesOf(dataDir)) {

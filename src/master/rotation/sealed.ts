@@ -8,7 +8,7 @@ import {
   type KeyObject,
 } from "node:crypto";
 
-/** A text that only the holder of one X25519 key can read. All fields are base64. */
+/** An encrypted string that only the holder of one X25519 key can read. All fields are base64. */
 export interface Sealed {
   /** The recipient's public key. */
   readonly to: string;
@@ -20,7 +20,7 @@ export interface Sealed {
 const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
 const TAG = { authTagLength: 16 } as const;
-/** Constant, because each sender's key encrypts one message. */
+/** A constant nonce is safe, because each sender's key encrypts only one message. */
 const NONCE = Buffer.alloc(12);
 
 const toText = (key: KeyObject): string => key.export({ type: "spki", format: "der" }).toString("base64");
@@ -37,12 +37,12 @@ export function seal(plain: string, to: string): Sealed {
   return { to, from, text, tag: cipher.getAuthTag().toString("base64") };
 }
 
-/** Its private key exists in memory only, so the store's history, backups and recordings never reveal what was sealed for it. */
+/** The private key exists only in memory, so the store's history, backups and recordings never reveal what was sealed for it. */
 export class Recipient {
   readonly #pair = generateKeyPairSync("x25519");
   readonly publicKey = toText(this.#pair.publicKey);
 
-  /** Undefined: it was sealed for another recipient. Throws if it was altered. */
+  /** Returns undefined if the message was sealed for another recipient. Throws if it was altered. */
   open(sealed: Sealed): string | undefined {
     if (sealed.to !== this.publicKey) return undefined;
     const decipher = createDecipheriv(CIPHER, deriveKey(this.#pair.privateKey, sealed.from, sealed), NONCE, TAG);

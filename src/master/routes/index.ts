@@ -12,7 +12,7 @@ interface Request {
   readonly path: string;
 }
 
-/** Passes the requests below `prefix` to `handle`, if they have a row and their user has its rights. */
+/** Passes requests below `prefix` to `handle` if they match a route and their user has its permissions. */
 export function serveRoutes(api: RoutedApi, prefix: string, handle: PathHandler): void {
   api.serve(async (request, info, user) => {
     const [{ method }, { path }] = [request, info];
@@ -28,7 +28,7 @@ export function serveRoutes(api: RoutedApi, prefix: string, handle: PathHandler)
   });
 }
 
-/** For a request that means another path too. */
+/** Checks access to a route, for a request to a different path that also has the effect of this one. */
 export async function mayUseRoute(api: RoutedApi, request: Request): Promise<boolean> {
   const { user, method, path } = request;
   const route = findRoute(method, path);

@@ -10,13 +10,13 @@ export interface Candidate {
 
 export type Admission =
   | { readonly kind: "member"; readonly member: Member }
-  /** `replaced` are removed first. */
+  /** The members in `replaced` are removed first. */
   | { readonly kind: "add"; readonly replaced: readonly Member[] }
   | { readonly kind: "refuse"; readonly why: string };
 
 export const isAt = (member: Member, peerUrls: readonly string[]): boolean => member.peerUrls.some((url) => peerUrls.includes(url));
 
-/** What becomes of a machine that asks to be a master. `isSilent`: the deciding master has no connection to the one of that name. */
+/** Decides on a machine's request to join as a master. `isSilent` is true if the deciding master has no connection to the master of that name. */
 export function admit(candidate: Candidate, members: readonly Member[], isSilent: (name: string) => boolean): Admission {
   const { name, peerUrls, memberId } = candidate;
   const same = members.find((m) => hexId(m.id) === memberId);

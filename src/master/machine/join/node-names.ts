@@ -19,12 +19,12 @@ export async function freeName(client: RestClient, node: string): Promise<void> 
   const before = await bindingOf(client, node);
   await repeatIfUnknown(async (mayBeStored) => {
     const { keys, wasRemoved, revokedKeys } = mayBeStored ? await bindingOf(client, node) : before;
-    // The earlier try is stored. Any key that is bound now belongs to the name's next owner.
+    // The earlier attempt was stored. Any key that is bound now belongs to the name's next owner.
     if (mayBeStored && wasRemoved && before.keys.every((key) => revokedKeys.includes(key))) return;
     const freed = bindingObject(node, { keys: [], wasRemoved: true, revokedKeys: [...keys, ...revokedKeys].slice(0, REVOKED_KEYS_MAX) });
     await bindingsOf(client).patch(bindingName(node), "apply", freed, { fieldManager: "trimast", force: true });
   });
-  // A pending request would be taken for one of the name's next owner.
+  // A pending CSR would be mistaken for a request of the name's next owner.
   const requests = client.resource<CertificateSigningRequest>(RESOURCES.certificateSigningRequests);
   for (const { metadata, spec, status } of (await requests.listAll()).items)
     if (spec.username === `system:node:${node}` && !status?.certificate) await deleteByName(requests, metadata.name);

@@ -12,24 +12,24 @@ interface Joiner {
 export interface MasterRequest extends Joiner {
   readonly role: "master";
   readonly proof: string;
-  /** Random. The token stays good for requests with the same claim. */
+  /** A random value. A used token stays valid for requests with the same claim. */
   readonly claim: string;
-  /** Hexadecimal, if the machine has a member's data. */
+  /** The member's ID in hexadecimal, if the machine has a member's data. */
   readonly memberId?: string;
 }
 export type JoinRequest = (Joiner & { readonly role: "worker" }) | MasterRequest;
 
 export type WorkerAnswer = NodeSettings;
 export interface MasterAnswer {
-  /** The cluster lists the request's `memberId`, so nothing was changed. */
+  /** True if the cluster already lists the request's `memberId`, so nothing was changed. */
   readonly isMember: boolean;
-  /** A member of this name was removed to make room. */
+  /** True if an earlier member with this name was removed. */
   readonly hasReplaced: boolean;
   readonly memberId: string;
   readonly clusterId: string;
   readonly masters: readonly ListedMaster[];
   readonly settings: MasterSettings;
-  /** Text of the answering master's settings.yaml. */
+  /** The contents of the responding master's settings.yaml. */
   readonly settingsFile?: string;
   /** The settings with which that master runs, which may differ from its edited file. Releases before 0.6.0 do not send them. */
   readonly specInForce?: ClusterSpec;
@@ -40,7 +40,7 @@ export interface MasterAnswer {
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const FOLDERS = ["backups", "kubeconfig", "leader", "logs", "node", "pki", "recovering", "restoring", "run", "started"];
 
-/** Why a machine cannot have this name; undefined if it can. */
+/** Returns why a machine cannot have this name, or undefined if it can. */
 export function refuseName(name: string): string | undefined {
   if (!NAME.test(name) || name.includes("..")) return "a name has up to 63 lower-case letters, digits, dashes and dots";
   return FOLDERS.includes(name) || name === "localhost" ? "that name is reserved" : undefined;
@@ -48,7 +48,7 @@ export function refuseName(name: string): string | undefined {
 
 const CLAIM_CHARS_MAX = 64;
 
-/** Undefined if it is malformed. */
+/** Returns undefined if the request is malformed. */
 export function readJoinRequest(value: unknown): JoinRequest | undefined {
   if (!isRecord(value)) return undefined;
   const { role, name, address, proof, claim, memberId } = value;

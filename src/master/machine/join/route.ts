@@ -19,7 +19,7 @@ import { isMasterProof, TOKEN_KEYS, TOKEN_SECRETS, type TokenSecret, tokenField 
 export interface JoinParts {
   readonly dataDir: string;
   readonly etcd: Pick<EtcdApi, "memberList" | "memberAdd" | "memberRemove" | "status">;
-  /** With an administrator's rights. */
+  /** A client with administrator permissions. */
   readonly client: RestClient;
   readonly links: Pick<Links, "isDown">;
   readonly log: Log;
@@ -28,7 +28,7 @@ export interface JoinParts {
 const BOOTSTRAP_USER = "system:bootstrap:";
 const NEW_TOKEN = "trimast token create, on a master";
 
-/** Answers a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
+/** Handles a request to JOIN_PATH that the API has authenticated and authorized. Throws StatusError. */
 export async function answerJoin(parts: JoinParts, user: string, body: Uint8Array): Promise<MasterAnswer | WorkerAnswer> {
   const request = readJoinRequest(parseJson(body));
   if (request === undefined) throw badRequest("the request to join is malformed");
@@ -66,7 +66,7 @@ async function admitWorker(parts: JoinParts, request: JoinRequest): Promise<Work
   return filled({ seccompDefault, podLogsDir, containerLogsDir });
 }
 
-/** Machines that were cloned often have the same host name. */
+/** Refuses the name of a running node, because cloned machines often have the same host name. */
 async function refuseRunningNode(parts: JoinParts, { name, address }: JoinRequest): Promise<void> {
   const node = await parts.client.resource<Node>(RESOURCES.nodes).get(name).catch(unlessMissing);
   if (node === undefined) return;
@@ -76,7 +76,7 @@ async function refuseRunningNode(parts: JoinParts, { name, address }: JoinReques
     throw failure("Conflict", `a node named ${name} is running at ${at.join()}: choose another --name`);
 }
 
-/** A recovery brings back Nodes as Ready, and makes the revision jump. A node that runs has renewed its Lease after that jump. */
+/** A recovery restores Nodes as Ready, and bumps the revision. A node that is really running has renewed its Lease since that bump. */
 async function isStale({ client, etcd }: JoinParts, node: Node): Promise<boolean> {
   const lease = await client.resource(RESOURCES.leases, "kube-node-lease").get(node.metadata.name).catch(unlessMissing);
   const { header } = await etcd.status({});
@@ -91,7 +91,7 @@ async function refuseWorkersName(parts: JoinParts, request: MasterRequest): Prom
 }
 
 const secretPath = (name: string): string => `/api/v1/namespaces/${TOKEN_SECRETS.namespace}/secrets/${name}`;
-/** The Secret can be read by more users than may join. */
+/** Only a hash is stored, because the Secret is readable by users that may not join. */
 const hashOf = ({ claim, name }: MasterRequest): string => createHash("sha256").update(`${name} ${claim}`).digest("hex");
 
 async function provenToken({ client, dataDir }: JoinParts, id: string, request: MasterRequest): Promise<TokenSecret> {
@@ -103,7 +103,7 @@ async function provenToken({ client, dataDir }: JoinParts, id: string, request: 
   return secret;
 }
 
-/** Of two machines with the same token, the second gets a conflict here. */
+/** If two machines use the same token, the second gets a conflict here. */
 async function useToken({ client }: JoinParts, secret: TokenSecret, request: MasterRequest): Promise<void> {
   const { name, resourceVersion } = secret.metadata;
   const stringData = { [TOKEN_KEYS.usedBy]: request.name, [TOKEN_KEYS.claim]: hashOf(request) };

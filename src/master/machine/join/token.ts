@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { sharedKeys } from "../../../cluster/pki/index.js";
 
-/** `ID.SECRET:PIN`, and `:PROOF` after that for a master. */
+/** A join token has the form `ID.SECRET:PIN`. A master's token also ends in `:PROOF`. */
 export interface JoinToken {
   readonly id: string;
   /** The bootstrap token with the pin of the CA, as `trimast node --token` takes it. */
@@ -17,7 +17,7 @@ export function parseJoinToken(text: string): JoinToken | undefined {
   return forNode === undefined || id === undefined ? undefined : { id, forNode, proof };
 }
 
-/** Keys in the Secret of a bootstrap token, beside those of Kubernetes. */
+/** Keys that Trimast adds to the Secret of a bootstrap token. */
 export const TOKEN_KEYS = { role: "trimast-role", usedBy: "trimast-used-by", claim: "trimast-claim" } as const;
 export const TOKEN_SECRETS = { namespace: "kube-system", prefix: "bootstrap-token-", type: "bootstrap.kubernetes.io/token" } as const;
 
@@ -28,12 +28,12 @@ export interface TokenSecret {
 export const tokenField = ({ data = {} }: TokenSecret, key: string): string => Buffer.from(data[key] ?? "", "base64").toString("utf8");
 
 export interface ProvenFacts {
-  /** `ID.SECRET`. */
+  /** The bootstrap token, as `ID.SECRET`. */
   readonly bearer: string;
   readonly expiration: string;
 }
 
-/** Only a master's machine can make it. Undefined if this one lacks the key. */
+/** Only a master's machine has the key that is needed for the proof. Returns undefined if this machine lacks it. */
 export function masterProof(dataDir: string, { bearer, expiration }: ProvenFacts): string | undefined {
   const key = sharedKeys(dataDir)["etcd-ca.key"];
   return key && createHmac("sha256", key).update(`join a master\n${bearer}\n${expiration}`).digest("hex").slice(0, PROOF_CHARS);

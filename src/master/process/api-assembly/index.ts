@@ -4,12 +4,12 @@ import { type Files, followFiles } from "../api/api-files.js";
 
 export interface ApiConfig extends ApiServerOptions {
   readonly audit?: Auditor | undefined;
-  /** They are reloaded when they change. An option of the same name overrides a file's first value. */
+  /** These files are reloaded when they change. An option of the same name overrides a file's initial value. */
   readonly files?: Files;
   readonly followsEncryption?: boolean;
 }
 
-/** Every way to start gets its API here. The result's `stop` unwinds all of `disposers`, including what is registered later. */
+/** Creates the API for every kind of start. The result's `stop` unwinds all of `disposers`, including those that are registered later. */
 export async function assembleApi(
   { files, followsEncryption = false, ...options }: ApiConfig,
   disposers: Disposers,

@@ -8,11 +8,11 @@ import type { ApiSettings } from "./api-settings.js";
 export interface ApiAddresses {
   readonly url: string;
   readonly front?: string;
-  /** `url` as others reach it, which differs if it names all addresses of the machine. */
+  /** The URL at which other machines reach this API. It differs from `url` if that is a wildcard address. */
   readonly reachedAt?: string;
   /** The URLs at which the other masters are reached. */
   readonly others?: readonly string[];
-  /** Masters may join while this one runs. */
+  /** True if masters may join while this one runs. */
   readonly mayGrow?: boolean;
 }
 
@@ -22,9 +22,9 @@ export interface ApiArguments extends Pick<MasterArguments, "name" | "frontFd" |
   readonly spec: ApiAddresses;
   readonly clusterDir: string;
   readonly auditLog: string;
-  /** `fd`: its socket, if that was inherited. */
+  /** `fd` is the dashboard's socket, if it was inherited. */
   readonly dashboard: { readonly url: string; readonly fd: number | undefined } | undefined;
-  /** Shared memory: how far `trimast clock` has moved the wall clock. */
+  /** The offset by which `trimast clock` has moved the wall clock, in shared memory. */
   readonly clockOffsetMs?: Float64Array;
 }
 
@@ -38,13 +38,13 @@ export interface LinkState {
 export type ApiOrder =
   /** The store answers: the paths of its methods, in their order. */
   | ({ readonly kind: "begin"; readonly paths: readonly string[] } & LinkState)
-  /** The store's health has changed. It is healthy until it says otherwise. */
+  /** The store's health has changed. The store counts as healthy until it reports otherwise. */
   | { readonly kind: "health"; readonly sickness: Sickness | undefined }
-  /** `lost`: a link was just closed, or the member's role has changed. */
+  /** `lost` is true if a link was just closed, or the member's role has changed. */
   | ({ readonly kind: "links"; readonly lost: boolean } & LinkState)
-  /** For its injector. The answer has the same `serial`. */
+  /** A request for the thread's injector. The response has the same `serial`. */
   | { readonly kind: "clients"; readonly serial: number; readonly request: InjectorRequest }
-  /** It reads its keys and certificates again. The answer has the same `serial`. */
+  /** Makes the thread reload its keys and certificates. The response has the same `serial`. */
   | { readonly kind: "keys"; readonly serial: number }
   | { readonly kind: "stop" };
 
@@ -53,7 +53,7 @@ export type ApiNews =
   /** `loaded`: its program is. */
   | { readonly kind: "loaded" | "listening" | "ready" | "stopped" }
   | { readonly kind: "failed"; readonly message: string }
-  /** It has the socket of the front, which it did not inherit; undefined: no longer. */
+  /** The thread has bound the front's socket itself or, if `fd` is undefined, has closed it. */
   | { readonly kind: "front"; readonly fd: number | undefined }
   | { readonly kind: "clients"; readonly serial: number; readonly answer: InjectorAnswer | { readonly refused: string } }
   | { readonly kind: "keys"; readonly serial: number; readonly problem?: string }

@@ -7,11 +7,11 @@ import type { ApiConfig } from "../api-assembly/index.js";
 import { admissionOf } from "./admission.js";
 import { readFiles } from "./api-files.js";
 
-/** A cluster's settings, passed whole: a new key of `cluster/settings/keys.ts` needs no code but that which uses it. */
+/** The cluster's settings are passed as a whole, so that a new key in `cluster/settings/keys.ts` needs no plumbing. */
 export type ApiSettings = Partial<ClusterSpec> & Pick<MasterSpec, "serving">;
 export type ApiHost = Pick<Host, "clock" | "log" | "random">;
 
-/** Reads the files that the settings name, and throws if one is wrong. */
+/** Reads the files that the settings name, and throws if one is invalid. */
 export function readSettingFiles(settings: ApiSettings) {
   const { auditPolicy, auditWebhook, tracingConfig, tokenWebhook } = settings;
   const files = readFiles({

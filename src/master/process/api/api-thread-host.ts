@@ -34,9 +34,9 @@ const STOP_MS_MAX = 500;
 /** The thread of the API, seen from the store's. It loads its program while the store opens. */
 export interface ApiThread {
   readonly injector: ApiInjector;
-  /** Resolves when it listens; rejects when it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
+  /** Resolves when the API listens, and rejects if it cannot. With `mayServe` it resolves immediately, and a later failure is fatal. */
   begin(store: StoreAnswers, mayServe?: Promise<void>): Promise<RunningApi>;
-  /** Resolves when it uses the keys and certificates that the data directory has now. */
+  /** Resolves when the API uses the keys and certificates that are currently in the data directory. */
   reloadKeys(): Promise<void>;
   /** The socket of the front, if it has it. */
   frontFd(): number | undefined;

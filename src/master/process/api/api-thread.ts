@@ -87,7 +87,7 @@ class MirroredHealth implements MemberHealth {
 }
 
 const health = new MirroredHealth();
-/** The store's thread answers `status`, also while this one is busy: so it has a copy of the faults, which is renewed this often. */
+/** The store's thread serves `status` even while this one is busy, so it keeps a copy of the faults, which is refreshed this often. */
 const FAULTS_REPORT_MS = 20;
 let faultsReport: NodeJS.Timeout | undefined;
 const injector = new Injector(createNodeClock(), () => {
@@ -103,7 +103,7 @@ function reportFaults(): void {
 async function askInjector(request: InjectorRequest): Promise<InjectorAnswer> {
   if (request.kind !== "set" || request.fault.target === undefined || targetsPath(request.fault.kind))
     return answerRequest(injector, request, openTally);
-  // Only the API can resolve the target, and it may not have been told to begin yet.
+  // Only the API can resolve the target, and it may not have received `begin` yet.
   const api = await (running ?? new Promise<ServedApi>((resolve) => waitingForBegin.push(resolve)));
   await api.ready;
   const target = await api.resourceNamed(request.fault.target, request.fault.name);

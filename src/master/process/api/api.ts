@@ -53,7 +53,7 @@ interface ClusterApi {
   readonly auditLog?: string;
 }
 
-/** The configuration of any API that has a cluster's settings and keys, whether its store is in this process or elsewhere. */
+/** Builds the configuration of an API from a cluster's settings and keys, whether its store is in this process or remote. */
 export function configureClusterApi({ settings, spec, host, clusterDir, auditLog }: ClusterApi, pki: UsedKeys) {
   const advertise = { ...advertisedBy(addressOf(spec.url), spec.front), own: ownEndpoint(spec) };
   const { allowedHosts = [], allowedOrigins = [] } = settings.serving ?? {};
@@ -103,7 +103,7 @@ export async function serveApi(options: ServeApi, disposers: Disposers): Promise
   return { ...api, reloadKeys: () => pki.use(readPki(clusterDir), api) };
 }
 
-/** They are bound like the front: an address may appear later, as a VPN's does, or be another master's. Loopback is for tunnels. */
+/** These addresses are bound like the front, because one may appear later (as a VPN's does) or belong to another master. Loopback is for tunnels. */
 function furtherAddresses({ settings: { tlsSan = [] }, spec: { url, front = url }, clusterDir }: ServeApi): readonly Address[] {
   const { port } = addressOf(isLoopback(hostIn(url)) ? front : url);
   const hosts = new Set([...tlsSan, ...(isMachineDirectory(clusterDir) ? ["127.0.0.1"] : [])]);
@@ -145,7 +145,7 @@ function stepAsideWhenSick({ name, health, host }: ServeApi, { api, fronts, othe
     askOthers: () => others.ask(),
     sendAway: api.sendAway,
     stepAside: (why) => {
-      // First, so that clients which are sent away do not come here again.
+      // Stop accepting first, so that clients that are sent away do not reconnect here.
       for (const front of fronts) front.setAside(true);
       api.stepAside(why);
       loops.setAside(true);
@@ -176,7 +176,10 @@ export function advertisedBy(own: Address, front: string | undefined): Advertise
   if (shared !== undefined && isReachable(shared.host)) return { ip: shared.host, port: shared.port, scope: "shared" };
   return { ip: advertisedIp(own.host), port: own.port, scope: isReachable(own.host) ? "own" : "none" };
 }
-/** This master among the endpoints of `kubernetes`, also beside a shared address. Endpoints have one port, so all masters need the same. */
+/**
+ * Returns this master's entry in the endpoints of `kubernetes`, even if there is a shared address. Endpoints have one port, so all masters
+ * need the same.
+ */
 export function ownEndpoint({ url, reachedAt = url, others = [], mayGrow = false }: ApiAddresses): Advertised["own"] {
   const { host, port } = addressOf(reachedAt);
   const isAlike = (other: Address): boolean => isReachable(other.host) && other.port === port;

@@ -4,25 +4,25 @@ import type { RunningApiServer } from "../../../control-plane/apiserver/index.js
 import type { Host } from "../../../lib/host/index.js";
 import type { Listener } from "../../../lib/http/index.js";
 
-/** Time for the last answers at a socket that is given up. */
+/** Grace period for the last responses on a socket that is being released. */
 const LAST_ANSWERS_MS = 100;
 
 export interface FrontOptions {
   readonly api: Pick<RunningApiServer, "listen" | "ready" | "listeners">;
   readonly host: Pick<Host, "clock" | "log">;
-  /** Absent: masters share no address. */
+  /** Undefined if the masters share no address. */
   readonly at: { readonly host: string; readonly port: number } | undefined;
-  /** Its socket, if that was inherited. */
+  /** The front's socket, if it was inherited. */
   readonly fd?: number | undefined;
-  /** The inherited socket is not among the API's listeners yet, and is to be when the API is ready. */
+  /** True if the inherited socket must be added to the API's listeners once the API is ready. */
   readonly joins?: boolean;
-  /** Told of a socket that was not inherited when this master gets it, and when it gives it up. */
+  /** Called with the descriptor when this master binds the socket itself, and with undefined when it releases it. */
   readonly held?: (fd: number | undefined) => void;
-  /** Between attempts to bind, for an address that is not urgent. */
+  /** Interval between attempts to bind, for an address that is not urgent. */
   readonly retryMs?: number;
 }
 
-/** This master at the address that all share. */
+/** Manages this master's listener at the address that all masters share. */
 export class Front {
   readonly #options: FrontOptions;
   #listener: Listener | undefined;
@@ -87,7 +87,7 @@ export class Front {
         }),
     );
   }
-  /** No other master accepts at a socket that this one bound: it must be closed, so that one of them can bind the address. */
+  /** Closes a socket that this master bound itself. No other master accepts on it, and none can bind the address while it is open. */
   #release(): void {
     if (!this.#isAside || this.#listener === undefined) return;
     this.#options.held?.(undefined);

@@ -15,17 +15,17 @@ import type { Others } from "./step-aside.js";
 export interface OtherMastersOptions {
   readonly api: Pick<RunningApiServer, "server" | "isAnswering">;
   readonly clock: Host["clock"];
-  /** URLs of their APIs in the cluster's file, as it was at this master's start. */
+  /** The URLs of the other masters' APIs, from the cluster file as it was at this master's start. */
   readonly configured: readonly string[];
-  /** This master's URL, if it is among the endpoints of `kubernetes`. These then name masters that were added later. */
+  /** This master's URL, if it is among the endpoints of `kubernetes`. The endpoints then also list masters that were added later. */
   readonly listedAs: string | undefined;
-  /** Read at each use: certificates are renewed in place. */
+  /** These are read on every use, because certificates are renewed in place. */
   readonly tls: Pick<HttpsOptions, "ca" | "cert" | "key">;
 }
 
 const AGENT = "kube-apiserver";
 
-/** The APIs of the other masters, at their own addresses: a master that is cut off learns nothing over its peer links. */
+/** Contacts the other masters' APIs at their own addresses, because a partitioned master learns nothing over its peer links. */
 export class OtherMasters {
   readonly #options: OtherMastersOptions;
   #ready: string | undefined;
@@ -46,7 +46,7 @@ export class OtherMasters {
     return silent.length > 0 ? "unknown" : "none";
   }
 
-  /** Does `work` through the master that was ready last; nothing if there is none. */
+  /** Runs `work` through the master that was most recently ready. Does nothing if there is none. */
   async through(work: (client: RestClient) => Promise<void>): Promise<void> {
     if (this.#ready === undefined) return;
     const { tls, clock } = this.#options;
@@ -61,7 +61,7 @@ export class OtherMasters {
     const identity = loopbackUser("system:apiserver", ["system:masters"]);
     const transport = loopbackTransport({ handle: (request) => api.server.handle(request), identity });
     const slices = new RestClient({ transport, clock, userAgent: AGENT }).resource<EndpointSlice>(RESOURCES.endpointSlices, "default");
-    // A list of version 0 never asks the store.
+    // A list at resourceVersion 0 never reads from the store.
     const list = await slices.list({ resourceVersion: "0", fieldSelector: "metadata.name=kubernetes" }).catch(() => undefined);
     return (list?.items ?? []).flatMap(serversOf).filter((server) => server !== listedAs);
   }

@@ -20,7 +20,7 @@ export interface ServeRemote {
   readonly renewed?: () => Pki;
   /** Called when the store is not there yet, with the reason. */
   readonly waits?: (why: string) => void;
-  /** The cluster whose encryption, audit and other settings apply. Absent: the defaults. */
+  /** The cluster whose encryption, audit and other settings apply. If it is absent, the defaults apply. */
   readonly cluster?: { readonly settings: ApiSettings; readonly clusterDir: string; readonly auditLog: string };
 }
 /** An apiserver without a member: its store is elsewhere, and may be started after it. */

@@ -29,13 +29,13 @@ export class UsedKeys {
   get serviceAccountKey(): string {
     return this.#pki.serviceAccountKey;
   }
-  /** `run` is called when the CA bundle has changed. Returns what ends that. */
+  /** Calls `run` when the CA bundle has changed. Returns a function that unsubscribes. */
   onAuthority(run: () => void): () => void {
     this.#observers.add(run);
     return () => this.#observers.delete(run);
   }
 
-  /** For new connections. Throws, and changes nothing, if the files were read while another process replaced them. */
+  /** Applies `pki` to new connections. Throws, and changes nothing, if the files were read while another process was replacing them. */
   use(pki: Pki, api: Api): void {
     const before = this.#pki;
     if (JSON.stringify(pki) === JSON.stringify(before)) return;

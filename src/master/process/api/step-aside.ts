@@ -1,18 +1,21 @@
 import { DelayedTask, type Host, type Timer } from "../../../lib/host/index.js";
 import type { MemberHealth, Sickness } from "../../../store/etcd/member/index.js";
 
-/** Between two rounds of requests to the other masters. Only a sick master sends them. */
+/** Interval between rounds of requests to the other masters. Only an unhealthy master sends them. */
 export const ASK_AGAIN_MS = 250;
-/** A disk counts as stalled sooner than a member counts as behind, and one slow write is no reason to move all clients. */
+/** Extra delay for a stalled disk. A stall is reported sooner than lag is, and one slow write is no reason to move all clients. */
 export const DISK_GRACE_MS = 1_000;
-/** If no ready master is found in this time, clients get GOAWAY: they may reach masters that this one does not. */
+/** If no ready master is found in this time, clients get GOAWAY, because they may reach masters that this one cannot. */
 export const GOAWAY_MS = 300;
-/** How often watches are ended while a master that may be healthy does not answer. */
+/** How often watches are ended while another master that may be healthy does not respond. */
 export const UNKNOWN_WATCH_MS = 5_000;
-/** The same while the others are known to be sick or down. Source: kube-apiserver ends watches about so long after its etcd's leader. */
+/**
+ * How often watches are ended while all others are known to be unhealthy or down. kube-apiserver ends them about this long after etcd
+ * loses its leader.
+ */
 export const NO_QUORUM_WATCH_MS = 30_000;
 
-/** What the other masters answered. `none`: each is down or not ready. `alone`: there are no others. */
+/** The state of the other masters. `none` means that each is down or not ready, and `alone` that there are no others. */
 export type Others = "ready" | "none" | "unknown" | "alone";
 
 export interface StepAsideOptions {
@@ -22,11 +25,11 @@ export interface StepAsideOptions {
   readonly askOthers: () => Promise<Others>;
   readonly stepAside: (why: Sickness) => void;
   readonly comeBack: () => void;
-  /** Asks clients to connect again, but goes on serving. */
+  /** Prompts clients to reconnect, but keeps serving. */
   readonly sendAway: (what: { readonly endsWatches: boolean }) => void;
 }
 
-/** Decides when a master leaves its clients to the others: while it is sick and one of them is ready. */
+/** Decides when a master leaves its clients to the others, which is while it is unhealthy and one of them is ready. */
 export class StepAside {
   readonly #options: StepAsideOptions;
   readonly #asking: DelayedTask;

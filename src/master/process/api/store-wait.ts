@@ -43,7 +43,7 @@ export async function untilStoreAnswers({ etcd, clock, endpoints, msMax, waits }
   if (over.signal.aborted) throw new StoreAway(`no store at ${endpoints.join(", ")} within ${msMax / 1_000} s: ${why ?? "no answer"}`);
 }
 
-/** Connects to a store elsewhere, which may be started later than its API. */
+/** Connects to a remote store, which may be started later than its API. */
 export async function connectStore(store: RemoteOptions, wait: Pick<StoreWait, "clock" | "waits">, disposers: Disposers): Promise<EtcdApi> {
   const etcd = new RemoteEtcd(store);
   disposers.defer(() => etcd.close());

@@ -10,7 +10,7 @@ export interface BcryptJob {
   /** Only the first 72 bytes count. */
   readonly password: string;
   readonly cost: number;
-  /** 16 bytes, or their encoding in a stored hash. */
+  /** The salt as 16 bytes, or encoded as in a stored hash. */
   readonly salt: Bytes | string;
 }
 

@@ -4,7 +4,7 @@ import { EtcdError } from "../../../store/etcd/api/index.js";
 import type { AuthParts } from "../../../store/etcd/member/index.js";
 import { BcryptThread } from "./bcrypt.js";
 
-/** Version, cost, salt and hash. etcd stores the same form, so users survive a move either way. */
+/** Matches version, cost, salt and hash. etcd stores the same format, so users survive a migration in either direction. */
 const BCRYPT = /^\$2[abxy]\$(\d\d)\$([./A-Za-z0-9]{22})([./A-Za-z0-9]{31})$/;
 /** Release 0.1.0 stored `$scrypt$ln=14,r=8,p=1$SALT$HASH`. */
 const SCRYPT = /^\$scrypt\$ln=(\d{1,2}),r=(\d{1,2}),p=(\d{1,7})\$([A-Za-z0-9+/]+)\$([A-Za-z0-9+/]+)$/;
@@ -13,7 +13,7 @@ const SALT_BYTES = 16;
 export const COST = { min: 4, max: 31, normal: 10 } as const;
 /** Passwords that were right are known again by a keyed hash, so that clients that log in often cost one bcrypt. */
 const PROVEN_MAX = 1_000;
-/** Passwords that are queued or being hashed. Further requests get "too many requests". */
+/** Maximum number of passwords that are queued or being hashed. Further requests get "too many requests". */
 const WAITING_MAX = 256;
 
 interface Cost {

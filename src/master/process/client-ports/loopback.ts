@@ -10,12 +10,12 @@ import { openClientPorts } from "./ports.js";
 
 export interface LoopbackStore {
   readonly api: EtcdApi;
-  /** Whose health and version the pages show. */
+  /** Returns the member whose health and version the HTTP pages show. */
   readonly member: () => StoreMember;
   readonly nowMs: () => number;
 }
 
-/** A client port like a master's, on a free port of the loopback address and for this user of the machine alone. */
+/** Opens a client port like a master's on a free loopback port. Only the current user of the machine may connect. */
 export async function openLoopbackPort({ api, member, nowMs }: LoopbackStore): Promise<ClientPort> {
   const metrics = new Metrics();
   const handle: HandleHttp = (request) => handleHttp({ member: member(), api, metrics })(request);

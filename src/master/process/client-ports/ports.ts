@@ -45,7 +45,7 @@ export async function openClientPorts(spec: Addresses, security: Pick<Security, 
   });
   const groups = [
     { urls: clientUrls, services: { grpc: await grpcOf(spec, serve, besideGrpc), http: besideGrpc.listener, upgrade: besideGrpc.upgrade } },
-    // A server has a timer, and only its ports close it.
+    // Create a server only if it has ports: it holds a timer, and is only closed through its ports.
     ...(httpUrls.length === 0 ? [] : [{ urls: httpUrls, services: httpOnly(http) }]),
     ...(metricsUrls.length === 0
       ? []

@@ -24,7 +24,7 @@ export interface GuardHost extends Pick<Host, "clock" | "disk" | "log"> {
   readonly security: PeerSecurity | undefined;
 }
 
-/** The guard's ports on a real machine. */
+/** Implements the guard's ports for a real machine. */
 export function guardParts(place: StartPlace, options: GuardOptions, host: GuardHost): GuardParts {
   const { cluster, dataDir } = place;
   const { disk, log, security } = host;

@@ -28,7 +28,10 @@ export function restoredClusterId(founders: ClusterId, origin: readonly (string 
 
 const lineageOf = (id: ClusterId): Buffer => sha1(`recovered from ${id.toString(16)}`).subarray(0, 4);
 
-/** The id of a cluster that `recover` makes. Its first half follows from the old id, so members that return can tell that they were replaced. */
+/**
+ * Returns the ID for a cluster that `recover` creates. Its first half is derived from the old ID, so returning members can detect that
+ * they were replaced.
+ */
 export const successorClusterId = (old: ClusterId): ClusterId =>
   clusterId(Buffer.concat([lineageOf(old), randomBytes(4)]).readBigUInt64BE(0));
 export const isSuccessor = (id: ClusterId, old: ClusterId): boolean => Number(id >> 32n) === lineageOf(old).readUInt32BE(0);

@@ -21,7 +21,7 @@ import { type RecoveryRecord, readRecovery } from "../../machine/index.js";
 import { isSuccessor } from "./ids.js";
 import { enclosingCluster, type StartPlace } from "./start-place.js";
 
-/** What this machine knows of a master outside its directory. The directory must be locked. */
+/** Gives access to this machine's records of a master outside its directory. The directory must be locked. */
 export function machineOf(place: StartPlace): Machine {
   const { dataDir, clusterDir } = place;
   const record = startRecordOf(place);
@@ -34,7 +34,7 @@ export function machineOf(place: StartPlace): Machine {
       if (enclosingCluster(place) !== undefined || record !== undefined)
         writeStartRecord(dataDir, { id: hexId(id), clusterId: hexId(clusterId) });
     },
-    // `up` would start the other masters of this directory, and they could go on as the old cluster.
+    // Otherwise `up` would start the other masters of this directory, and they could continue as the old cluster.
     recordForce: () => {
       for (const directory of siblingDirectories(place)) {
         if (existsSync(directory)) replaceFile(join(directory, REMOVED_FILE), "removed from its cluster\n");
@@ -43,13 +43,13 @@ export function machineOf(place: StartPlace): Machine {
     },
     recordRemoval: () => recordRemoval(dataDir),
     readRecovery: (member) => readOwnRecovery(place, member),
-    // A master that `recover` has not finished lacks the record of its own recovery.
+    // A master for which `recover` has not finished lacks the record of its own recovery.
     trustsRecoveries: () => usesClusterKeys(place) && (clusterDir === undefined || readMachineFile(clusterDir)?.phase.kind !== "founding"),
     isRecoveredId: isSuccessor,
   };
 }
 
-/** Outside a cluster's directory a file of that name may be anybody's, and counts only if it has an id. */
+/** Outside a cluster's directory, a file of that name may belong to another program, so it counts only if it has an ID. */
 function startRecordOf(place: StartPlace): StartRecord | undefined {
   const record = readStartRecord(place.dataDir);
   return enclosingCluster(place) !== undefined || record?.clusterId !== undefined ? record : undefined;
@@ -77,10 +77,10 @@ async function readSibling(directory: string): Promise<readonly Sibling[]> {
   }
 }
 
-/** Only then does a connection to the peer port prove that the other side comes from this cluster. */
+/** Only with the cluster's own keys does a connection to the peer port prove that the other side comes from this cluster. */
 export const usesClusterKeys = ({ spec }: StartPlace): boolean => spec.tls?.peer?.kind === "cluster" && spec.peerUrls.every(isSecure);
 
-/** Undefined unless `recover` made this very cluster. Rejects while the member serves no reads. */
+/** Resolves with undefined unless `recover` created this cluster. Rejects while the member cannot serve reads. */
 export async function readOwnRecovery(place: StartPlace, member: StoreMember): Promise<RecoveryRecord | undefined> {
   if (!usesClusterKeys(place) || !member.hasState) return undefined;
   const record = await readRecovery(new MemberApi(member), { user: "root" });

@@ -8,17 +8,17 @@ import { asOldMasters, changeRecovery, hostOf, type RecoveryRecord, withoutMembe
 import { readOwnRecovery, usesClusterKeys } from "./machine.js";
 import type { StartPlace } from "./start-place.js";
 
-/** Old masters that return serve until they are notified. */
+/** The interval is short because old masters that come back keep serving until they are notified. */
 const NOTIFY_EVERY_MS = 1_000;
 
-/** After `recover`: keeps notifying the old masters' addresses, because the old masters may not know any address of this cluster. */
+/** Keeps notifying the old masters' addresses after `recover`, because the old masters may not know any address of this cluster. */
 export class OldMasters {
   readonly #start: StartPlace;
   readonly #member: StoreMember;
   readonly #guard: StartGuard;
-  /** Addresses with a notice under way: a silent one must not delay the others. */
+  /** Addresses with a notice in flight. They are tracked so that an unresponsive one does not delay the others. */
   readonly #pending = new Set<string>();
-  /** Of the addresses at the start: one that is learned later must not interrupt the front. */
+  /** The addresses known at the start that have not been tried yet. One that is learned later must not interrupt the front. */
   #untried: Set<string> | undefined;
   /** Undefined until the record is read. */
   #masters: readonly OldMaster[] | undefined;
@@ -41,7 +41,7 @@ export class OldMasters {
     return [...predecessors, ...others];
   }
 
-  /** Of two clusters that go on, the older one keeps the front. Otherwise a drill could take over production's address during an outage. */
+  /** If both clusters keep serving, the older one keeps the front. Otherwise a drill could take over production's address during an outage. */
   get isContested(): boolean {
     const areAllTried = this.#masters?.length === 0 || this.#untried?.size === 0;
     return this.#guard.succession.isInDoubt || !areAllTried || this.rivals.some(({ kind }) => kind === "predecessor");
@@ -82,12 +82,12 @@ export class OldMasters {
       if ((await asker.list(peerUrl, "quorum")) !== undefined) succession.report({ kind: "predecessor", at: name });
     } else if (theirs.overruled.includes(record.clusterId))
       await this.#update(record, (masters) => masters.map((m) => (m.peerUrl === peerUrl ? { ...m, goesOn: true } : m)));
-    // It may know of masters that joined or moved after the backup.
+    // The old master may know of masters that joined or moved after the backup.
     else if (succeeds(await succession.standing(), theirs))
       await this.#update(record, (masters) => [...masters, ...asOldMasters(answer.members)]);
   }
 
-  /** Also drops the addresses that have joined again. */
+  /** Updates the record, and drops the addresses that have rejoined this cluster. */
   async #update(read: RecoveryRecord, change: (masters: readonly OldMaster[]) => readonly OldMaster[]): Promise<void> {
     const apply = (record: RecoveryRecord | undefined): RecoveryRecord | undefined =>
       record && { ...record, oldMasters: withoutMembers(change(record.oldMasters), this.#memberUrls()) };

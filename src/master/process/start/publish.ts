@@ -7,13 +7,13 @@ import { EtcdError, isUnavailable } from "../../../store/etcd/api/index.js";
 import { readIdentityFile } from "../../../store/etcd/guard/index.js";
 import { MemberApi, PUBLISHED_SPEAKS, type StoreMember } from "../../../store/etcd/member/index.js";
 
-/** Name and addresses are in every checkpoint and every list of members. A DNS name has up to 253 bytes. */
+/** Name and addresses are limited because every checkpoint and every member list carries them. A DNS name has up to 253 bytes. */
 export const NAME_BYTES_MAX = 255;
 export const CLIENT_URLS_BYTES_MAX = 16 * 1024;
-/** The most that an entry needs besides the name and the addresses, and for each address. */
+/** Upper bounds for the encoding overhead of the entry, and of each address. */
 const ENTRY_OVERHEAD_BYTES = 64;
 const URL_OVERHEAD_BYTES = 3;
-/** A proposal may be rejected at once, and again: without a pause the loop would starve the process. */
+/** A proposal may be rejected immediately and repeatedly. Without a pause, the retry loop would starve the process. */
 const RETRY_MS = 100;
 
 /** Throws for settings with which a member could not publish itself. */
@@ -29,7 +29,7 @@ export function refuseBeyondLimits({ name, advertiseClientUrls }: MasterSpec, { 
     throw new RangeError(`${setting}: the member needs at least ${entryBytes} to publish its name and client URLs`);
 }
 
-/** Files and flags cannot set a limit beyond the log's. What earlier releases stored can, and so can programs written for them. */
+/** Files and flags cannot set a limit above the log's, but settings stored by earlier releases can, and so can programs written for them. */
 export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
   const why = requestLimitWarning(cluster.store);
   if (why === undefined) return cluster;
@@ -37,13 +37,15 @@ export function withinLogLimit(cluster: ClusterSpec, log: Log): ClusterSpec {
   return { ...cluster, store: { ...cluster.store, requestBytesMax: CLUSTER_LIMITS.REQUEST_BYTES_SETTING_MAX } };
 }
 
-/** Tells the cluster the member's name and client addresses: once per start, as soon as there is a leader. A learner of `rejoin` has
- *  caught up when it has applied that entry, and then takes its vote. */
+/**
+ * Publishes the member's name and client addresses once per start, as soon as there is a leader. A learner from `rejoin` has caught up
+ * when it has applied that entry, and then promotes itself.
+ */
 export async function publishWhenPossible(member: StoreMember, spec: MasterSpec): Promise<void> {
   const publish = { id: member.id, name: spec.name, clientUrls: [...spec.advertiseClientUrls], speaks: PUBLISHED_SPEAKS };
   await retryWhileRunning(member, "cannot publish name and client URLs, retrying", () => member.propose({ kind: "publish", publish }, {}));
   if (!member.isLearner) return;
-  // A learner serves only its own master.
+  // A learner serves requests only through its master's internal API.
   const inside = new MemberApi(member, member.parts.config);
   await retryWhileRunning(member, "cannot become a voter, retrying", async () => {
     const identity = await readIdentityFile(member.parts.host.disk);

@@ -1,17 +1,17 @@
 import type { MasterArguments, ServiceCommand } from "../../../cluster/settings/index.js";
 
 type StartedBy =
-  /** `trimast etcd` and embedded stores: no cluster directory, so no backups, renewals or rotations. */
+  /** Started by `trimast etcd` or as an embedded store. There is no cluster directory, and thus no backups, renewals or rotations. */
   | { readonly kind: "standalone"; readonly clusterDir?: undefined }
-  /** Started by `up`, `start` or `init`. It stays down when it ends. */
+  /** Started by `up`, `start` or `init`. Nothing restarts the master when it exits. */
   | { readonly kind: "command"; readonly clusterDir: string }
-  /** A service manager starts it again. Only programs leave out the directory. */
+  /** Started by a service manager, which also restarts it. Only library callers omit the directory. */
   | { readonly kind: "service"; readonly command: ServiceCommand; readonly clusterDir: string | undefined };
 
-/** `identityFromData`: existing data identifies the member, whatever the configuration says. */
+/** If `identityFromData` is true, existing data identifies the member, regardless of the configuration. */
 export type StartKind = StartedBy & { readonly identityFromData: boolean };
 
-/** The form that programs and the arguments files of every release have. */
+/** The representation that library callers and the argument files of every release use. */
 export type StartFields = Pick<MasterArguments, "dataDecides" | "service" | "clusterDir">;
 
 export function startKindOf({ dataDecides: identityFromData = false, service, clusterDir }: StartFields): StartKind {
