@@ -68,8 +68,8 @@ async function awaitServed(client: RestClient, name: string, signal: AbortSignal
     const names = conditionOf("NamesAccepted");
     if (names?.status === "False") throw failure("Conflict", `the CRD ${name} is stored but not served: ${names.message}`);
     const served = spec.versions.filter((version) => version.served).map((version) => `${spec.group}/${version.name}`);
-    const found = await Promise.all(served.map((apiVersion) => findResource(client, { apiVersion, kind: spec.names.kind }, signal)));
-    if (conditionOf("Established")?.status === "True" && !found.includes(undefined)) return;
+    const resources = await Promise.all(served.map((apiVersion) => findResource(client, { apiVersion, kind: spec.names.kind }, signal)));
+    if (conditionOf("Established")?.status === "True" && !resources.includes(undefined)) return;
     if (client.clock.monotonicMs() > deadlineMs) throw failure("Timeout", `the CRD ${name} is stored but not yet established`);
     await new Promise<void>((resolve) => client.clock.after(DEFINITION_POLL_MS, resolve));
   }

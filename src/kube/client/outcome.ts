@@ -82,8 +82,8 @@ export async function deleteByName(objects: Pick<ResourceClient<ApiObject>, "get
   const unlessGone = (error: unknown): undefined => {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   };
-  const found = await objects.get(name).catch(unlessGone);
-  if (found === undefined) return false;
-  await repeatIfUnknown(() => objects.delete(name, { preconditions: { uid: found.metadata.uid } }).catch(unlessGone));
+  const existing = await objects.get(name).catch(unlessGone);
+  if (existing === undefined) return false;
+  await repeatIfUnknown(() => objects.delete(name, { preconditions: { uid: existing.metadata.uid } }).catch(unlessGone));
   return true;
 }

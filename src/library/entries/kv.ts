@@ -74,7 +74,7 @@ export interface EmbeddedStore {
 }
 
 const { bytes, callback, flag, listOf, record, refuse, text } = readers;
-/** A member that has no majority after this time emits a warning. */
+/** A member that has no majority after this time logs a warning. */
 const WAIT_WARNING_MS = 10_000;
 const REPLAY_MS_MAX = 60_000;
 const REPLAY_POLL_MS = 10;

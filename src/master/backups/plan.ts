@@ -59,7 +59,7 @@ export interface RoomRequest {
   readonly diskPercent: number;
 }
 
-/** Returns an error if there is not enough disk space to start or continue the backup. */
+/** Returns an error if the backup exceeds its share of the disk, or would leave too little space free. */
 export function refuseRoom(request: RoomRequest): BackupFailed | undefined {
   const { folder, disk, reason, bytes, writtenBytes, diskPercent } = request;
   if (reason !== "recovery" && bytes > shareOf(disk, request))

@@ -61,8 +61,8 @@ export function dashboardPaths(sources: Sources, at: PathParts): PathHandler {
       if (request.method !== "POST") return undefined;
       if (path === "/trimast/pulse") return await pulse(at);
       if (path === CLIENT_FAULTS_PATH) {
-        const asked = faultOrderIn(utf8Text(await request.body()));
-        return asked === undefined ? refused(400, FAULT_ORDER_FORM) : json(200, await orderFault(at.dataDir, asked));
+        const order = faultOrderIn(utf8Text(await request.body()));
+        return order === undefined ? refused(400, FAULT_ORDER_FORM) : json(200, await orderFault(at.dataDir, order));
       }
       const [master, node] = [MASTER, NODE].map((pattern) => pattern.exec(path)?.[1]);
       if (master !== undefined) return await order(actOn, at, master, utf8Text(await request.body()));

@@ -50,9 +50,11 @@ export function refuseRecovery({ name, usesOwnData, answers }: Survivors): { rea
       const voters = members.filter((m) => !m.isLearner);
       return voters.filter((m) => present.includes(m.name)).length > voters.length / 2;
     });
-  const led = answers.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
-  if (isMajority(names) || led !== undefined) {
-    const why = isMajority(names) ? `a majority of the masters answers: ${names.join(", ")}` : `${led?.name} has a leader: ${led?.leader}`;
+  const withLeader = answers.find(({ leader, sickness }) => leader !== "" && sickness === undefined);
+  if (isMajority(names) || withLeader !== undefined) {
+    const why = isMajority(names)
+      ? `a majority of the masters answers: ${names.join(", ")}`
+      : `${withLeader?.name} has a leader: ${withLeader?.leader}`;
     return { why, fix: usesOwnData ? "trimast status" : "to go back to the backup, stop the service on all masters first" };
   }
   if (!usesOwnData) return undefined;

@@ -107,10 +107,10 @@ export class Metrics {
 
   timedWal(wal: Wal): Wal {
     const append = wal.append.bind(wal);
-    wal.append = (batch) => (batch.sync ? this.#synced(() => append(batch)) : append(batch));
+    wal.append = (batch) => (batch.sync ? this.#timeSync(() => append(batch)) : append(batch));
     return wal;
   }
-  async #synced(append: () => Promise<void>): Promise<void> {
+  async #timeSync(append: () => Promise<void>): Promise<void> {
     const beganMs = performance.now();
     this.#syncingSinceMs = beganMs;
     await append();

@@ -94,13 +94,13 @@ export class KeyFollower {
   async #apply(seen: Recorded, { id, kind, phase, next }: Rotation): Promise<Report> {
     const { dataDir, reissue, reload, dropped } = this.#o;
     const rings = KINDS[kind].map((name) => new KeyRing(dataDir, name)).filter((ring) => ring.isUsed);
-    const wanted = rings.map((ring) => {
+    const nextKeys = rings.map((ring) => {
       const key = next[ring.name];
       if (key === undefined) throw new Error(`it uses ${ring.keyFile}, which the master that began the rotation does not have`);
       if (!ring.canSign) throw new Error(`${ring.keyFile} is missing: copy it from another master`);
       return { ring, key };
     });
-    for (const { ring, key } of wanted) {
+    for (const { ring, key } of nextKeys) {
       if (ring.find(key) !== undefined) continue;
       this.#recipient ??= new Recipient();
       const sealed = seen.deliveries.get(this.#o.member);
@@ -110,8 +110,8 @@ export class KeyFollower {
       if (delivered === undefined || publicKeyHash(delivered.keyPem) !== key) throw new Error(`it was sent a wrong ${ring.name}.key`);
       ring.trust(delivered);
     }
-    if (phase !== "trust") for (const { ring, key } of wanted) ring.signWith(key);
-    if (phase === "drop") for (const { ring, key } of wanted) ring.dropOthers(key);
+    if (phase !== "trust") for (const { ring, key } of nextKeys) ring.signWith(key);
+    if (phase === "drop") for (const { ring, key } of nextKeys) ring.dropOthers(key);
     if (kind === "authority") reissue();
     await reload();
     if (kind === "authority" && phase === "drop") dropped();

@@ -28,7 +28,7 @@ export function serveRoutes(api: RoutedApi, prefix: string, handle: PathHandler)
   });
 }
 
-/** Checks access to a route, for a request to a different path that also has the effect of this one. */
+/** Checks access to a further path that a request implies in addition to its own. */
 export async function mayUseRoute(api: RoutedApi, request: Request): Promise<boolean> {
   const { user, method, path } = request;
   const route = findRoute(method, path);

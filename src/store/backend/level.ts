@@ -82,7 +82,7 @@ export class LevelBackend implements Backend {
   scan(range: Range): AsyncIterable<readonly Pair[]> {
     const generation = this.#generation;
     const pin = generation.pin();
-    const proved = () => this.#proved();
+    const proved = () => this.#markReadable();
     return (async function* () {
       try {
         yield* generation.pairs(range, pin);
@@ -160,7 +160,7 @@ export class LevelBackend implements Backend {
   }
 
   /** Called after a successful scan or checkpoint. Writes the marker only the first time. */
-  async #proved(): Promise<void> {
+  async #markReadable(): Promise<void> {
     if (this.#isProved || this.#closed) return;
     this.#isProved = true;
     await this.#marker.write("killed");
@@ -172,7 +172,7 @@ export class LevelBackend implements Backend {
     if (raisesBar) await this.#setCurrent({ ...this.#current, format });
     await this.#generation.write(layer.settle(), meta);
     this.#overlay.drop(layer);
-    await this.#proved();
+    await this.#markReadable();
     // Write CURRENT at most once per checkpoint. The barring format already implies that the database exists, so `used` can wait.
     if (!this.#current.used && !raisesBar) await this.#setCurrent({ ...this.#current, used: true, format });
   }

@@ -51,9 +51,9 @@ class RangeRun {
     if (request.countOnly) return { kind: "range", kvs: NO_KVS, more: false, count: yield* this.#count(from, to) };
     const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
     // Even with a sort target, if no order is given, etcd takes the first limit + 1 keys in key order and sorts only those.
-    const wanted = isDefaultOrder(request) && !hasRevisionFilters(request) ? limit + 1 : Number.POSITIVE_INFINITY;
+    const slotsMax = isDefaultOrder(request) && !hasRevisionFilters(request) ? limit + 1 : Number.POSITIVE_INFINITY;
     let slots: number[] = [];
-    const rest = yield* this.#scan(from, to, (slot) => slots.push(slot) < wanted);
+    const rest = yield* this.#scan(from, to, (slot) => slots.push(slot) < slotsMax);
     const count = slots.length + (rest === undefined ? 0 : yield* this.#count(rest, to));
     if (hasRevisionFilters(request)) slots = yield* this.#filter(slots);
     if (isSorted(request)) slots = yield* this.#sort(slots);
@@ -89,8 +89,8 @@ class RangeRun {
   }
 
   *#count(from: string, to: string | undefined): Steps<number> {
-    const known = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#at) : undefined;
-    if (known !== undefined) return known;
+    const loggedCount = this.#subs === ALL_SUBS ? countFromLog(this.#store, from, to, this.#at) : undefined;
+    if (loggedCount !== undefined) return loggedCount;
     let count = 0;
     yield* this.#scan(from, to, () => ++count > 0);
     return count;

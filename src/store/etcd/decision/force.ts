@@ -17,7 +17,7 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
   const peers = knownPeers(evidence, named);
   const ours = (topic: "members" | "quorum") =>
     listsOf(replies, topic, peers).filter(({ clusterId, memberId }) => clusterId === identity.clusterId && memberId !== identity.id);
-  const [lists, led] = [ours("members"), ours("quorum")];
+  const [lists, quorumLists] = [ours("members"), ours("quorum")];
   const without = lists.filter((list) => !listsMember(list, identity.id));
   const ask = askUnasked(
     replies,
@@ -26,15 +26,16 @@ export function decideForce(identity: Identity, evidence: Evidence): Decision {
     questionsAfter(without, "quorum"),
   );
   if (ask !== undefined) return ask;
-  const goOn = led.filter((list) => !listsMember(list, identity.id));
+  const excluding = quorumLists.filter((list) => !listsMember(list, identity.id));
   // The flag may be in every member's unit. Mark it as used, or a restart would create a second cluster whenever the forced one is down.
-  if (goOn.length > 0) return refuse({ rule: "quorumNotLost", finding: "goesOnWithout", names: namesOf(goOn) }, { kind: "spendForce" });
+  if (excluding.length > 0)
+    return refuse({ rule: "quorumNotLost", finding: "goesOnWithout", names: namesOf(excluding) }, { kind: "spendForce" });
   // Without its log this member might not vote. A trial start is no option: its vote would retire the original if this directory is a copy.
   const own = { id: identity.id, loss: evidence.directory.hasLog ? survey.loss : undefined, isChanging: survey.isChanging };
   if (canElectWith(replies, lists, own)) return refuse({ rule: "quorumNotLost", finding: "canElect", names: namesOf(lists) });
   const askForLeader = askUnasked(replies, questionsAfter(lists, "quorum"));
   if (askForLeader !== undefined) return askForLeader;
-  if (led.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: namesOf(led) });
+  if (quorumLists.length > 0) return refuse({ rule: "quorumNotLost", finding: "hasLeader", names: namesOf(quorumLists) });
   const removed = eachOnce(named).filter(({ id }) => id !== identity.id && !survey.gone?.includes(id));
   const silent = removed.filter(({ id }) => !lists.some(({ memberId }) => memberId === id));
   return { kind: "force", identity, effects: removed.length > 0 ? [{ kind: "warnOfLoss", removed, silent }] : [] };

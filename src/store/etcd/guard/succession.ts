@@ -161,7 +161,7 @@ export class Succession {
     const { id, ageMs: successorAgeMs } = descendant;
     if (this.#judging.has(id) || this.#member.stopped) return;
     const own = { quorumAgeMs: this.#member.quorum.ageMs, successorAgeMs, hasOverruled: this.#overruled.has(id) };
-    if (vouches(own)) return void this.#goOn(descendant);
+    if (vouches(own)) return void this.#overrule(descendant);
     const verdict = this.#askFellows(descendant).then(() => void this.#judging.delete(id));
     this.#judging.set(id, verdict);
     verdict.catch(this.#stop);
@@ -179,7 +179,7 @@ export class Succession {
     };
     const isVouchedFor = (await Promise.all([...urls.map(ask), ageMs !== undefined && this.#isLedByEarlierRelease()])).includes(true);
     if (member.stopped) return;
-    if (isVouchedFor) return this.#goOn(descendant);
+    if (isVouchedFor) return this.#overrule(descendant);
     const what = describe(descendant, start.wording.name);
     start.onRule?.("replaced");
     if (ageMs !== undefined) await writeMark(start.host, `replaced-${id}`, [what, ...urls]);
@@ -197,8 +197,8 @@ export class Succession {
     const isEarlierAndLed = async (url: string): Promise<boolean> => {
       // A master serves its standing before its member list, so one that serves only the list runs an earlier release.
       if ((await asker.list(url, "members", STANDING_MS_MAX)) === undefined || (await asker.standing(url)) !== undefined) return false;
-      const led = await asker.list(url, "quorum");
-      return led?.clusterId === identity.clusterId && listsMember(led, identity.id);
+      const quorumList = await asker.list(url, "quorum");
+      return quorumList?.clusterId === identity.clusterId && listsMember(quorumList, identity.id);
     };
     const atAnyUrl = async ({ peerUrls }: Member): Promise<boolean> => (await Promise.all(peerUrls.map(isEarlierAndLed))).includes(true);
     const answers = await Promise.all(voters.filter(({ id }) => id !== identity.id).map(atAnyUrl));
@@ -206,7 +206,7 @@ export class Succession {
   }
 
   /** Without the descendant's age the verdict is a guess, and is not stored. */
-  async #goOn({ id, at, ageMs }: Descendant): Promise<void> {
+  async #overrule({ id, at, ageMs }: Descendant): Promise<void> {
     this.report({ kind: "successor", at });
     if (ageMs === undefined || this.#overruled.has(id)) return;
     this.#overruled.add(id);

@@ -83,18 +83,18 @@ export class Applier {
     if (entry.kind === "empty") return;
     // A request of this run that waits is known in its decoded form: nothing of the entry need be read but its number.
     const sequence = this.#state.auth.enabled ? 0 : sequenceBehind(this.#head, entry.data);
-    const own = sequence === 0 ? undefined : this.#waiting(sequence);
+    const own = sequence === 0 ? undefined : this.#reusableCommand(sequence);
     if (own !== undefined) return this.#handlers.resolve(sequence, this.#applyCommand(own, entry));
     const envelope = decodeEnvelope(entry.data);
     const mine = envelope.origin === this.#origin;
-    const command = (mine ? this.#waiting(envelope.sequence) : undefined) ?? decodeBody(envelope);
+    const command = (mine ? this.#reusableCommand(envelope.sequence) : undefined) ?? decodeBody(envelope);
     // Checked again: between gate and log the permission may have been revoked, or its user deleted.
     const fault = this.#state.auth.enabled ? applyFault(this.#state, command, envelope) : undefined;
     const applied: Applied = fault === undefined ? this.#applyCommand(command, entry) : { kind: "refused", code: fault };
     if (mine) this.#handlers.resolve(envelope.sequence, applied);
   }
 
-  #waiting(sequence: number): LogCommand | undefined {
+  #reusableCommand(sequence: number): LogCommand | undefined {
     const command = this.#handlers.waiting(sequence);
     return command !== undefined && SAME_WHEN_DECODED.has(command.kind) ? command : undefined;
   }

@@ -99,7 +99,7 @@ export class StateStore implements Backend {
         if (generation !== this.#generation) throw new EtcdError("unhealthy");
         const record = this.get(key);
         if (record !== undefined) return record;
-        throw this.#reported(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
+        throw this.#reportFailure(new BackendDamaged(`record ${Buffer.from(key, "latin1").toString("hex")} is missing`));
       },
       put: (key, value) => this.#backend.put(key, value),
       delete: (key) => this.#backend.delete(key),
@@ -113,7 +113,7 @@ export class StateStore implements Backend {
     try {
       return this.#backend.get(key);
     } catch (error) {
-      throw this.#reported(error);
+      throw this.#reportFailure(error);
     }
   }
   put(key: SpaceKey, value: Bytes): void {
@@ -157,7 +157,7 @@ export class StateStore implements Backend {
     try {
       return await run();
     } catch (error) {
-      throw this.#reported(error, generation);
+      throw this.#reportFailure(error, generation);
     }
   }
 
@@ -165,12 +165,12 @@ export class StateStore implements Backend {
     try {
       yield* open();
     } catch (error) {
-      throw this.#reported(error, generation);
+      throw this.#reportFailure(error, generation);
     }
   }
 
   /** An error from contents that have been replaced since is not reported as damage, and must not look like a bug to the caller. */
-  #reported(error: unknown, generation = this.#generation): unknown {
+  #reportFailure(error: unknown, generation = this.#generation): unknown {
     if (generation !== this.#generation) return new EtcdError("unhealthy", { cause: error });
     if (isDamage(error) || (error instanceof DiskError && !SHORTAGES.has(error.code))) this.onFailure(error);
     return error;

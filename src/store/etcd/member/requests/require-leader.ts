@@ -63,7 +63,7 @@ export class LeaderRule {
     for (const name of Object.getOwnPropertyNames(prototype)) {
       if (name === "constructor") continue;
       const method = (Reflect.get(api, name) as Method).bind(api);
-      const ruled = this.#ruled(method, rows[name] ?? {});
+      const ruled = this.#wrapMethod(method, rows[name] ?? {});
       const value: Method = (context, first, second) =>
         (context.requireLeader || member.isLearner ? ruled : method)(context, first, second);
       Object.defineProperty(api, name, { value, writable: true, configurable: true });
@@ -76,7 +76,7 @@ export class LeaderRule {
     return { stop: () => this.#waiting.delete(end) };
   }
 
-  #ruled(method: Method, row: CallRow): Method {
+  #wrapMethod(method: Method, row: CallRow): Method {
     // A write may still be committed, so it must not get the error of a call that was refused.
     const { shape, endsWith = "timeoutConnectionLost" } = row;
     const checked: Method = (context, first, second) => {

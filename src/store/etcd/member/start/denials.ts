@@ -73,7 +73,7 @@ export class Denials {
     const hasSeenThisDirectory = seenTag === tagOf(promise.record.nonces[0] ?? 0);
     const verdict = judgeDenial({ witness: this.descentOf(from, start), hasSeenThisDirectory, isListed, holdsNothing: this.holdsNothing });
     parts.onRule?.(verdict.rule);
-    if (verdict.kind === "goOn") return this.#goOn(from);
+    if (verdict.kind === "goOn") return this.#noteOtherFounding(from);
     const isEmptied = verdict.rule === "ranBefore";
     const why = `member ${hexId(from)} has seen a later start of this directory`;
     const error = isEmptied ? emptiedRefusal(parts.config) : new CannotRecover("oldCopy", why, parts.config);
@@ -87,7 +87,7 @@ export class Denials {
     if (this.#with.promise.record.isStartDenied && this.#member.peers.views().every(({ up }) => up)) this.#recordDenial(false);
   }
 
-  #goOn(from: MemberId): void {
+  #noteOtherFounding(from: MemberId): void {
     if (this.#heardMs.has(from) || this.#heardMs.size < WITNESSES_MAX) this.#heardMs.set(from, this.#member.nowMs());
     if (!this.#with.promise.record.isStartDenied) this.#recordDenial(true);
   }

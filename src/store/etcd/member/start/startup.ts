@@ -110,7 +110,7 @@ class Startup {
     if (!isFounder) this.#store.mark("lost");
     const state = await this.#emptyState(members, start);
     await this.#recordStart(wal, hardState, { hasPeers: !isFounder || hasOtherVoters(members, config.id) });
-    return this.#opened(wal, state, { hardState, base: start, entries: [], firstStart: isFounder, isStateLost: !isFounder });
+    return this.#startRaft(wal, state, { hardState, base: start, entries: [], firstStart: isFounder, isStateLost: !isFounder });
   }
 
   async resume(plan: Resume): Promise<Started> {
@@ -128,11 +128,11 @@ class Startup {
     const wal = await this.#repairLog(plan, survey);
     const state = await this.#stateFor(plan, survey);
     await this.#recordStart(wal, hardState, { floor, hasPeers });
-    if (survey.findings.isForced) return this.#goOnAlone(wal, state, plan);
+    if (survey.findings.isForced) return this.#forceNewCluster(wal, state, plan);
     const { log } = survey.findings;
     const logged = plan.log === "keep" && plan.state === "load" && log.kind === "sound" ? (log.runs[0]?.entries ?? []) : [];
     const applied = keptBefore(base, logged, config.keepEntries);
-    return this.#opened(wal, state, {
+    return this.#startRaft(wal, state, {
       hardState,
       base,
       entries,
@@ -201,11 +201,11 @@ class Startup {
     return this.#promise.update({ term, vote, ...start, position: wal.position(), cleanEnd: undefined, ...more });
   }
 
-  async #goOnAlone(wal: Wal, state: State, plan: Resume): Promise<Started> {
+  async #forceNewCluster(wal: Wal, state: State, plan: Resume): Promise<Started> {
     const survivor = { wal, state, store: this.#store, promise: this.#promise, lineage: this.#lineage };
     const { base, hardState, lineage } = await goOnAlone(this.#parts, survivor, plan);
     this.#lineage = lineage;
-    return this.#opened(wal, state, { hardState, base, entries: [], firstStart: false });
+    return this.#startRaft(wal, state, { hardState, base, entries: [], firstStart: false });
   }
 
   #walOptions(): WalOptions {
@@ -219,7 +219,7 @@ class Startup {
     };
   }
 
-  #opened(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Started {
+  #startRaft(wal: Wal, state: State, { base, ...start }: Omit<RaftStart, "snapshot"> & { readonly base: LogPosition }): Started {
     const snapshot = { ...base, membership: state.members.raftMembership() };
     const raft = this.#parts.createRaft(raftConfig(this.#parts), { ...start, snapshot, returning: !start.firstStart });
     const { hardState } = start;
