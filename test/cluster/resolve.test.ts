@@ -9,6 +9,7 @@ import {
   SERVING,
   type SpecSources,
   shippedCluster,
+  withProtectionsOf,
 } from "../../src/cluster/settings/index.js";
 import { parseClusterConfig } from "../../src/cluster/settings/parse.js";
 
@@ -141,6 +142,12 @@ describe("a directory of an earlier release", () => {
     expect(stored.warnings.split("\n").map((line) => line.split(" ")[0])).toEqual(["encryptionConfig", "tokenWebhook"]);
     expect(start({ unset: "tokenWebhook" }, { stored }).spec.tokenWebhook).toBeUndefined();
   });
+  test("starts again with the peers' certificates that 0.4.0 stored beside plain automatic addresses", () => {
+    const { masters, ...plain } = start({}).spec;
+    const { tls } = start({ tls: { cluster: true } }).spec.masters[0] ?? {};
+    const stored = { spec: { ...plain, masters: masters.map((one) => ({ ...one, tls: tls ?? {} })) } };
+    expect(start({ tls: { cluster: true } }, { stored, wantsAuto: true }).spec.masters[0]?.peerUrls).toEqual(masters[0]?.peerUrls);
+  });
   test("does not get the defaults of a new cluster", () => {
     const { seccompDefault: _, nodes: __, ...old } = spec;
     expect(start({}, { stored: { spec: old } }).spec).toEqual(old);
@@ -186,6 +193,19 @@ describe("the guard of protections", () => {
       else expect(change()).toContain(key);
     });
     test("may stay as it is", () => expect(guardProtections({ last: last.spec, next: last.spec })).toEqual([]));
+  });
+
+  test("TLS between masters is guarded apart from that of clients", () => {
+    const [last, next] = [start({ tls: { cluster: true } }).spec, start({ tls: { client: { auto: true } } }).spec];
+    expect(() => guardProtections({ last, next, file: {} })).toThrow("the cluster has tls");
+  });
+
+  test("seccomp is guarded on machines, whose settings name no runtime", () =>
+    expect(start({ seccompDefault: false }, { stored: start({}) }).warnings).toContain("seccompDefault"));
+
+  test.each(Object.entries(CASES))("%s stays on record after one master has run with it", (_, [strong, weak]) => {
+    const used = start(strong).spec;
+    expect(guardProtections({ last: used, next: withProtectionsOf(used, start(weak).spec) })).toEqual([]);
   });
 
   test("a grant may shrink, and a protection may be added", () =>

@@ -42,7 +42,7 @@ export async function apiserver(flags: ApiserverFlags, out: Out): Promise<ExitCo
   refuseForeignApiDirectory(dataDir);
   const spec = await readSpec(dataDir, out);
   const settings = { ...spec, ...filled({ serving: spec?.masters[0]?.serving }) };
-  // Several servers may share the directory.
+  // Each server has its own audit log, because several may share the directory.
   const auditLog = join(dataDir, `audit-${flags.listen.replace(":", "-")}.log`);
   const certificates = apiCertificateSource(dataDir, spec, server);
   const { serveRemote, StoreAway } = await import("../../master/process/index.js");

@@ -12,7 +12,7 @@ import {
 } from "../../cluster/directory/index.js";
 import { missingShared, prepareCertificates, waitForClock } from "../../cluster/pki/index.js";
 import { offLoopback } from "../../cluster/processes/index.js";
-import { type MasterSpec, protectingSettings, provenanceOf } from "../../cluster/settings/index.js";
+import { type MasterSpec, provenanceOf, withProtectionsOf } from "../../cluster/settings/index.js";
 import { present } from "../../lib/base/index.js";
 import { createNodeClock, createNodeLog } from "../../lib/host/node/index.js";
 import { masterName } from "../../operations/observe/index.js";
@@ -127,7 +127,7 @@ function fileOf(dataDir: string, file: ClusterFile | undefined, planned: Planned
   const changesRoles = origins.roles === "flag" && file?.spec.loops?.join() !== spec.loops?.join();
   if (file === undefined || spread || !(changesRoles || clusterKindOf(dataDir) === "up"))
     return { formatVersion: 1, masters: [], ...file, spec, origin, startedBy: "master", provenance: provenanceOf(spec, planned) };
-  return { ...file, spec: { ...file.spec, ...protectingSettings(spec) } };
+  return { ...file, spec: withProtectionsOf(spec, file.spec) };
 }
 
 function refuseMissingCertificates(dataDir: string, { mine, origin: from }: Planned): void {

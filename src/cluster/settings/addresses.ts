@@ -39,7 +39,9 @@ export function restartAddresses({ stored, wanted, isFile, wantsAuto, ports: rec
   if (stored.masters.length !== wanted.masters.length) throw refusal;
   if (!isFile) return { masters: stored.masters, ports };
   if (stored.store.token !== wanted.store.token) throw new SettingsRefused("identity", "the cluster was made with another store.token");
-  if (hasSecurePeers(stored) !== hasSecurePeers(wanted)) throw peerTlsRefusal(hasSecurePeers(stored));
+  // Release 0.4.0 stored the peers' certificates beside their plain addresses if the ports were automatic. Such a cluster keeps starting.
+  const isAsStored = ports !== "fixed" && Boolean(stored.masters[0]?.tls?.peer) === Boolean(wanted.masters[0]?.tls?.peer);
+  if (hasSecurePeers(stored) !== hasSecurePeers(wanted) && !isAsStored) throw peerTlsRefusal(hasSecurePeers(stored));
   if (ports === "fixed" && !wantsAuto) {
     if (!isAsInFile) throw refusal;
     return { masters: wanted.masters, ports };

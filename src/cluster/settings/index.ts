@@ -23,7 +23,7 @@ export {
 } from "./keys.js";
 export { type Layer, type Provenance, provenanceOf, storedLayer } from "./layers.js";
 export { isLoopback } from "./loopback.js";
-export { findWeakened, guardProtections, PROTECTIONS, protectingSettings, type SettingsChange } from "./protections.js";
+export { findWeakened, guardProtections, PROTECTIONS, protectingSettings, type SettingsChange, withProtectionsOf } from "./protections.js";
 export { quoted, useKubeconfig } from "./quoted.js";
 export { type Resolution, resolveSpec, type SpecSources } from "./resolve.js";
 export {

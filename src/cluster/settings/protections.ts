@@ -47,7 +47,9 @@ export const PROTECTIONS: Readonly<Record<string, Protection>> = {
   authenticationConfig: { isWeakened: whenGone((s) => s.authenticationConfig), harm: "would lose its rules for anonymous access" },
   authorizationConfig: { isWeakened: whenGone((s) => s.authorizationConfig), harm: "would stop asking its authorizers" },
   seccompDefault: {
-    isWeakened: (last, next) => last.runtime !== undefined && last.seccompDefault === true && next.seccompDefault !== true,
+    // Every cluster of `up` has this key, and does not miss it on masters without container nodes.
+    isWeakened: (last, next) =>
+      last.seccompDefault === true && (last.runtime === undefined ? next.seccompDefault === false : !next.seccompDefault),
     harm: "would run containers without a seccomp profile",
   },
   allowedUsers: { isWeakened: whenGrantGrows("allowedUsers"), harm: "would open its store to more local users" },
@@ -95,3 +97,15 @@ export function guardProtections({ last, next, file }: SettingsChange): readonly
 /** The cluster-wide protections that `spec` has, for a cluster that gets its other settings from elsewhere. */
 export const protectingSettings = (spec: ClusterSpec): Partial<ClusterSpec> =>
   Object.fromEntries(Object.entries(spec).filter(([key, value]) => key in PROTECTIONS && key !== "disableAdmissionPlugins" && value));
+
+/** Adds the protections with which one master ran to the stored settings of its cluster. */
+export function withProtectionsOf(used: ClusterSpec, stored: ClusterSpec): ClusterSpec {
+  const spec = { ...stored, ...protectingSettings(used) };
+  if (findWeakened({ last: used, next: spec }).length === 0) return spec;
+  const masters = spec.masters.map((master) => {
+    const { clientUrls, advertiseClientUrls, tls, serving = {} } = used.masters.find(({ name }) => name === master.name) ?? master;
+    return { ...master, clientUrls, advertiseClientUrls, serving, ...(tls && { tls }) };
+  });
+  const stillDisabled = spec.disableAdmissionPlugins?.filter((plugin) => used.disableAdmissionPlugins?.includes(plugin));
+  return { ...spec, masters, ...(stillDisabled && { disableAdmissionPlugins: stillDisabled }) };
+}

@@ -68,7 +68,9 @@ export async function enterAsMaster({ dataDir, machine, token, inviter }: Joinin
   const directory = masterDirectory(dataDir, name);
   const memberId = await findUsableMemberId(directory);
   const before = readMachineFile(dataDir);
-  const current = before?.settings && (await guardSettings(dataDir, before));
+  // Without a settings.yaml the machine gets the cluster's, which is compared with its last start.
+  const current = before?.settings && existsSync(settingsPath(dataDir)) ? await guardSettings(dataDir, before) : undefined;
+  const inForce = current?.spec ?? (before?.settings && lastSpec(dataDir));
 
   // 1. The claim is stored before it is sent. A running master keeps its phase, and so keeps running until the cluster has responded.
   writeMachineFile(
@@ -77,7 +79,7 @@ export async function enterAsMaster({ dataDir, machine, token, inviter }: Joinin
   );
   const request = { role: "master", name, address, proof: token.proof ?? "", claim: machine.token.claim } as const;
   const answer = await askToJoin<MasterAnswer>(inviter, { ...request, ...filled({ memberId }) });
-  const warnings = [...(current?.warnings ?? []), ...(await guardJoinedSettings(dataDir, answer, current?.spec))];
+  const warnings = [...(current?.warnings ?? []), ...(await guardJoinedSettings(dataDir, answer, inForce))];
   for (const text of warnings) report({ kind: "warning", text });
 
   // 2. From here on the service does not start, so settings, keys and data can be replaced.

@@ -6,6 +6,8 @@ import { inTemporaryDirectory } from "../machine/index.js";
 
 type OfferedSettings = Pick<MasterAnswer, "settings" | "settingsFile" | "specInForce">;
 
+const GIVE_UP = "The cluster already lists this machine: to give up, run trimast remove NAME on a master";
+
 /** Each machine may grant access to its own users, host names and origins. */
 const PER_MACHINE_KEYS = ["allowedUsers", "allowedHosts", "allowedOrigins"];
 
@@ -28,13 +30,13 @@ export function guardJoinedSettings(dataDir: string, offer: OfferedSettings, cur
     if (refused.length > 0)
       throw new OperationError("wrongSettings", `this master would weaken the cluster's ${refused.join(", ")}`, {
         fix: hasOwnFile
-          ? `update ${ownFile} from that of a master, or delete it to get a copy; then again`
-          : "the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then again",
+          ? `update ${ownFile} from that of a master, or delete it to get a copy; then again. ${GIVE_UP}`
+          : `the master's settings.yaml was edited since its start: undo that, or run trimast restart --rolling there; then again. ${GIVE_UP}`,
       });
     const ofMachine = current === undefined ? [] : lostFrom(current);
     if (ofMachine.length > 0)
       throw new OperationError("wrongSettings", `the cluster's settings would weaken this machine's ${ofMachine.join(", ")}`, {
-        fix: `set that in ${ownFile} on each master; if the loss is meant, add \`unset: [${ofMachine.join(", ")}]\` to its spec here`,
+        fix: `set that in ${ownFile} on each master; if the loss is meant, add \`unset: [${ofMachine.join(", ")}]\` to its spec here. ${GIVE_UP}`,
       });
     return ofCluster.map((key) => `${ownFile} has a wider ${key} than the master at which this machine joins`);
   });

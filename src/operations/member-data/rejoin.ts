@@ -56,7 +56,7 @@ async function findUnusedEntry({ api, master, dataDir, timeoutMs }: RejoinOption
 
 async function mayHaveLogOf(dataDir: string, { id }: Member): Promise<boolean> {
   if (!holdsMemberData(dataDir)) return false;
-  // A log that cannot be read may be anybody's.
+  // A log that cannot be read may belong to this member.
   const owner = await readMemberIdentity(await createNodeDisk(dataDir), WAL_DIRECTORY).catch(() => undefined);
   return owner === undefined || owner.memberId === id;
 }

@@ -2,6 +2,7 @@ import {
   type ClusterSpec,
   changedKeys,
   componentSettings,
+  findWeakened,
   guardProtections,
   type Layer,
   type Provenance,
@@ -33,6 +34,8 @@ export interface WantedCluster {
 export interface PlanInput {
   /** The cluster that the target directory has. With it, the restore is in place. */
   readonly directory?: RecordedSettings | undefined;
+  /** The directory lacks the backup's keys, so its cluster may be an unrelated one. */
+  readonly mayBeOtherCluster?: boolean;
   readonly backup?: RecordedSettings | undefined;
   readonly cluster?: WantedCluster | undefined;
   /** Only one member is restored. `trimast master` will start it, which follows its file alone and inherits nothing. */
@@ -62,7 +65,22 @@ export function planRestore(input: PlanInput): RestorePlan {
     ...weakened.filter((key) => !lost.includes(key)).map((key) => `the file changes ${key}: the cluster is less restricted than before`),
     ...(gainsEncryption ? [`the backup's data is encrypted, so the cluster gets an encryptionConfig: ${plan.spec.encryptionConfig}`] : []),
   ];
-  return { ...plan, warnings };
+  return { ...plan, warnings: [...warnings, ...compareWithBackup(input, plan.spec)] };
+}
+
+/** In place, the cluster may have given up a protection since the backup. If it may be another cluster, that cannot be assumed. */
+function compareWithBackup({ directory, backup, cluster, mayBeOtherCluster }: PlanInput, next: ClusterSpec): readonly string[] {
+  if (directory === undefined || backup === undefined) return [];
+  const file = cluster?.isFile ? cluster.wanted : undefined;
+  const weakened = findWeakened({ last: backup.spec, next, file }).join(", ");
+  if (weakened === "") return [];
+  if (mayBeOtherCluster && file === undefined)
+    throw new SettingsRefused(
+      "file",
+      `the directory's cluster may be another one than the backup's, and its settings would weaken the backup's ${weakened}`,
+      "restore into a new --data-dir, which gets the backup's settings; or choose the settings with --config FILE",
+    );
+  return [`the backup's cluster was more restricted than this one, in ${weakened}`];
 }
 
 /** Adds what the backup's data depends on: its Secrets may be encrypted, and its Services may have IPv6 addresses. */

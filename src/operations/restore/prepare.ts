@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
   type ClusterFile,
@@ -67,16 +68,27 @@ export async function prepareRestore(file: string, destination: Destination): Pr
   if (before && livingMasters(before).length > 0) throw new OperationError("clusterRunning", `masters run in ${dataDir}`);
   const backup = source && { ...source.backup, origin: source.path };
   const isOneMember = member !== undefined;
-  const plan = planRestore({ directory: before, backup, cluster, isOneMember, wantsAuto });
+  const mayBeOtherCluster = !existsSync(join(dataDir, "pki", "ca.crt"));
+  const plan = planRestore({ directory: before, mayBeOtherCluster, backup, cluster, isOneMember, wantsAuto });
   const spec = wantsAuto && !isOneMember ? await withFreePorts(plan.spec) : plan.spec;
   const names = isOneMember ? [masterName(spec, member)] : spec.masters.map(({ name }) => name);
   const provenance = provenanceOf(spec, { ...plan, ...(wantsAuto && { ports: "auto" }) });
   const prepared = { spec, origin: plan.origin, provenance, warnings: plan.warnings, names, source, before };
   refuseTarget(dataDir, prepared);
   // A single member's settings are not recorded, and its certificates are copied after the restore.
-  if (!isOneMember)
-    await checkNewSettings({ ...spec, masters: spec.masters.filter((m) => !isElsewhere(dataDir, m)) }, (before ?? backup)?.spec);
-  return prepared;
+  if (isOneMember) return prepared;
+  const here = { ...spec, masters: spec.masters.filter((m) => !isElsewhere(dataDir, m)) };
+  await checkNewSettings(here, (before ?? backup)?.spec);
+  return { ...prepared, warnings: [...plan.warnings, ...(await checkInheritedFiles(here, before?.spec))] };
+}
+
+/** The files that a backup's settings name may be copied to this machine after the restore, so a missing one is only a warning. */
+function checkInheritedFiles(spec: ClusterSpec, last: ClusterSpec | undefined): Promise<readonly string[]> {
+  const fix = "copy the file here before the start, or start with a --config that lists its key in spec.unset";
+  return checkNewSettings(spec, last).then(
+    () => [],
+    (error: Error) => [`the cluster keeps the backup's settings, and cannot start yet: ${error.message}   fix: ${fix}`],
+  );
 }
 
 function readSource(file: string, { from, dataDir }: Destination): Source | undefined {

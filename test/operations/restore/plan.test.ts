@@ -72,6 +72,13 @@ describe("the settings of a restored cluster", () => {
   test.each<[string, PlanInput, readonly string[]]>([
     ["nothing", { directory: PROTECTED, backup: OPEN }, []],
     ["a wider grant", { directory: recorded({}), backup: OPEN, cluster: file({ allowedUsers: "*" }) }, ["less restricted"]],
-    ["the backup's encryption", { directory: OPEN, backup: ENCRYPTED }, ["/old.yaml"]],
+    ["the backup's encryption", { directory: recorded({}), backup: ENCRYPTED }, ["/old.yaml"]],
   ])("warns of %s", (_, input, parts) => expect(planRestore(input).warnings).toEqual(parts.map((part) => expect.stringContaining(part))));
+});
+
+test("a directory with weaker settings than the backup gets a warning, and is refused if it may hold another cluster", () => {
+  const input = { directory: OPEN, backup: PROTECTED };
+  expect(planRestore(input).warnings.join()).toContain("more restricted than this one, in tls, admissionConfig, auditPolicy, allowedUsers");
+  expect(() => planRestore({ ...input, mayBeOtherCluster: true })).toThrow("would weaken the backup's tls, admissionConfig");
+  expect(planRestore({ ...input, mayBeOtherCluster: true, cluster: file({ ...FILES, ...TLS }) }).spec.auditPolicy).toBe(FILES.auditPolicy);
 });
