@@ -1,15 +1,15 @@
 import { present, type Random } from "../../lib/base/index.js";
 
-/** What can be done to the masters of a cluster, by name. */
+/** Injects faults into the masters of a cluster, which are identified by name. */
 export interface Masters {
   readonly names: readonly string[];
   leader(): Promise<string | undefined>;
   kill(name: string): Promise<void>;
   pause(name: string): void;
-  /** Nothing passes between these and the others; connections stay open. */
+  /** Drops all traffic between these masters and the others. Connections stay open. */
   cut(side: readonly string[]): Promise<void>;
   slow(name: string, delayMs: number): Promise<void>;
-  /** Resolves when all run, are connected, and take writes. */
+  /** Resolves when all masters are running and connected, and accept writes. */
   heal(): Promise<void>;
 }
 
@@ -23,9 +23,9 @@ interface AttackContext {
 export interface Attack {
   readonly name: string;
   readonly weight: number;
-  /** A factor for the time of harm. Peers see a kill immediately, and other faults only after a timeout. */
+  /** Scales the fault's duration. Peers notice a kill immediately, but other faults only after a timeout. */
   readonly length: number;
-  /** Resolves with the victims when the harm has lasted long enough. The nemesis heals it. */
+  /** Resolves to the victims once the fault has lasted long enough. The nemesis then heals it. */
   perform(context: AttackContext): Promise<readonly string[]>;
 }
 
@@ -42,7 +42,7 @@ export function shuffled<T>(random: Random, list: readonly T[]): T[] {
 }
 
 type Choose = (context: AttackContext) => Promise<readonly string[]>;
-/** It draws no number if there is no leader: the cluster's state must not change what a seed does next. */
+/** Draws no random number even if there is no leader, because the cluster's state must not change what a seed does next. */
 const chooseLeader: Choose = async ({ masters }) => [(await masters.leader()) ?? present(masters.names[0], "a master")];
 const chooseOne: Choose = async ({ masters: { names }, random }) => [present(names[random.below(names.length)], "a master")];
 const chooseMinority: Choose = async ({ masters: { names }, random }) =>
@@ -71,7 +71,7 @@ const slowAttack = defineAttack(2, ({ masters, random }, victims) =>
   Promise.all(victims.map((name) => masters.slow(name, SLOW_MS_MIN + random.below(SLOW_MS_MAX - SLOW_MS_MIN)))),
 );
 
-/** Three or more masters keep their quorum through each of these. */
+/** A cluster of three or more masters keeps its quorum during each of these attacks. */
 export const MINORITY_ATTACKS: readonly Attack[] = [
   killAttack("kill leader", 5, chooseLeader),
   killAttack("kill", 3, chooseMinority),

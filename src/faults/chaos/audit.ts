@@ -3,7 +3,7 @@ import { Log } from "./checker.js";
 import type { Receipt } from "./history.js";
 
 const PAGE_REVISIONS_MAX = 10_000;
-/** Writes that wait for their first check. */
+/** At most this many writes can wait for their first check. */
 const PENDING_MAX = 1_000_000;
 const EXAMPLES_MAX = 10;
 
@@ -13,13 +13,13 @@ interface AuditedWrite extends Receipt {
 export interface AuditResult {
   readonly lost: number;
   readonly examples: readonly (AuditedWrite & { readonly master: string })[];
-  /** Why further writes may be lost. Empty: each was checked on every master. */
+  /** Lists the reasons why further writes may have been lost. It is empty if every write was checked on every master. */
   readonly unknown: readonly string[];
 }
 
 const placeOf = ({ side, resource, name, revision }: AuditedWrite): string => `${revision} ${side === "api" ? resource : ""} ${name}`;
 
-/** A store that has lost a write gives its revision away again. If the same name gets it, the history alone looks complete. */
+/** Finds lost writes whose revision was reused for the same name. In that case the history alone looks complete. */
 function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite> {
   const latest = new Map<string, AuditedWrite>();
   for (const write of writes) {
@@ -29,12 +29,12 @@ function* findReplaced(writes: readonly AuditedWrite[]): Generator<AuditedWrite>
   }
 }
 
-/** It must reflect all writes that were acknowledged before the call. */
+/** The result must reflect all writes that were acknowledged before the call. */
 type ReadHistory = (master: string, range: RevisionRange) => Promise<ChangesPage>;
 
 /**
- * Looks for acknowledged writes in each master's history. It does so in rounds, because a compaction removes the evidence. A log loses its end
- * first, so the newest writes that were found are checked again in the next round, on behalf of all earlier ones.
+ * Verifies that acknowledged writes are in each master's history. It works in rounds, because a compaction removes the evidence. A log
+ * loses its tail first, so only the newest verified writes are checked again in the next round, on behalf of all earlier ones.
  */
 export class WriteAudit {
   readonly #masters: readonly string[];
@@ -53,7 +53,7 @@ export class WriteAudit {
   get result(): AuditResult {
     return { lost: this.#lost, examples: this.#examples, unknown: [...this.#unknown] };
   }
-  /** The changes of one request. Several may have one name, because long keys and ranges are shortened. */
+  /** Adds the changes of one request. Several may have the same name, because long keys and ranges are truncated. */
   add(changes: readonly AuditedWrite[]): void {
     if (this.#pending.length < PENDING_MAX) this.#pending.push(...new Map(changes.map((write) => [placeOf(write), write])).values());
     else this.#unknown.add(`more than ${PENDING_MAX} writes came between two checks`);

@@ -2,7 +2,7 @@ import type { Bytes } from "../../lib/base/index.js";
 import type { WatchEvent, WatchResponse, WatchSink, WatchStream } from "../../store/etcd/api/index.js";
 import type { Change } from "./history.js";
 
-/** Both ends are included. */
+/** Both bounds are inclusive. */
 export interface RevisionRange {
   readonly from: number;
   readonly to: number;
@@ -21,7 +21,7 @@ const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Every revision from this one on has at least one change. */
 const FIRST_CHANGE = 2;
 
-/** Visits one member's events of all keys, and waits until the member has reached `to`. Returns the revision of a compaction that prevents it. */
+/** Visits all events of one member, waiting until it has reached `to`. If a compaction prevents that, returns the compaction's revision. */
 export async function visitHistory(
   open: (sink: WatchSink) => WatchStream,
   { from, to, signal, prevKv = false }: RevisionRange & { readonly signal: AbortSignal; readonly prevKv?: boolean },

@@ -2,7 +2,7 @@ import { utf8 } from "../../lib/base/index.js";
 import { KEY_BYTES_MAX } from "../table/index.js";
 import { type Change, type History, LEASED, type Operation, type Read, type Receipt, type WatchRecord, type Write } from "./history.js";
 
-/** One broken promise, in words. `late` is a missed time limit. All other rules are safety. */
+/** Describes one violated guarantee. `late` is a missed time limit, and all other rules are safety properties. */
 export type Finding = {
   readonly rule: "lost" | "invented" | "order" | "read" | "watch" | "lease" | "members" | "late";
   readonly text: string;
@@ -45,11 +45,11 @@ export class Log {
   deletes(key: string): readonly number[] {
     return (this.#byKey.get(key) ?? []).filter((c) => c.value === undefined).map((c) => c.revision);
   }
-  /** Whether the change is at the revision with which it was acknowledged. */
+  /** Returns whether the log has the change at the revision with which it was acknowledged. */
   has({ side, name, revision, isGone }: Receipt): boolean {
-    // The keys of a range may share only a part of a character.
+    // The common prefix of a range may end in the middle of a UTF-8 character.
     const prefix = isGone && name.endsWith("*") ? name.slice(0, -1).split("\uFFFD")[0] : undefined;
-    // A journal cuts long keys.
+    // Journals truncate long keys.
     const isSame = (key: string): boolean => key === name || (utf8(name).length >= KEY_BYTES_MAX && key.startsWith(name.slice(0, -1)));
     const isNamed = (key: string): boolean =>
       side === "api" ? key.endsWith(`/${name}`) : prefix === undefined ? isSame(key) : key.startsWith(prefix);

@@ -1,6 +1,6 @@
 import type { Shown, Side } from "../table/index.js";
 
-/** A change that a master acknowledged to any client, as its journal names it. */
+/** A change that a master acknowledged to a client, as recorded in its journal. */
 export interface Receipt extends Shown {
   readonly side: Side;
 }

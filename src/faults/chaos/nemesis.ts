@@ -1,14 +1,14 @@
 import type { Random } from "../../lib/base/index.js";
 import { type Attack, type Masters, shuffled } from "./attacks.js";
 
-/** One fault. A time that has not come is infinite. */
+/** Records one fault. A time that has not been reached yet is infinite. */
 export interface FaultRecord {
   readonly name: string;
   who: readonly string[];
   readonly startMs: number;
-  /** The harm ended. */
+  /** When the nemesis began to heal the fault. */
   endMs: number;
-  /** All masters took writes again. */
+  /** When all masters accepted writes again. */
   healedMs: number;
 }
 
@@ -16,16 +16,16 @@ export interface NemesisOptions {
   readonly masters: Masters;
   readonly attacks: readonly Attack[];
   readonly random: Random;
-  /** The longest harm of an attack of length 1, and the mean time between two faults. */
+  /** `harmMs` is the longest duration of an attack of length 1, and `calmMs` is the mean time between two faults. */
   readonly harmMs: number;
   readonly calmMs: number;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
-  /** The next fault waits for it. */
+  /** This is awaited before each fault. */
   readonly beforeFault?: () => Promise<void>;
 }
 
-/** One fault after another, each healed before the next, so that every effect has one cause. */
+/** Injects faults one at a time and heals each before the next, so that every effect has a single cause. */
 export class Nemesis {
   readonly done: FaultRecord[] = [];
   readonly #options: NemesisOptions;
@@ -45,7 +45,7 @@ export class Nemesis {
       if (!this.#isStopped) await this.#attack(first.pop() ?? drawAttack(random, attacks));
     }
   }
-  /** `run` ends when the present fault is healed. */
+  /** Makes `run` return once the current fault is healed. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -71,13 +71,13 @@ export class Nemesis {
   }
 }
 
-/** A stretch of time without an answer. */
+/** A period in which no response arrived. */
 export interface Gap {
   readonly startMs: number;
   readonly endMs: number;
 }
 
-/** The faults that began before the gap ended, and were not yet healed when it began. */
+/** Returns the faults that began before the gap ended and were not yet healed when it began. */
 export const faultsDuring = (faults: readonly FaultRecord[], gap: Gap): readonly FaultRecord[] =>
   faults.filter(({ startMs, healedMs }) => startMs < gap.endMs && healedMs > gap.startMs);
 

@@ -1,25 +1,25 @@
 import type { ClientEvent, ClientsReport, FaultView, Side, WatchView } from "../table/index.js";
 import { ConductJudge, type Misconduct } from "./conduct.js";
 
-/** One user of the cluster, over all masters. */
+/** Summarizes one user of the cluster across all masters. */
 export interface ClientView {
   readonly user: string;
   readonly sides: readonly Side[];
   readonly reads: number;
   readonly writes: number;
   readonly failedWrites: number;
-  /** Absent: it only has open watches. */
+  /** This is absent if the user only has open watches. */
   readonly lastSeenMs?: number;
   readonly watches: readonly (WatchView & { readonly master: string })[];
   readonly faults: readonly FaultView[];
-  /** The latest case of each rule and resource. */
+  /** Holds the latest violation for each rule and resource. */
   readonly conduct: readonly (Misconduct & { readonly count: number })[];
 }
 
 export interface ClientsView {
-  /** Counts and conduct are from then on. Absent: clients are not observed. */
+  /** The counts and the conduct cover the period since this time. It is absent if clients are not being observed. */
   readonly sinceMs?: number;
-  /** Masters that did not report. Conduct is not judged then: they may have sent a client what the others did not. */
+  /** Lists the masters that did not report. If there are any, conduct is not judged: they may have sent a client events that the others did not. */
   readonly unknown: readonly string[];
   readonly watchesLeftOut: number;
   readonly clients: readonly ClientView[];
@@ -27,11 +27,11 @@ export interface ClientsView {
 
 export interface MasterReport {
   readonly master: string;
-  /** One for each of its sides; undefined if it did not answer. */
+  /** Holds one report for each of the master's sides, or is undefined if the master did not respond. */
   readonly reports: readonly ClientsReport[] | undefined;
 }
 
-/** A fault that is set on several masters is one, with the hits of all. */
+/** Merges a fault that is set on several masters into one, with the hits of all of them. */
 export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return [...new Map(faults.map((fault) => [fault.id, fault])).values()].map(({ isTotal: _, ...fault }) => {
     const same = faults.filter(({ id }) => id === fault.id);
@@ -43,7 +43,7 @@ export function mergeFaults(faults: readonly FaultView[]): readonly FaultView[] 
 export function viewOfClients(masters: readonly MasterReport[]): ClientsView {
   const reports = masters.flatMap(({ master, reports: own = [] }) => own.map((report) => ({ master, ...report })));
   const unknown = masters.filter(({ reports: own }) => own === undefined).map(({ master }) => master);
-  // Before the youngest journal began, a part of what clients were sent is missing.
+  // Before the newest journal started, the record of what clients were sent is incomplete.
   const sinceMs = Math.max(...reports.map((report) => report.sinceMs ?? Number.POSITIVE_INFINITY));
   const events = reports.flatMap((report) => report.events.filter(({ atMs }) => atMs >= sinceMs)).sort((a, b) => a.atMs - b.atMs);
   const judge = new ConductJudge();

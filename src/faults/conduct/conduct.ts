@@ -8,42 +8,42 @@ export type Rule =
   | "resumed too late"
   | "retried without waiting";
 
-/** Something that a client must not do, whatever it is for. */
+/** A violation of a rule that applies to every client, whatever its purpose. */
 export interface Misconduct {
   readonly rule: Rule;
   readonly user: string;
   readonly resource: string;
-  /** What it did, as a sentence without its subject. */
+  /** Describes what the client did, as a sentence without its subject. */
   readonly text: string;
   readonly atMs: number;
 }
 
-/** So many failures of one write within that time. client-go's work queue, which begins at 5 ms, makes eight. */
+/** This many failures of one write within `RETRIES_MS` are a violation. client-go's work queue, whose backoff starts at 5 ms, causes eight. */
 export const RETRIES_MAX = 20;
 export const RETRIES_MS = 1_000;
 
 type Of<Kind extends ClientEvent["kind"]> = Extract<ClientEvent, { readonly kind: Kind }>;
 
-/** What one client knows and has done, as far as the journal tells. */
+/** Tracks what one client has seen and done, according to the journal. */
 class Client {
-  /** The newest version of each object that it was shown, by resource and name. */
+  /** Maps each resource and name to the newest version that the client has received. */
   readonly shown = new Map<string, { readonly revision: number; readonly isGone?: true }>();
-  /** The revision of its newest list of each resource. */
+  /** Maps each resource to the revision of the client's newest list. */
   readonly listed = new Map<string, number>();
-  /** Watches that have ended and were not followed by a read or a resumption. */
+  /** Holds the watches that ended and have not been followed by a read or a resumption. */
   ended: Of<"watch ended">[] = [];
-  /** Times of the latest failures of each write. */
+  /** Maps each write to the times of its latest failures. */
   readonly failures = new Map<string, number[]>();
-  /** The holder that it last wrote into each Lease. */
+  /** Maps each Lease to the holder that the client last wrote into it. */
   readonly leases = new Map<string, string>();
-  /** The writes that it tried before it held a Lease: every candidate makes them, such as the creation of its namespace. */
+  /** Holds the writes that the client attempted before it held a Lease. Every candidate makes these, for example to create its namespace. */
   readonly candidateWrites = new Set<string>();
 }
 
-/** Judges clients by their history alone, one event after the other. Each rule needs proof in the events: what they do not show is not held against anybody. */
+/** Judges clients by their events alone, in order. A violation is reported only if the events prove it. */
 export class ConductJudge {
   readonly #clients = new Map<string, Client>();
-  /** The holder of each Lease, the user who wrote that, and since when. */
+  /** Maps each Lease to its holder, the user who wrote that holder, and the time since which it has been held. */
   readonly #holders = new Map<string, { readonly holder: string; readonly user: string; readonly sinceMs: number }>();
 
   judge(event: ClientEvent): Misconduct | undefined {
@@ -64,8 +64,8 @@ export class ConductJudge {
   }
 
   /**
-   * The attempt counts, because only a race with the new holder decides whether it is stored.
-   * A client with several Leases, one for each shard, may go on while it has any.
+   * An attempted write counts too, because only a race with the new holder decides whether it is stored. A client with one Lease for each
+   * shard may continue as long as it holds any of them.
    */
   #judgeLease({ leases, candidateWrites }: Client, event: Of<"write">): Found {
     if (leases.size === 0 || isHousekeeping(event) || event.isDryRun) return undefined;
@@ -73,7 +73,7 @@ export class ConductJudge {
     if (!isStored && candidateWrites.has(requestOf(event))) return undefined;
     const rivals = [...leases].map(([name, own]) => {
       const { holder = "", user = event.user, sinceMs = 0 } = this.#holders.get(name) ?? {};
-      // A write that was sent in time and stored nothing did no harm, however late its answer is.
+      // A write that was sent in time and stored nothing did no harm, however late its response is.
       const wasInTime = !isStored && event.atMs - (event.tookMs ?? 0) < sinceMs;
       return holder === "" || holder === own || user === event.user || wasInTime ? undefined : { name, holder };
     });
@@ -115,7 +115,7 @@ type Found = readonly [Rule, string] | undefined;
 
 const placeOf = ({ resource, name, changed }: Of<"write">): string => [resource, name || changed[0]?.name].filter(Boolean).join("/");
 
-/** Only a client that believes in an older version acts on a wrong belief: one that was shown nothing writes blindly on purpose. */
+/** Only a client that has seen an older version acts on stale data. One that has seen nothing writes blindly on purpose. */
 function judgeUnseen({ shown, listed }: Client, event: Of<"write">): Found {
   const { replaced, resource, name, verb } = event;
   const believed = shown.get(`${resource} ${name}`);
@@ -133,7 +133,7 @@ function judgeUnseen({ shown, listed }: Client, event: Of<"write">): Found {
 }
 
 function judgeRetry({ failures }: Client, event: Of<"write">): Found {
-  // Creations and keys have no name: many of them at once are no retries of one.
+  // Creations and keys have no name, so many of them at once are not retries of a single write.
   if (event.side === "api" && event.name === "") return undefined;
   const key = `${event.verb} ${placeOf(event)} ${event.subresource}`;
   const times = [...(failures.get(key) ?? []).filter((atMs) => atMs > event.atMs - RETRIES_MS), event.atMs];
@@ -142,7 +142,7 @@ function judgeRetry({ failures }: Client, event: Of<"write">): Found {
   return ["retried without waiting", `repeated "${event.verb} ${placeOf(event)}" ${RETRIES_MAX} times within a second while it failed`];
 }
 
-/** After a reset it is unknown what has arrived, so only a clean end proves that the client had an event. */
+/** After a reset it is unknown which events arrived, so only a clean end proves that the client received an event. */
 function judgeResumption(client: Client, event: Of<"watch opened">): Found {
   const { side, resource, selection, after } = event;
   const before = client.ended.filter((end) => end.side === side && end.resource === resource && end.selection === selection);
@@ -152,13 +152,13 @@ function judgeResumption(client: Client, event: Of<"watch opened">): Found {
         "resumed too early",
         `resumed its watch of ${resource} after revision ${after}, though it had been sent ${end.sent}: it gets old events again`,
       ];
-    // A watch of the API without a revision begins with the whole state, and one of the store with nothing.
+    // Without a revision, an API watch starts with the whole state, but a store watch starts with nothing.
     const isPast = end.unsent !== undefined && (after === undefined ? side === "store" : after >= end.unsent);
     if (!isPast) return undefined;
     const from = after === undefined ? "at the present" : `after revision ${after}`;
     return ["resumed too late", `resumed its watch of ${resource} ${from} without reading again, and missed the change at ${end.unsent}`];
   });
-  // Of several equal watches it continues the one that fits.
+  // If several identical watches ended, assume that this one resumes the one that it fits.
   const continued = before[Math.max(0, problems.indexOf(undefined))];
   client.ended = client.ended.filter((end) => end !== continued);
   return problems.includes(undefined) ? undefined : problems[0];

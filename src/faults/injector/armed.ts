@@ -2,7 +2,7 @@ import { filled } from "../../lib/base/index.js";
 import { type ClientFault, type FaultView, isAimedAt, rowOf, type Subject, timesOf } from "../table/index.js";
 import type { Tally } from "./tally.js";
 
-/** A fault that is set, with its counts. */
+/** An active fault with its counters. */
 export class Armed {
   readonly id: string;
   readonly fault: ClientFault;
@@ -17,15 +17,15 @@ export class Armed {
     this.#untilMs = fault.forMs === undefined ? undefined : nowMs + fault.forMs;
   }
 
-  /** A shared tally also has the claims that came too late. */
+  /** The count is capped, because a shared tally also includes claims that came too late. */
   get hits(): number {
     return Math.min(this.tally.hits, timesOf(this.fault));
   }
-  /** Programs of 0.4.0 can write both counts, through `MasterFaults`. The faults that they set have a local tally. */
+  /** Programs written for 0.4.0 can assign both counters through `MasterFaults`. The faults that they set have a local tally. */
   set hits(count: number) {
     this.tally.hits = count;
   }
-  /** Matching writes that were stored before the first hit. */
+  /** Returns the number of matching writes that were stored before the first hit. */
   get skipped(): number {
     return this.tally.stored;
   }
@@ -35,14 +35,14 @@ export class Armed {
   get isSkipping(): boolean {
     return this.skipped < (this.fault.skip ?? 0);
   }
-  /** False: another master has just taken the last hit. */
+  /** Returns false if another master has just claimed the last hit. */
   claimHit(): boolean {
     return this.tally.claimHit(timesOf(this.fault));
   }
   get isSpent(): boolean {
     return this.hits >= timesOf(this.fault);
   }
-  /** It can neither hit nor hold anything any more. */
+  /** Returns whether the fault can no longer hit or hold anything. */
   get isUseless(): boolean {
     return this.isSpent && !rowOf(this.fault.kind).holds;
   }
@@ -50,7 +50,7 @@ export class Armed {
     return isAimedAt(this.fault, subject) && !this.isSpent && !this.isSkipping;
   }
 
-  /** Calls `run` when the fault ends, or at once if it has. Returns what takes that back. */
+  /** Calls `run` when the fault ends, or immediately if it already has. Returns a function that cancels the callback. */
   whenEnded(run: () => void): () => void {
     if (this.#waiting === undefined) run();
     this.#waiting?.add(run);

@@ -4,20 +4,20 @@ import type { Happening, Shown, Subject, WatchEnd, WatchSubject, WatchView } fro
 import type { Armed } from "./armed.js";
 import { HELD_BYTES_MAX, SHOWN_MAX } from "./limits.js";
 
-/** What a fault can do to a watch, in the terms of its side. Each also stops the watch's source. */
+/** The ways in which a fault can end a watch, implemented by each side. Each of them also stops the watch's source. */
 export interface WatchControls {
   end(): void;
   reset(): void;
-  /** History before this revision is gone. */
+  /** Reports that the history before this revision has been compacted. */
   expire(revision: number): void;
   unreadBytes(): number;
 }
 
-/** Whole events on their way to a client. */
+/** A batch of complete events on its way to a client. */
 export interface Delivery {
-  /** Empty for bookmarks and the like. */
+  /** This is empty for bookmarks and similar notifications. */
   readonly shown: readonly Shown[];
-  /** They show the state at the start, in no order of revisions. */
+  /** Initial events show the state at the start of the watch, and are not ordered by revision. */
   readonly isInitial: boolean;
   /** The revision of a bookmark or a progress notification. */
   readonly progress?: number | undefined;
@@ -36,14 +36,14 @@ interface Held {
   readonly atMs: number;
 }
 
-/** Between one watch and its client: delays or holds events, always whole and in order, and ends the watch. */
+/** Sits between one watch and its client. It can delay or hold events, always whole and in order, and can end the watch. */
 export class WatchGate {
   readonly id: number;
   readonly subject: WatchSubject;
   readonly #controls: WatchControls;
   readonly #host: GateHost;
   readonly #openedMs: number;
-  /** Faults that have taken hold of it, each with what makes it forget this gate. */
+  /** Maps each fault that holds this watch to the function that unsubscribes the gate from it. */
   #holders: Map<Armed, () => void> | undefined;
   #held: Held[] | undefined;
   #heldBytes = 0;
@@ -65,7 +65,7 @@ export class WatchGate {
   get isHolding(): boolean {
     return this.#held !== undefined;
   }
-  /** A fault has hit it that has not ended yet. */
+  /** Returns whether a fault of this kind has hit the watch and is still active. */
   isHitBy(kind: Armed["fault"]["kind"]): boolean {
     return [...(this.#holders?.keys() ?? [])].some(({ fault }) => fault.kind === kind);
   }
@@ -98,7 +98,7 @@ export class WatchGate {
     this.#holders.set(armed, armed.whenEnded(letGo));
   }
 
-  /** The watch is over: what is held is dropped. */
+  /** Ends the watch, and drops any held events. */
   close(how: WatchEnd, { isTimeout = false } = {}): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -138,7 +138,7 @@ export class WatchGate {
     tell();
   }
 
-  /** The state at the start is not late: a master whose cache lags has one too. */
+  /** Initial events are not delayed, because even a master with a lagging cache has an initial state to send. */
   #delayOf({ isInitial }: Delivery): number {
     let delayMs = 0;
     for (const { fault } of this.#holders?.keys() ?? []) {
@@ -148,7 +148,7 @@ export class WatchGate {
     return delayMs;
   }
 
-  /** Sends what is due, and waits for the next one. */
+  /** Sends the held events that are due, and sets a timer for the next. */
   #release(): void {
     this.#timer?.cancel();
     for (let next = this.#held?.[0]; next !== undefined; next = this.#held?.[0]) {
@@ -167,7 +167,7 @@ export class WatchGate {
 
   #send({ shown, isInitial, progress, send }: Delivery): void {
     if (!isInitial) this.#sent = shown.at(-1)?.revision ?? this.#sent;
-    // In pieces: a name that is left out would look as if it had never been sent.
+    // Record large batches in chunks, because an omitted name would look as if it had never been sent.
     for (let at = 0; at < shown.length; at += SHOWN_MAX)
       this.#host.record(this.subject, {
         kind: "sent",

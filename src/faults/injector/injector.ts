@@ -28,20 +28,20 @@ interface ApiUser {
   readonly extra?: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The fault is not valid, or there are too many. */
+/** This is thrown if a fault is invalid, or if too many are set. */
 export class FaultRefused extends Error {
   override readonly name = "FaultRefused";
 }
 
-/** The faults that are aimed at clients, the open watches that they can hit, and a journal of what clients do. */
+/** Holds the faults that are aimed at clients, the open watches that they can hit, and a journal of client activity. */
 export class Injector {
-  /** False: no fault is set and observation is off. It is all that a request looks at then. */
+  /** This is false if no fault is set and observation is off. A request then checks nothing else. */
   isActive = false;
-  /** The name by which faults and events know a user of the API. An owner sets it to tell apart clients that share an account. */
+  /** Returns the name of an API user in faults and events. An owner overrides it to distinguish clients that share an account. */
   clientNameOf = (user: ApiUser): string => user.name;
-  /** Set by an owner that wants to hear of requests which authorization denies. */
+  /** An owner sets this to be notified of requests that authorization denies. */
   onDenied: ((user: string, request: string) => void) | undefined;
-  /** Set by an owner that counts the responses to clients. Those to masters and nodes are left out. */
+  /** An owner sets this to count the responses to clients. Responses to masters and nodes are omitted. */
   onResponse: ((response: Response) => void) | undefined;
   readonly #clock: Clock;
   readonly #armed = new Map<string, Armed>();
@@ -55,7 +55,7 @@ export class Injector {
   #watchSerial = 0;
   #isStopped = false;
 
-  /** `changed`: called when `faults()` has another result. */
+  /** `changed` is called whenever the result of `faults()` changes. */
   constructor(clock: Clock, changed: () => void = () => {}) {
     this.#clock = clock;
     this.#changed = changed;
@@ -65,7 +65,7 @@ export class Injector {
 
   // ---------------------------------------------------------------- for the owner
 
-  /** Open watches are hit at once. A fault with the same id is replaced. */
+  /** Sets a fault, which hits open watches immediately. It replaces any fault with the same ID. */
   set(fault: ClientFault, id = `fault-${++this.#serial}`, tally: Tally = new LocalTally()): Armed {
     const isFull = this.#armed.size >= FAULTS_MAX && !this.#armed.has(id);
     const problem = this.#isStopped ? "the cluster is stopped" : problemOf(fault);
@@ -93,17 +93,17 @@ export class Injector {
   heal(): void {
     for (const id of [...this.#armed.keys()]) this.end(id);
   }
-  /** Leaves no timer behind. */
+  /** Ends all faults and cancels all timers. */
   stop(): void {
     this.#isStopped = true;
     this.heal();
     this.#journal.stop();
   }
-  /** Keeps a journal for the next minutes. */
+  /** Keeps the journal recording for the next few minutes. */
   observe(): void {
     if (!this.#isStopped) this.#journal.observe();
   }
-  /** Hears of every event of every user, as it happens. */
+  /** Calls the listener for every event of every user, as it happens. */
   listen(listener: (event: ClientEvent) => void): { stop(): void } {
     this.#listeners.add(listener);
     this.#update();
@@ -132,7 +132,7 @@ export class Injector {
 
   // ---------------------------------------------------------------- for the servers
 
-  /** False: the calls of this user need no closer look. */
+  /** If this returns false, the user's calls need no further inspection. */
   observes(user: string): boolean {
     return this.#listeners.size > 0 || this.#journal.observes(user) || [...this.#armed.values()].some(({ fault }) => fault.user === user);
   }
@@ -142,27 +142,27 @@ export class Injector {
     if (this.#journal.observes(user)) this.#journal.add(event);
     for (const listener of this.#listeners) listener(event);
   }
-  /** The first fault that hits this call now. `can`: whether it would have an effect. */
+  /** Returns the first fault that hits this call now. `can` checks whether a kind of fault would have an effect. */
   take(at: Moment, subject: Subject, can: (kind: FaultKind) => boolean = () => true): Armed | undefined {
     return this.#due(at, subject).find((armed) => can(armed.fault.kind) && this.hit(armed, subject));
   }
-  /** A fault would hit this call at that moment. */
+  /** Returns whether a fault would hit this call at the given moment. */
   awaits(at: Moment, subject: Subject): boolean {
     return this.#due(at, subject).length > 0;
   }
-  /** The same for a write that has changed something, which also counts for faults that let some pass. */
+  /** Like `take`, for a write that changed something. The write is also counted by faults that skip their first matches. */
   takeStored(subject: Subject): Armed | undefined {
     const taken = this.take("stored write", subject);
     for (const armed of this.#armed.values()) if (isAimedAt(armed.fault, subject) && armed.isSkipping) armed.tally.countStored();
     return taken;
   }
-  /** Counts a hit. False: the fault is spent. */
+  /** Counts a hit. Returns false if the fault has no hits left. */
   hit(armed: Armed, subject: Subject): boolean {
     if (!armed.claimHit()) return false;
     this.#reportHit(armed, subject);
     return true;
   }
-  /** The fault that has taken away the history which this watch asks for. `present`: no history is gone beyond it. */
+  /** Returns the fault that has expired the history which this watch requests. No history after `present` counts as expired. */
   expiredFor(subject: WatchSubject, present = Number.POSITIVE_INFINITY): Armed | undefined {
     const { after } = subject;
     if (!this.isActive || after === undefined) return undefined;
@@ -170,7 +170,7 @@ export class Injector {
     const needed = subject.side === "store" ? after + 1 : after;
     return this.#due("watch", subject).find(({ fault }) => needed < Math.min(fault.revision ?? 0, present));
   }
-  /** Hears of each fault as it is set, before open watches are hit. */
+  /** Calls the listener for each fault as it is set, before open watches are hit. */
   onSet(listener: (armed: Armed) => void): () => void {
     this.#setListeners.add(listener);
     return () => void this.#setListeners.delete(listener);

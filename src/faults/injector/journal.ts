@@ -4,11 +4,11 @@ import { JOURNAL_EVENTS_MAX, JOURNAL_NAMES_MAX, OBSERVE_MS } from "./limits.js";
 
 const namesIn = (event: ClientEvent): number => ("shown" in event ? event.shown.length : "changed" in event ? event.changed.length : 0);
 
-/** The latest events of observed clients. It records only for a while after the last request for it. */
+/** Keeps the latest events of observed clients. Recording stops a while after it was last requested. */
 export class Journal {
   readonly #clock: Clock;
   readonly #changed: () => void;
-  /** Own components that are observed too. */
+  /** Names the cluster's own components that are observed too. */
   readonly #named = new Set<string>();
   #events: ClientEvent[] = [];
   #names = 0;

@@ -1,16 +1,16 @@
-/** Faults that are set at once. */
+/** At most this many faults can be set at the same time. */
 export const FAULTS_MAX = 100;
-/** Events that a journal keeps; when it is full, the older half goes. */
+/** A journal keeps this many events. When it is full, the older half is dropped. */
 export const JOURNAL_EVENTS_MAX = 10_000;
-/** Objects that one event names. The revision of a longer list still says how much the client knows. */
+/** One event names at most this many objects. For a longer list, the revision still shows how much the client knows. */
 export const SHOWN_MAX = 500;
-/** Names in all events of a journal. */
+/** Limits the total number of object names in a journal's events. */
 export const JOURNAL_NAMES_MAX = 100_000;
-/** What a fault holds back of one watch. Beyond it the watch is reset, as that of a client which does not read. */
+/** A fault holds back at most this much of one watch. Beyond that the watch is reset, as for a client that does not read. */
 export const HELD_BYTES_MAX = 16 * 1024 * 1024;
-/** Open watches in one report. */
+/** A report lists at most this many open watches. */
 export const REPORTED_WATCHES_MAX = 2_000;
 /** How long clients are observed after a fault was set, or their events were requested. */
 export const OBSERVE_MS = 600_000;
-/** How often a master looks for hits on the others, to report them and to end a spent fault. */
+/** A master polls this often for hits on other masters, to report them and to end a spent fault. */
 export const TALLY_POLL_MS = 50;

@@ -2,16 +2,16 @@ import type { ClientFault, ClientsReport, FaultView } from "../table/index.js";
 import type { Injector } from "./injector.js";
 import type { Tally, TallyPlace } from "./tally.js";
 
-/** What the owner of a cluster asks of an injector in another process or thread. */
+/** A request from the owner of a cluster to an injector in another process or thread. */
 export type InjectorRequest =
   | { readonly kind: "set"; readonly id: string; readonly fault: ClientFault; readonly tally?: TallyPlace }
   | { readonly kind: "end"; readonly id: string }
   | { readonly kind: "heal" }
-  /** Also keeps the journal going. */
+  /** A report also keeps the journal recording. */
   | { readonly kind: "report" };
 
 export interface InjectorAnswer {
-  /** As it was after it had hit the open watches. It may be over by now. */
+  /** Shows the fault just after it hit the open watches. It may have ended since. */
   readonly set?: FaultView;
   readonly reports: readonly ClientsReport[];
 }

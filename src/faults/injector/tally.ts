@@ -1,13 +1,13 @@
-/** The counts of one fault. Masters share them, because a client may spread its requests over all. */
+/** Holds the counters of one fault. Masters share them, because a client may spread its requests over all masters. */
 export interface Tally {
   readonly isShared: boolean;
   /** Only a local tally's counts can be assigned. */
   hits: number;
-  /** Matching writes that were stored. */
+  /** Counts the matching writes that were stored. */
   stored: number;
-  /** Counts a hit, unless there are `max` already. */
+  /** Counts a hit, unless `max` has been reached. */
   claimHit(max: number): boolean;
-  /** The watches that are open when the fault is set are one hit, on however many masters. */
+  /** All watches that are open when the fault is set count as one hit, even across masters. */
   countOpenWatches(): void;
   countStored(): void;
   close(): void;
@@ -32,7 +32,7 @@ export class LocalTally implements Tally {
   close(): void {}
 }
 
-/** Where masters share a tally. Each has its own `seat`, from 0. */
+/** Locates a tally that masters share. Each master has its own `seat`, counted from 0. */
 export interface TallyPlace {
   readonly file: string;
   readonly seat: number;

@@ -10,15 +10,15 @@ const NEWLINE = 0x0a;
 interface Cursor {
   readonly writer: ProcessRef;
   offset: number;
-  /** The start of a line. If the master dies in it, no response was sent. */
+  /** Buffers an incomplete line. If the master died while writing it, no response was sent. */
   partial: Buffer;
-  /** The latest time at which the writer is known to have lived. */
+  /** The latest time at which the writer is known to have been alive. */
   aliveMs: number;
 }
 
 /** Follows all journals in a folder, and deletes those of dead masters when it has read them. */
 export class JournalReader {
-  /** Why events are missing. */
+  /** If set, this explains why events are missing. */
   problem: string | undefined;
   readonly #folder: string;
   readonly #cursors = new Map<string, Cursor>();
@@ -29,7 +29,7 @@ export class JournalReader {
     this.#folder = folder;
   }
 
-  /** New events in order. Those from `beforeMs` on are held for the next call: another master may still write an earlier one. */
+  /** Returns new events in order. Those from `beforeMs` on are held for the next call, because another master may still write an earlier one. */
   read(beforeMs: number): readonly JournalEntry[] {
     this.#attempt(() => {
       for (const name of readdirSync(this.#folder)) {

@@ -4,7 +4,7 @@ import type { Injector } from "../injector/index.js";
 import type { Side } from "../table/index.js";
 import type { JournalLine } from "./lines.js";
 
-/** Names a folder. Only `trimast run --chaos` sets it, for its masters. */
+/** This variable names the folder for journals. Only `trimast run --chaos` sets it, for its masters. */
 export const JOURNALS_VARIABLE = "TRIMAST_CHAOS_JOURNALS";
 export const BROKEN_SUFFIX = ".broken";
 const FILE_BYTES_MAX = 1024 ** 3;

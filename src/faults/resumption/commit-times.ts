@@ -1,13 +1,13 @@
 import { COMMIT_TIMES_MAX } from "./limits.js";
 
-/** When revisions were committed, as far as the journals show: at the latest when that revision or a later one was first seen. */
+/** Estimates commit times from the journals: a revision was committed no later than when it, or a later one, was first seen. */
 export class CommitTimes {
   #marks: { revision: number; readonly atMs: number }[] = [];
 
   get newest(): number {
     return this.#marks.at(-1)?.revision ?? 0;
   }
-  /** Calls come in the order of their times. */
+  /** Calls must be made in chronological order. */
   note(revision: number, atMs: number): void {
     const last = this.#marks.at(-1);
     if (revision <= this.newest) return;
@@ -15,7 +15,7 @@ export class CommitTimes {
     else this.#marks.push({ revision, atMs });
     if (this.#marks.length > COMMIT_TIMES_MAX) this.#marks = this.#marks.slice(COMMIT_TIMES_MAX / 2);
   }
-  /** Infinite for a revision that was not seen yet. */
+  /** Returns infinity for a revision that has not been seen yet. */
   msOf(revision: number): number {
     let [low, high] = [0, this.#marks.length];
     while (low < high) {

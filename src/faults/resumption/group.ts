@@ -10,19 +10,19 @@ export interface Read extends Pick<Coverage, "revision" | "isPartial"> {
 export interface Pair {
   readonly ended: EndedWatch;
   readonly next: Watch;
-  /** `next` may belong to another client of the same user. */
+  /** This is set if `next` may belong to another client of the same user. */
   isAmbiguous: boolean;
 }
 
 const OTHER_CLIENT_RANK = 6;
-/** Lower is better: the watch that ended at the very revision, then one that a later start would not harm. */
+/** A lower rank is a better match: first a watch that ended at exactly this revision, then one that a later start would not harm. */
 function rankOf(ended: EndedWatch, { opening: { after, atMs, client } }: Watch): number {
   if (ended.opening.client !== client) return OTHER_CLIENT_RANK;
   const { sent, position } = ended.progressAt(atMs);
   const fit = after === undefined || after > position ? 2 : after === sent || after === position ? 0 : 1;
   return 2 * fit + Number(ended.end.atMs > atMs);
 }
-/** Of equally good ones, the one that ended last. */
+/** Returns the best match. On a tie, the watch that ended last wins. */
 function bestOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | undefined {
   let best: { readonly watch: EndedWatch; readonly rank: number } | undefined;
   for (const watch of candidates) {
@@ -33,21 +33,21 @@ function bestOf(candidates: readonly EndedWatch[], next: Watch): EndedWatch | un
 }
 const isIdentified = (ended: EndedWatch, next: Watch): boolean => rankOf(ended, next) < 2;
 
-/** The watches of one user with one scope. They cannot be told apart, so ends and openings are matched by count. */
+/** Holds the watches of one user with one scope. They are indistinguishable, so ends and openings are matched by count. */
 export class Group {
-  /** Its first opening, which has the user and the scope. */
+  /** The group's first opening, which identifies the user and the scope. */
   readonly subject: Opening;
   /** Ended watches that have no successor yet. */
   waiting: EndedWatch[] = [];
-  /** The latest reads of its keys. */
+  /** Holds the latest reads of the group's keys. */
   readonly reads: Read[] = [];
   /** Reads up to this time were dropped. */
   forgottenMs = Number.NEGATIVE_INFINITY;
-  /** When a watch last began that continues none. */
+  /** The last time at which a watch was opened that resumes no other. */
   unrelatedOpeningMs = Number.NEGATIVE_INFINITY;
-  /** The latest read that came long after the last opening while a watch was open, as those of a poller do. */
+  /** The time of the latest read that looks like polling: it came long after the last opening, while a watch was open. */
   polledMs = Number.NEGATIVE_INFINITY;
-  /** Its user has ended a watch and opened the next without any fault, so an end during a fault need not be that fault's doing. */
+  /** The user has reopened a watch without any fault, so an end during a fault was not necessarily caused by it. */
   hasShortWatches = false;
   #unmatched: Watch[] = [];
   #pairs: Pair[] = [];

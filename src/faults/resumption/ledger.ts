@@ -7,13 +7,13 @@ import { judgeAbsence, judgeResumption, notJudged, type PendingVerdict, readsOf,
 import { covers, isSingleKey, overlaps } from "./scope.js";
 import { type End, type EndedWatch, type FaultSpan, isEndedByFault, type Opening, Watch } from "./watch.js";
 
-/** What became of one watch that a fault ended. */
+/** The outcome for one watch that a fault ended. */
 export interface Resumption {
   readonly watch: Opening;
   readonly endedMs: number;
-  /** The index of the fault. Undefined: its master died between two faults. */
+  /** The index of the fault, or undefined if the watch's master died between two faults. */
   readonly fault: number | undefined;
-  /** When its successor was opened. */
+  /** When the watch's successor was opened. */
   readonly resumedMs: number | undefined;
   readonly verdict: Verdict;
 }
@@ -27,7 +27,7 @@ export interface Case {
 const NO_EVENTS: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
 const userKeyOf = ({ side, user }: ClientEvent): string => `${side} ${user}`;
 
-/** A read may cover many groups, but a read of one key only those of that key. */
+/** Indexes one user's groups. A read may cover many groups, but a read of one key covers only the groups of that key. */
 class UserGroups {
   readonly all = new Map<string, Group>();
   readonly #bySingleKey = new Map<string, Group[]>();
@@ -38,7 +38,7 @@ class UserGroups {
     if (scope !== undefined && isSingleKey(scope))
       this.#bySingleKey.set(scope.start, [...(this.#bySingleKey.get(scope.start) ?? []), group]);
   }
-  /** A watch that stays away may be continued by one with other keys or selectors. */
+  /** A watch that was not reopened may have been replaced by one with other keys or selectors. */
   noteUnrelatedWatches(): void {
     const groups = [...this.all.values()];
     for (const watch of groups.flatMap(({ waiting }) => waiting)) {
@@ -59,18 +59,18 @@ class UserGroups {
   }
 }
 
-/** Follows the command's watches through the masters' journals. Events must be added in the order of their times. */
+/** Follows the command's watches through the masters' journals. Events must be added in chronological order. */
 export class WatchLedger {
-  /** Watches that were opened. */
+  /** Counts the watches that were opened. */
   count = 0;
-  /** By the index of a fault, the longest time from an event's commit to its delivery. */
+  /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   readonly gapsMs = new Map<number, number>();
   readonly #faults: () => readonly FaultSpan[];
   readonly #commits = new CommitTimes();
   readonly #users = new Map<string, UserGroups>();
-  /** By journal and number. A watch has no group if there are too many. */
+  /** Indexes the open watches by journal and number. A watch has no group if there are too many groups. */
   readonly #open = new Map<string, Map<number, readonly [Watch, Group | undefined]>>();
-  /** Their gaps count when it is known whether the client had left before their end. */
+  /** The gaps of these watches are counted once it is known whether the client had left before they ended. */
   #ended: EndedWatch[] = [];
   #unfollowed: EndedWatch[] = [];
 
@@ -78,7 +78,7 @@ export class WatchLedger {
     this.#faults = faults;
   }
 
-  /** Call this for the writes of all users, also the cluster's own. */
+  /** Call this for the writes of all users, including the cluster's own components. */
   noteCommit(revision: number, atMs: number): void {
     this.#commits.note(revision, atMs);
   }
@@ -94,7 +94,7 @@ export class WatchLedger {
     this.#open.get(source)?.delete(event.watch);
     this.#close(watch, group, event);
   }
-  /** Ends the watches of a master that has died between two times, and returns them. */
+  /** Ends and returns the watches of a master that died between `atMs` and `noticedMs`. */
   endSource({
     source,
     atMs,
@@ -110,7 +110,7 @@ export class WatchLedger {
     return open.map(([{ opening }]) => opening);
   }
 
-  /** The cases that later events cannot change. Call it between two faults, and conclude the cases in their order. */
+  /** Returns the cases that later events cannot change. Call it between two faults, and conclude the cases in order. */
   settle(nowMs: number): readonly Case[] {
     const cases = this.#groups.flatMap((group) => group.settle(nowMs).flatMap((pair) => this.#caseOfPair(group, pair) ?? []));
     const tooMany = notJudged(`the command has watches of more than ${GROUPS_MAX} different scopes`);
@@ -122,7 +122,7 @@ export class WatchLedger {
     }
     return [...cases, ...unfollowed];
   }
-  /** All remaining cases, when the command has ended. */
+  /** Returns all remaining cases. Call it when the command has exited. */
   finish(endMs: number): readonly Case[] {
     const cases = this.settle(Number.POSITIVE_INFINITY);
     for (const open of this.#open.values()) for (const [watch] of open.values()) this.#countGaps(watch);
@@ -133,7 +133,7 @@ export class WatchLedger {
   get #groups(): readonly Group[] {
     return [...this.#users.values()].flatMap(({ all }) => [...all.values()]);
   }
-  /** The indexes of the faults that overlap this time. */
+  /** Returns the indexes of the faults that overlap this period. */
   #faultsDuring(fromMs: number, toMs: number): readonly number[] {
     const faults = this.#faults();
     const first = faults.findLastIndex(({ healedMs }) => healedMs + AFTERMATH_MS < fromMs) + 1;
@@ -165,7 +165,7 @@ export class WatchLedger {
     this.#commits.note(last, atMs);
     watch.firstEvent ??= { revision: first, atMs };
     watch.advance(last, atMs, true);
-    // A new watch may ask for old events. The gap of one that continues another is measured with its case.
+    // A new watch may request old events. If it resumes another watch, its gap is measured with that case.
     this.#noteGap(watch.gapsMs, Math.max(this.#commits.msOf(first), watch.opening.atMs), atMs);
   }
   #close(
@@ -175,7 +175,7 @@ export class WatchLedger {
     noticedMs = atMs,
   ): void {
     const [during] = this.#faultsDuring(atMs, noticedMs).slice(-1);
-    // A client that ends a watch which it opened during the same fault has short watches, and was not driven away.
+    // If a client closes a watch that it opened during the same fault, it uses short watches, and the fault is not the cause.
     const isShort = how === "by the client" && watch.opening.atMs > (this.#faults()[during ?? -1]?.startMs ?? 0);
     const fault = isTimeout || isShort ? undefined : during;
     const span = this.#faults()[fault ?? -1];
@@ -197,7 +197,7 @@ export class WatchLedger {
     for (const [fault, ms] of gapsMs) if (fault !== leftDuring) this.gapsMs.set(fault, Math.max(this.gapsMs.get(fault) ?? 0, ms));
   }
 
-  /** Undefined: no fault had a part in it. */
+  /** Returns undefined if no fault was involved. */
   #caseOfPair(group: Group, pair: Pair): Case | undefined {
     const { ended, next } = pair;
     const { position } = ended.progressAt(next.opening.atMs);
@@ -207,7 +207,7 @@ export class WatchLedger {
     if (ended.end.fault === undefined && ended.end.how !== "killed") return undefined;
     return caseOf(ended, pending, ({ all: { first } }) => {
       if (pair.isAmbiguous) return;
-      // After a new read or a skip, the watch is up to date from its opening. Otherwise its first delivery has what it had missed.
+      // After a new read or a skip, the watch is up to date from its opening. Otherwise its first delivery contains the missed events.
       const missed = next.start > position ? first && { ...first, atMs: next.opening.atMs } : next.firstEvent;
       if (missed !== undefined) this.#noteGap(this.gapsMs, this.#commits.msOf(Math.max(missed.revision, position + 1)), missed.atMs);
     });

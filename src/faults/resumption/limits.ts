@@ -1,6 +1,6 @@
 /** A read this soon after a watch was opened belongs to it: the client watches first, and then reads. */
 export const READ_AFTER_OPEN_MS = 2_000;
-/** A watch that no fault ended is continued within this time, or not at all. */
+/** A watch that ended without a fault is assumed to be resumed within this time or never. */
 export const REOPEN_MS = 5_000;
 /** A master may notice that a client has closed a watch this much later than another master opens the next one. */
 export const CLOSE_DELAY_MS = 200;
@@ -8,17 +8,17 @@ export const CLOSE_DELAY_MS = 200;
 export const AFTERMATH_MS = 500;
 /** A further watch of the same keys within this time of a resumption could be the real successor. */
 export const SUCCESSOR_DOUBT_MS = 10_000;
-/** A watch that stays away this long is deaf. client-go and gRPC libraries return within seconds after a single failure. */
+/** A watch that is not reopened within this time is deaf. client-go and gRPC libraries reconnect within seconds after a single failure. */
 export const DEAF_MS = 30_000;
-/** The same for a watch that continues one that a fault ended. After several failures, client-go waits up to 60 s between two attempts. */
+/** This replaces `DEAF_MS` for a watch that resumed one that a fault ended. After several failures, client-go backs off for up to 60 s. */
 export const DEAF_AFTER_BACKOFF_MS = 90_000;
 /** A pause in a watch's deliveries of at least this length is remembered, because the client may have left during it. */
 export const SILENCE_MS = 200;
-/** Such pauses that are remembered for each watch. */
+/** At most this many pauses are remembered for each watch. */
 export const SILENCES_MAX = 16;
-/** Reads and openings that are remembered for each user and scope. */
+/** At most this many reads and openings are remembered for each user and scope. */
 export const RECENT_MAX = 2_000;
-/** Different users and scopes that are followed. Watches of further ones are not judged. */
+/** At most this many pairs of user and scope are tracked. Watches of further ones are not judged. */
 export const GROUPS_MAX = 100_000;
-/** Revisions whose time is remembered. When there are more, the older half is dropped. */
+/** The commit times of this many revisions are remembered. Beyond that, the older half is dropped. */
 export const COMMIT_TIMES_MAX = 1_000_000;

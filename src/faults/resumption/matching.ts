@@ -17,7 +17,7 @@ export interface MatchingEvents {
   readonly all: EventCount;
   /** An object that leaves a selector is deleted for that watch. */
   readonly deletions: EventCount;
-  /** Why there may be more. */
+  /** If set, this explains why the counts may be too low. */
   readonly unknown?: string;
 }
 
@@ -27,7 +27,7 @@ interface StoredEvent {
   readonly prevKv: { readonly value: Bytes } | undefined;
 }
 
-/** Longer than any bound of a scope, so that a shortened key compares as the whole one does. */
+/** This exceeds the length of any scope's bounds, so that a truncated key compares like the whole key. */
 const COMPARED_BYTES_MAX = KEY_BYTES_MAX * 4;
 /** An absent value of these fields is selected as the empty string. Other fields have defaults or other names in the stored object. */
 const PLAIN_FIELDS = ["metadata.namespace", "spec.nodeName"];
@@ -35,7 +35,7 @@ const PLAIN_FIELDS = ["metadata.namespace", "spec.nodeName"];
 const valueAt = (object: unknown, path: string): unknown =>
   path.split(".").reduce((value, key) => (isRecord(value) ? value[key] : undefined), object);
 
-/** Counts the events of a store's history that a watch would have had. */
+/** Counts the events in a store's history that a watch would have received. */
 export class EventCounter {
   result: MatchingEvents = { all: { count: 0 }, deletions: { count: 0 } };
   readonly #scope: Scope;
@@ -68,7 +68,7 @@ export class EventCounter {
     this.result = { ...this.result, all: counted(all), deletions: isSelected ? deletions : counted(deletions) };
   }
 
-  /** Undefined: the value is missing or encrypted, or a selected field is not stored as a string. */
+  /** Returns undefined if the value is missing or encrypted, or if a selected field is not stored as a string. */
   #selects(value: Bytes | undefined): boolean | undefined {
     if (!this.needsValues) return true;
     const object = value && parseObject(value);
@@ -87,9 +87,9 @@ interface Counting {
   readonly counter: EventCounter;
 }
 
-/** Counts for many queries in one pass over the history. Most scopes of a client with many watches are single keys. */
+/** Evaluates many queries in one pass over the history. Single keys are indexed, because a client with many watches mostly watches those. */
 export class EventCounters {
-  /** In the order of the queries. */
+  /** The counters are in the order of the queries. */
   readonly all: readonly Counting[];
   readonly #ofRanges: readonly Counting[];
   readonly #byKey = new Map<string, readonly Counting[]>();

@@ -3,7 +3,7 @@ import { READ_AFTER_OPEN_MS } from "./limits.js";
 import type { EventCount, MatchingEvents } from "./matching.js";
 import type { EndedWatch } from "./watch.js";
 
-/** `repeated` and `would skip` are notes. `skipped` and `deaf` are broken rules. */
+/** `repeated` and `would skip` are only notes, while `skipped` and `deaf` are violations. */
 export type Verdict =
   | { readonly kind: "fine" | "would skip" }
   | ({ readonly kind: "repeated" | "skipped" | "deaf" } & EventCount)
@@ -20,20 +20,20 @@ const FINE: Verdict = { kind: "fine" };
 export const notJudged = (why: string): Verdict => ({ kind: "not judged", why });
 export const OTHER_CLIENT = notJudged("it cannot be told from another client of that user");
 
-/** Events that are proven count even if there may be more. */
+/** Proven events decide the verdict even if the count may be incomplete. */
 function verdictOf(kind: "repeated" | "skipped" | "deaf", events: EventCount, { unknown }: MatchingEvents, otherwise: Verdict): Verdict {
   if (events.count > 0) return { kind, ...events };
   return unknown === undefined ? otherwise : notJudged(unknown);
 }
 
-/** The reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
+/** Returns the reads that may belong to a resumption: from the end of one watch until shortly after the opening of the next. */
 export function readsOf({ reads }: Group, { ended, next }: Pair): readonly Read[] {
   // A watch opens without a leader, but a read waits for one. So the time for the read begins when the fault is over.
   const untilMs = Math.max(next.opening.atMs, ended.end.span?.healedMs ?? 0) + READ_AFTER_OPEN_MS;
   return reads.filter(({ atMs, revision }) => atMs <= untilMs && (atMs >= ended.end.fromMs || revision === next.opening.after));
 }
 
-/** The rules for a watch that has a successor, in the order of their strength. */
+/** Judges a watch that has a successor. The strongest rules are applied first. */
 export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
   const { ended, next } = pair;
   const { after, initial, atMs } = next.opening;
@@ -47,7 +47,7 @@ export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
   if (after !== undefined && after <= position)
     return isFromRead ? regardless(FINE) : { after, through: sent, decide: (events) => verdictOf("repeated", events.all, events, FINE) };
   if (group.forgottenMs >= ended.end.fromMs || (reads.length > 0 && group.polledMs > ended.opening.atMs)) return regardless(OTHER_CLIENT);
-  // Without a revision, only a read that comes after the opening closes the hole for certain.
+  // Without a revision, only a read after the opening is certain to close the gap.
   const closesHole = (read: Read): boolean => read.revision >= next.start && (after !== undefined || read.atMs >= atMs);
   if (whole.some(closesHole)) return regardless(FINE);
   if (reads.length > whole.length) return regardless(notJudged("it read only a part of its keys again"));
@@ -63,12 +63,12 @@ export function judgeResumption(group: Group, pair: Pair): PendingVerdict {
 }
 
 interface Absence {
-  /** When the command ended, and the store's revision then. */
+  /** The time at which the command exited, and the store's revision at that time. */
   readonly endMs: number;
   readonly revision: number;
 }
 
-/** The rules for a watch that the server ended, and that has no successor when the command ends. */
+/** Judges a watch that the server ended and that has no successor when the command exits. */
 export function judgeAbsence(group: Group, ended: EndedWatch, absence: Absence): PendingVerdict {
   const { atMs, fromMs } = ended.end;
   const { position } = ended.progressAt(atMs);

@@ -3,7 +3,7 @@ import { DEAF_AFTER_BACKOFF_MS, DEAF_MS, SILENCE_MS, SILENCES_MAX } from "./limi
 
 export type Opening = Extract<ClientEvent, { readonly kind: "watch opened" }>;
 
-/** A fault of the masters, from its start until all take writes again. */
+/** The period of a master fault, from its start until all masters accept writes again. */
 export interface FaultSpan {
   readonly startMs: number;
   readonly healedMs: number;
@@ -14,15 +14,15 @@ export interface FaultSpan {
 export interface End {
   readonly atMs: number;
   readonly how: WatchEnd | "killed";
-  /** The index of the fault that may have ended it. */
+  /** The index of the fault that may have ended the watch. */
   readonly fault: number | undefined;
-  /** A watch that is opened from then on may be its successor. A client can leave long before a paused master notices. */
+  /** A watch opened from this time on may be the successor. A client can leave long before a paused master notices. */
   readonly fromMs: number;
-  /** The times of that fault. Its end is not known yet when the watch ends. */
+  /** The period of that fault. Its end is not known yet when the watch ends. */
   readonly span: FaultSpan | undefined;
 }
 
-/** `sent`: the last event. `position`: the revision up to which the client lacks nothing. */
+/** `sent` is the revision of the last event, and `position` is the revision up to which the client has missed nothing. */
 interface Progress {
   readonly sent: number;
   readonly position: number;
@@ -33,14 +33,14 @@ export class Watch {
   readonly opening: Opening;
   end: End | undefined;
   successor: Watch | undefined;
-  /** It continues a watch that a fault ended, so its client's backoff may have grown. */
+  /** This watch resumes one that a fault ended, so its client's backoff may have grown. */
   followsFault = false;
-  /** It has no successor, but its user has opened a watch since that shares keys with it and continues no other. */
+  /** This watch has no successor, but its user has since opened a watch with overlapping keys that resumes no other. */
   mayBeContinued = false;
   firstEvent: { readonly revision: number; readonly atMs: number } | undefined;
   /** The revision up to which the client had everything before this watch. A master that lags may begin the watch earlier. */
   priorPosition = 0;
-  /** By the index of a fault, the longest time from an event's commit to its delivery. */
+  /** Maps each fault's index to the longest time from an event's commit to its delivery. */
   readonly gapsMs = new Map<number, number>();
   #progress: Progress;
   #lastMs: number;
@@ -52,12 +52,12 @@ export class Watch {
     this.#lastMs = opening.atMs;
   }
 
-  /** Its events come after this revision. */
+  /** The watch's events come after this revision. */
   get start(): number {
     return this.opening.after ?? this.opening.present ?? 0;
   }
 
-  /** How long its client may stay away after its end. */
+  /** Returns how long the client may take to reopen this watch after it ends. */
   get patienceMs(): number {
     return this.followsFault ? DEAF_AFTER_BACKOFF_MS : DEAF_MS;
   }
@@ -70,7 +70,7 @@ export class Watch {
     this.#lastMs = atMs;
   }
 
-  /** A paused master goes on sending to a client that has left. Those events do not count for a successor that was opened before. */
+  /** A paused master keeps sending to a client that has left. Those events do not count for a successor that was opened earlier. */
   progressAt(atMs: number): Progress {
     const { sent, position } = this.#silences.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs) ?? this.#progress;
     return { sent, position: Math.max(position, this.priorPosition) };
@@ -79,6 +79,6 @@ export class Watch {
 
 export type EndedWatch = Watch & { readonly end: End };
 
-/** The server ended it because of a fault, so the client has to come back. */
+/** Returns whether the server ended the watch because of a fault, so that the client has to reopen it. */
 export const isEndedByFault = ({ end: { how, fault } }: EndedWatch): boolean =>
   how === "killed" || (fault !== undefined && how !== "by the client");

@@ -12,7 +12,7 @@ interface Body {
 }
 export const bodyOf = (item: Item): Body => (item.resource === "" ? {} : (parsed(item) as Body));
 
-/** The usual ways in which an object says that it is ready. */
+/** Objects commonly report readiness with these fields and values. */
 const READY: Readonly<Record<string, readonly string[]>> = {
   "status.conditions[Ready].status": ["True"],
   "status.conditions[Available].status": ["True"],
@@ -23,18 +23,18 @@ const READY: Readonly<Record<string, readonly string[]>> = {
 const readyField = (item: Item): readonly [string, string] | undefined =>
   [...fieldsOf(item, (uid) => uid)].find(([path, value]) => path.startsWith("status.") && READY[path]?.includes(value));
 
-/** A volume's data is not made again, and a Job has run. */
+/** These are not expected to be replaced: a volume's data cannot be recreated, and a Job has already run. */
 const NOT_REPLACED = ["persistentvolumeclaims", "jobs.batch", "pods"];
 const OWNERS_MAX = 5;
 
-/** The item, its owner, and so on. */
-function lineOf(item: Item, snapshot: Snapshot, depth = 0): readonly Item[] {
+/** Returns the item followed by its chain of owners. */
+function ownerChainOf(item: Item, snapshot: Snapshot, depth = 0): readonly Item[] {
   const uid = depth < OWNERS_MAX ? bodyOf(item).metadata?.ownerReferences?.[0]?.uid : undefined;
   const owner = uid && [...snapshot.values()].find((other) => other.text.includes(uid) && bodyOf(other).metadata?.uid === uid);
-  return [item, ...(owner ? lineOf(owner, snapshot, depth + 1) : [])];
+  return [item, ...(owner ? ownerChainOf(owner, snapshot, depth + 1) : [])];
 }
 
-/** Server-side apply creates with a patch, so any write of a whole object that has an owner counts. */
+/** Returns the IDs of the objects that the program created. Server-side apply creates with a patch, so any write of a whole owned object counts. */
 function madeBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet<string> {
   const hasOwner = (item: Item | undefined): boolean => item !== undefined && bodyOf(item).metadata?.ownerReferences !== undefined;
   const writes = workOf(events, new Set()).filter(({ side, subresource }) => side === "api" && subresource === "");
@@ -47,11 +47,11 @@ function madeBy(events: readonly ClientEvent[], snapshot: Snapshot): ReadonlySet
   );
 }
 
-/** The running pods that the program has made, directly or through another controller. */
+/** Returns the running pods that the program created, directly or through another controller. */
 export function podsOf(events: readonly ClientEvent[], snapshot: Snapshot): readonly Item[] {
   const made = madeBy(events, snapshot);
   return [...snapshot.values()].filter((item) => {
-    const line = item.resource === "pods" && readyField(item) !== undefined ? lineOf(item, snapshot) : [];
+    const line = item.resource === "pods" && readyField(item) !== undefined ? ownerChainOf(item, snapshot) : [];
     return line.some((one) => made.has(idOf(one))) && !line.some(({ resource }) => resource === "jobs.batch");
   });
 }
@@ -60,12 +60,12 @@ function editOf(item: Item, { lens }: Reference): Pick<Extract<Action, { readonl
   const { spec, data = {}, immutable } = bodyOf(item);
   if (typeof spec?.replicas === "number") return { path: ["spec", "replicas"], value: spec.replicas + 1 };
   const keys = Object.keys(data);
-  // What has a random part is typically written once. "edit" is valid base64 too.
+  // Data with a random part is typically written only once. The value "edit" is also valid base64.
   if (immutable || keys[0] === undefined || keys.some((key) => lens.isMasked(idOf(item), `data.${key}`))) return undefined;
   return { path: ["data", keys[0]], value: "edit" };
 }
 
-/** Not every program promises to repair a child. One that watches the child's kind does. One child stands for its kind. */
+/** A program is expected to repair a child only if it watches the child's kind. One child is tested for each kind. */
 function driftPlans(reference: Reference): readonly Plan[] {
   const {
     runs: [run = []],
@@ -90,14 +90,14 @@ function driftPlans(reference: Reference): readonly Plan[] {
     });
 }
 
-/** `Available` and `Running` also hold with fewer pods than wanted, as a Deployment's condition does during a rollout. */
+/** `Available` and `Running` do not count: they also hold with fewer pods than desired, as for a Deployment during a rollout. */
 const claimsAllPods = (item: Item | undefined): boolean =>
   item !== undefined &&
   [...fieldsOf(item, (uid) => uid)].some(
     ([path, value]) => READY[path]?.includes(value) && value !== "Running" && !path.includes("Available"),
   );
 
-/** One plan for each step that gives the program pods. Undefined for any other step. */
+/** Returns a plan if the step adds pods of the program, and undefined otherwise. */
 function unreadyPlan({ runs: [run = []], lens, locks }: Reference, step: number): Plan | undefined {
   const podsAt = (at: number) => podsOf(eventsUntil(run, at), run[at]?.snapshot ?? new Map());
   const [{ snapshot = new Map<string, Item>() } = {}, before] = [run[step], run[step - 1]?.snapshot];
@@ -108,7 +108,7 @@ function unreadyPlan({ runs: [run = []], lens, locks }: Reference, step: number)
   const isReady = (item: Item | undefined): boolean => item !== undefined && readyField(item) !== undefined;
   const made = madeBy(events, snapshot);
   const written = new Set(workOf(events, locks).map((write) => writtenId(write, write.name)));
-  const above = added.flatMap((pod) => lineOf(pod, snapshot).map(idOf));
+  const above = added.flatMap((pod) => ownerChainOf(pod, snapshot).map(idOf));
   const isTurned = (id: string): boolean => isReady(snapshot.get(id)) && !isReady(before.get(id));
   const candidates = [...written].filter(
     (id) => lens.isFixed(id) && !made.has(id) && (isFirst ? isTurned(id) : claimsAllPods(snapshot.get(id))),
@@ -144,7 +144,7 @@ function podPlans(reference: Reference): readonly Plan[] {
 export const childPlans = (reference: Reference): readonly Plan[] =>
   reference.isJob ? [] : [...podPlans(reference), ...driftPlans(reference)];
 
-/** While fewer than `pods` of the program's pods run, none of these owners may say that it is ready. */
+/** Checks that none of these owners reports readiness while fewer than `pods` of the program's pods are running. */
 export function earlyReadiness(
   { owners, pods = 1 }: { readonly owners: readonly string[]; readonly pods?: number },
   events: readonly ClientEvent[],
@@ -171,7 +171,10 @@ export function earlyReadiness(
   return { kind: "state", text: `it reports readiness before ${running === 0 ? "any of its pods runs" : "its new pods run"}`, differences };
 }
 
-/** A repair leaves traces, such as counters, new random values and a scaled-away replica's claim. It is complete when nothing is missing, edited or unready. */
+/**
+ * A repair leaves traces, such as counters, new random values and the PVC of a removed replica. It is complete when nothing is missing,
+ * edited or unready.
+ */
 export const isUnrepaired = (damage: Action, { object, path, isMissing }: Difference): boolean =>
   isMissing === true ||
   Object.hasOwn(READY, path) ||

@@ -2,9 +2,9 @@ import { fieldsOf, isBookkeeping, isLooseGeneration, parsed } from "./fields.js"
 import { isCounter, withoutFormerTemplates } from "./traces.js";
 import { type Difference, type Item, idOf, type Snapshot } from "./types.js";
 
-/** What the runs without faults have taught about comparing. */
+/** Holds the comparison rules that were learned from the runs without faults. */
 export interface Lens {
-  /** Ids that are the same in every run. Other items are matched by resource, namespace, generateName and owner. */
+  /** Returns whether the ID is the same in every run. Other items are matched by resource, namespace, generateName and owner. */
   readonly isFixed: (id: string) => boolean;
   /** A field that races between a few words is masked only for those values. */
   readonly isMasked: (object: string, path: string, value?: string) => boolean;
@@ -15,7 +15,7 @@ const LEASED = " with a lease";
 
 /** The name under which the leased keys of a folder are counted. */
 export const leasedKeysIn = (folder: string): string => `${folder}*${LEASED}`;
-/** A folder has more leased keys than it should, beside those that it has without faults. */
+/** Returns whether a folder has leased keys in addition to those that it has without faults. */
 export const isSecondHolder = ({ object, path, expected, isMissing }: Difference): boolean =>
   object.endsWith(LEASED) && path === "" && expected !== ABSENT && !isMissing;
 
@@ -31,10 +31,10 @@ function metaOf(item: Item): Meta {
   return meta;
 }
 
-/** A chain of owners is followed so far. */
+/** A chain of owners is followed to this depth. */
 const OWNERS_MAX = 4;
 
-/** One snapshot, with names that are the same in every run. */
+/** Wraps a snapshot and gives its items names that are the same in every run. */
 class Named {
   readonly #snapshot: Snapshot;
   readonly #lens: Lens;
@@ -45,7 +45,7 @@ class Named {
     this.#lens = lens;
   }
 
-  /** Its items that the other snapshot does not have exactly so, by their names. */
+  /** Groups by name the items that are missing or different in the other snapshot. */
   groupsBeside(other: Snapshot): ReadonlyMap<string, readonly Item[]> {
     const groups = new Map<string, Item[]>();
     for (const [id, item] of this.#snapshot) {
@@ -60,7 +60,7 @@ class Named {
   countOf(name: string): number {
     return [...this.#snapshot.values()].filter((item) => !isBookkeeping(item) && this.#nameOf(item) === name).length;
   }
-  /** For each path the values of all these items, sorted. */
+  /** Maps each path to the sorted values of all these items. */
   fieldsOf(items: readonly Item[]): ReadonlyMap<string, string> {
     const values = new Map<string, string[]>();
     for (const item of items)
@@ -72,7 +72,7 @@ class Named {
     if (!item.isLeased && this.#lens.isFixed(idOf(item))) return idOf(item);
     const { generateName = "", ownerReferences: [reference] = [] } = metaOf(item);
     const owner = reference && depth < OWNERS_MAX ? this.#withUid(reference.uid) : undefined;
-    // It is made of its owner's name, if that is random too.
+    // generateName derives from the owner's name, so omit it if that name is random too.
     const start = owner !== undefined && !this.#lens.isFixed(idOf(owner)) ? "" : generateName;
     const name = `${item.name.slice(0, item.name.lastIndexOf("/") + 1)}${start}*`;
     return `${idOf({ resource: item.resource, name })}${item.isLeased ? LEASED : ""}${owner ? ` of ${this.#nameOf(owner, depth + 1)}` : ""}`;
@@ -97,11 +97,11 @@ const countDifference = (object: string, expected: number, actual: number): Diff
   ...(actual < expected && { isMissing: true }),
 });
 
-/** Missing and surplus objects first, then fields. What only records the way to a state is left out. */
+/** Lists missing and surplus objects first, then fields. Data that only records how a state was reached is ignored. */
 export const differences = (expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] =>
   allDifferences(withoutFormerTemplates(expected), withoutFormerTemplates(actual), lens).filter(({ path }) => !isCounter(path));
 
-/** If `differences` finds none, these are traces of another history. */
+/** Also compares the data that `differences` ignores. If only this function finds any, they are traces of another history. */
 export function allDifferences(expected: Snapshot, actual: Snapshot, lens: Lens): readonly Difference[] {
   const [want, have] = [new Named(expected, lens), new Named(actual, lens)];
   const [wanted, had] = [want.groupsBeside(actual), have.groupsBeside(expected)];

@@ -2,7 +2,7 @@ import type { ClientEvent } from "../table/index.js";
 import { type Reference, workOf, writtenId } from "./reference.js";
 import type { Change, Difference, Finding } from "./types.js";
 
-/** Only these are known to do nothing by existing. Any other object or key may start work, which is then done twice. */
+/** Only these resources are known to be inert. Any other object or key may trigger work, which would then be done twice. */
 const SCRATCH_RESOURCES = ["configmaps", "secrets"];
 
 function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>): ReadonlyMap<string, number> {
@@ -17,7 +17,7 @@ function deletionsIn(events: readonly ClientEvent[], locks: ReadonlySet<string>)
 
 const timesText = (count: number): string => (count === 0 ? "never deleted" : count === 1 ? "deleted once" : `deleted ${count} times`);
 
-/** Whenever the program deleted the key, it had a lease and the program had put it last: the store would have dropped it by itself. */
+/** A key is the program's own lock if, at each deletion, it had a lease and the program had written it last. It would have expired anyway. */
 function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly Change[]): boolean {
   const own = new Set(
     workOf(events, new Set()).flatMap(({ side, changed }) => (side === "store" ? changed.map(({ revision }) => revision) : [])),
@@ -27,14 +27,14 @@ function isOwnLock(id: string, events: readonly ClientEvent[], changes: readonly
   return replaced.length > 0 && replaced.every((put) => put?.item.isLeased && own.has(put.revision));
 }
 
-/** Without faults it never outlasts the piece of work that made it. */
+/** An object is scratch data if, without faults, it never outlasts the phase that created it. */
 const isScratch = (id: string, { runs }: Reference): boolean =>
   SCRATCH_RESOURCES.some((resource) => id.startsWith(`${resource}/`)) && runs.flat().every(({ snapshot }) => !snapshot.has(id));
 
 /**
- * An end state can be right although the data of an object was lost on the way. Only the program's own deletions count, and only more of them:
- * one that missed a state rightly does less, and what it makes again for an owner that is gone is the garbage collector's to delete.
- * A retry that releases its lock or removes its scratch object once more loses nothing, and is only a `trace`.
+ * Finds data that was lost on the way to a correct end state. Only the program's own deletions count, and only additional ones: a program
+ * that missed a state is right to do less, and the garbage collector deletes whatever it recreates for a deleted owner. A retry that
+ * releases its lock or removes its scratch object once more loses nothing, and is only a `trace`.
  */
 export function surplusDeletions(
   reference: Reference,

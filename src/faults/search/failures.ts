@@ -7,7 +7,7 @@ function replaces(later: Write, failed: Write): boolean {
   return failed.name === "" || failed.name === later.name || later.changed.some(({ name }) => name === failed.name);
 }
 
-/** The writes that were refused or failed, and that their user has not replaced by a successful one: it may be about to retry them. */
+/** Tracks refused or failed writes that no successful write has replaced yet. Their user may be about to retry them. */
 export class OpenFailures {
   readonly #open = new Map<string, { readonly write: Write; readonly atMs: number }>();
 
@@ -17,13 +17,13 @@ export class OpenFailures {
       this.#open.set(`${event.user} ${requestOf(event)}`, { write: event, atMs });
     else for (const [key, { write }] of this.#open) if (replaces(event, write)) this.#open.delete(key);
   }
-  /** The requests that last failed after that time. */
+  /** Returns the requests whose last failure was after `sinceMs`. */
   since(sinceMs: number): readonly string[] {
     return [...this.#open.values()].filter(({ atMs }) => atMs > sinceMs).map(({ write }) => requestOf(write));
   }
 }
 
-/** Requests whose failure ended the same phase in every run without faults, such as a creation of what exists: no retry follows them. */
+/** Returns the requests that remained failed in this phase of every reference run, such as creating an existing object. They are not retried. */
 export function acceptedFailures({ runs }: Pick<Reference, "runs">, phase: number): readonly string[] {
   const [first = [], ...others] = runs.map((run) => {
     const failures = new OpenFailures();

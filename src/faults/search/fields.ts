@@ -1,7 +1,7 @@
 import { isRecord } from "../../lib/base/index.js";
 import type { Item } from "./types.js";
 
-/** What the cluster chooses or counts, wherever it stands. Runs may agree on these by chance, and a fault may change them without any harm. */
+/** The cluster assigns or counts these fields, at any depth. Runs may agree on them by chance, and a fault may change them harmlessly. */
 const ASSIGNED = new Set([
   "resourceVersion",
   "generation",
@@ -22,13 +22,13 @@ const ASSIGNED = new Set([
   "topology.kubernetes.io/zone",
   "topology.kubernetes.io/region",
 ]);
-/** They consist of such values: only their number counts. */
+/** These resources consist of assigned values, so only the number of objects is compared. */
 const COUNTED = new Set(["endpoints", "endpointslices.discovery.k8s.io", "persistentvolumes", "nodes"]);
 const IGNORED = new Set(["events", "leases.coordination.k8s.io", "ipaddresses.networking.k8s.io"]);
 /** Marks a ConfigMap or Endpoints object that is a leader lock, as before there were Leases. */
 export const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 
-/** It records leadership or progress: no part of the state that is compared. */
+/** Returns whether the item only records leadership or progress, and so is not part of the compared state. */
 export const isBookkeeping = ({ resource, text }: Item): boolean =>
   IGNORED.has(resource) || ((resource === "configmaps" || resource === "endpoints") && text.includes(`"${LEADER_ANNOTATION}"`));
 
@@ -46,7 +46,7 @@ export function parsed({ text }: Pick<Item, "text">): unknown {
   }
 }
 
-/** Frameworks keep JSON in annotations. The order of its keys is that of a map or of a response. */
+/** Sorts the keys of JSON that frameworks keep in annotations, because their order depends on a map or a response. */
 function withSortedKeys(text: string): string {
   const value = text.startsWith("{") ? parsed({ text }) : undefined;
   const sorted = (_: string, inner: unknown) =>
@@ -56,11 +56,11 @@ function withSortedKeys(text: string): string {
 
 const OBSERVED = "observedGeneration";
 const CURRENT = "equal to metadata.generation";
-/** Only a generation that is current without faults must be so with one. */
+/** An observedGeneration must be current after a fault only if it is current without faults. */
 export const isLooseGeneration = (path: string, expected: string | undefined): boolean =>
   path.endsWith(`.${OBSERVED}`) && expected !== CURRENT;
 
-/** Each value of an item by its path. `nameOfUid`: a UID is compared by what it stands for, so that one of a deleted object shows. */
+/** Maps each path of an item to its value. `nameOfUid` replaces a UID with its object's name, which exposes references to deleted objects. */
 export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const body = parsed({ text: item.text.replace(TOKEN_VOLUME, "kube-api-access") });
@@ -75,13 +75,13 @@ export function fieldsOf(item: Item, nameOfUid: (uid: string) => string): Readon
       for (const [key, inner] of Object.entries(value)) if (!ASSIGNED.has(key)) visit(inner, path === "" ? key : `${path}.${key}`);
     } else fields.set(path || "value", withSortedKeys(String(value)).replace(TIME, "<time>").replace(UUID, nameOfUid));
   };
-  // Which of several candidates holds a leased key is open after any fault.
+  // After a fault, any of several candidates may hold a leased key.
   if (!item.isLeased && !COUNTED.has(item.resource)) visit(body, "");
   if (item.resource !== "") for (const own of ["metadata.name", "metadata.uid"]) fields.delete(own);
   return fields;
 }
 
-/** The order of finalizers, conditions and named elements is that of their arrival, or of a map in the program. */
+/** Keys finalizers, conditions and named elements by name, because their order depends on arrival or on a map in the program. */
 function elementsOf(list: readonly unknown[], path: string): readonly (readonly [string, unknown])[] {
   if (path.endsWith("finalizers")) return list.map((name) => [String(name), "present"]);
   const keys = list.map((element) => (isRecord(element) ? element[path.endsWith("onditions") ? "type" : "name"] : undefined));

@@ -3,21 +3,24 @@ import type { Json } from "../../kube/meta/index.js";
 import { parsed } from "./fields.js";
 import { type Change, type Finding, type Item, idOf, type Snapshot } from "./types.js";
 
-/** The variable with the store's own keys and their values. */
+/** This CEL variable holds the store's own keys and their values. */
 const KEYS = "keys";
 
 export interface Invariants {
   readonly programs: readonly Program[];
-  /** The resource behind each variable. */
+  /** Maps each variable to its resource. */
   readonly variables: ReadonlyMap<string, string>;
 }
 
-/** Each resource is a list under its plural, and under its full name with `_` for dots and dashes. Returns the compiler's text for a wrong expression. */
+/**
+ * Exposes each resource as a list under its plural, and under its full name with `_` for dots and dashes. Returns the compiler's error
+ * message for an invalid expression.
+ */
 export function compileInvariants(expressions: readonly string[], resources: readonly string[]): Invariants | string {
   const names = resources.flatMap((resource) =>
     [resource.split(".")[0] ?? "", resource].map((name) => [name.replace(/[.-]/g, "_"), resource] as const),
   );
-  // Of two resources with one plural, the first keeps it.
+  // If two resources have the same plural, the first one gets it.
   const variables = new Map([...names.toReversed(), [KEYS, ""]]);
   const declared = environment({ variables: Object.fromEntries([...variables.keys()].map((name) => [name, DYN_DECL])) });
   const compiled = expressions.map((expression) => compile(expression, declared));
@@ -36,7 +39,7 @@ export class InvariantChecker {
     this.#items = new Map(start);
   }
 
-  /** `changes`: whole revisions, in order. Returns the first violation. */
+  /** Returns the first violation. `changes` must consist of whole revisions, in order. */
   check(changes: readonly Change[]): Finding | undefined {
     const { programs, variables } = this.#invariants;
     let changed = new Set<string>();

@@ -3,7 +3,10 @@ import type { FaultKind } from "../table/index.js";
 export const FAMILIES = ["life", "watches", "writes", "rival", "leases", "reads", "recovery", "children", "outages"] as const;
 export type Family = (typeof FAMILIES)[number];
 
-/** `spacing`: how far apart the plans of a kind stand in the order, so that the kinds which found most in published studies get most of a short time. */
+/**
+ * `spacing` sets how far apart a kind's plans are in the order, so that a short search favors the kinds that found most bugs in published
+ * studies.
+ */
 const row = (family: Family, spacing: number) => ({ family, spacing });
 
 const OF_SERVERS = {
@@ -56,10 +59,10 @@ export const PLAN_KINDS = { ...OF_SERVERS, ...OF_TRY };
 export type PlanKind = keyof typeof PLAN_KINDS;
 export const isPlanKind = (text: string): text is PlanKind => Object.hasOwn(PLAN_KINDS, text);
 
-/** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans are only played if they are asked for by name. */
+/** Kubernetes documents this fault, but kube-apiserver does not cause it. So its plans are played only if they are requested by name. */
 export const ON_REQUEST: readonly PlanKind[] = ["watch-gone"];
 
-/** The kinds that the name of a kind or of a family stands for. */
+/** Expands the name of a kind or of a family to its kinds. */
 export const kindsNamed = (name: string): readonly PlanKind[] =>
   Object.keys(PLAN_KINDS)
     .filter(isPlanKind)

@@ -3,10 +3,10 @@ import { DOWNTIME_SECONDS } from "./types.js";
 
 /** A lease of the store that the program was granted. */
 export interface GrantedLease {
-  /** In hexadecimal. */
+  /** The lease ID is in hexadecimal. */
   readonly id: string;
   readonly ttlSeconds: number;
-  /** The program has renewed a lease with this TTL. Its first renewal may come later than a run ends, so one lease stands for all like it. */
+  /** This is true if the program renewed any lease with this TTL, because a lease's own first renewal may come after the run has ended. */
   readonly isRenewed: boolean;
 }
 
@@ -14,12 +14,12 @@ function grantsIn(events: readonly ClientEvent[]): readonly Omit<GrantedLease, "
   return events.flatMap((event) => (event.kind === "lease granted" ? [{ id: event.lease, ttlSeconds: event.ttlSeconds ?? 0 }] : []));
 }
 
-/** `known`: all that the program has been seen to do, in any run. */
+/** `known` holds all events of the program, from any run. */
 export function leasesIn(events: readonly ClientEvent[], known: readonly ClientEvent[] = events): readonly GrantedLease[] {
   const renewed = new Set(known.flatMap((event) => (event.kind === "lease renewal" ? [event.lease] : [])));
   const ttls = new Set(grantsIn(known).flatMap(({ id, ttlSeconds }) => (renewed.has(id) ? [ttlSeconds] : [])));
   return grantsIn(events).map((grant) => ({ ...grant, isRenewed: ttls.has(grant.ttlSeconds) }));
 }
 
-/** A fault can end a lease by keeping its renewals away. One that lives long without any, such as that of a cached result, outlasts every fault. */
+/** A fault can expire a lease by blocking its renewals. A long lease that is never renewed, such as for a cached result, outlasts every fault. */
 export const mayExpire = ({ ttlSeconds, isRenewed }: GrantedLease): boolean => isRenewed || ttlSeconds <= DOWNTIME_SECONDS;

@@ -15,7 +15,7 @@ const downDuring = (from: number, to: number): Plan => ({
   ],
 });
 
-/** The first write with which the program reacts to each step. */
+/** Returns the first write with which the program reacts to each step. */
 function reactions(reference: Reference): readonly (Aim & { readonly step: number })[] {
   const aims = aimsOf(reference);
   return (reference.runs[0] ?? []).flatMap(({ events }, step) => {
@@ -24,7 +24,10 @@ function reactions(reference: Reference): readonly (Aim & { readonly step: numbe
   });
 }
 
-/** It resumes after the next step, so that the rest of its work is outdated. Each plan waits for the Lease to expire, so a step gets only one. */
+/**
+ * The program resumes after the next step, so that its remaining work is outdated. Each plan waits for the Lease to expire, so a step gets
+ * only one.
+ */
 function pauses(reference: Reference): readonly Plan[] {
   const [run = []] = reference.runs;
   const leads = run.findIndex(({ events }) => events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder));
@@ -43,7 +46,7 @@ function pauses(reference: Reference): readonly Plan[] {
 const durationSecondsOf = (lease: Item): number =>
   (parsed(lease) as { readonly spec?: { readonly leaseDurationSeconds?: number } }).spec?.leaseDurationSeconds ?? 0;
 
-/** Other plans let its locks expire while it is down. Here it meets them, and has to wait for them, so one plan stands for all. */
+/** Other plans expire the program's locks while it is down. Here it has to wait for them, which is slow, so there is only one such plan. */
 function quickRestart({ runs: [run = []], checkpoints }: Reference): readonly Plan[] {
   const holdsLock = ({ events, snapshot }: Phase): boolean =>
     events.some((event) => event.kind === "write" && event.resource === LEASES && event.holder) ||
@@ -87,7 +90,7 @@ export function lifePlans(reference: Reference): readonly Plan[] {
   ];
 }
 
-/** A second fault while the program catches up from the first. */
+/** Returns plans that inject a second fault while the program recovers from the first. */
 export function recoveryPlans(reference: Reference): readonly Plan[] {
   const ofWatches = watchesOf(reference).flatMap((watch) =>
     stepsHeard(watch, reference)

@@ -2,14 +2,14 @@ import { durationText, type FaultKind, type Side } from "../table/index.js";
 import type { Reference } from "./reference.js";
 import type { Plan } from "./types.js";
 
-/** A server that restarts. A client's backoff has reached some seconds by then. */
+/** Models a server restart. A client's backoff has reached a few seconds by its end. */
 const SHORT = { forMs: 3_000, graceMs: 10_000 };
-/** Longer than the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
+/** This outage outlasts the usual timeouts and Leases. client-go's backoff reaches 30 s, and its jitter may double that. */
 const LONG = { forMs: 35_000, graceMs: 60_000 };
 /** client-go notices a dead connection after 45 s, and may then back off. */
 const DEAD_GRACE_MS = 75_000;
 
-/** The first step in which the program needs this side. Without one: the end, if it still watches then. */
+/** Returns the first step in which the program uses this side. If there is none, returns the end, provided that it still watches then. */
 function busyStep(side: Side, { runs: [run = []], checkpoints }: Reference): number | undefined {
   const steps = [...run.keys()].filter((step) => step > 0 && run[step]?.events.some((event) => event.side === side));
   const end = checkpoints.at(-1)?.watches.some((watch) => watch.side === side) ? run.length : undefined;
@@ -43,12 +43,12 @@ function plansOf(side: Side, reference: Reference, endpoints: number): readonly 
     ...oneDown(step),
     ...oneDown(0),
     planOf("goaway", step, `${server} sends GOAWAY`),
-    // A leader rightly exits when it cannot renew its Lease.
+    // A leader is right to exit if it cannot renew its Lease.
     { ...planOf("connection-dead", step, `its connections to ${server} go dead`), graceMs: DEAD_GRACE_MS, excusesExit: true },
     ...(events.some(({ kind }) => kind === "new token") ? [planOf("token-expire", step, "its token expires")] : []),
   ];
 }
 
-/** They wait for the client's timers, so each is played at one step only. */
+/** These plans wait for the client's timers, so each is played at only one step. */
 export const outagePlans = (reference: Reference, endpoints: number): readonly Plan[] =>
   (["api", "store"] as const).flatMap((side) => plansOf(side, reference, endpoints));

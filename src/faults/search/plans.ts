@@ -10,12 +10,12 @@ import type { Plan } from "./types.js";
 import { watchPlans } from "./watch-plans.js";
 import { writePlans } from "./write-plans.js";
 
-/** About an election. */
+/** This is roughly the duration of an election. */
 const NO_LEADER_MS = 1_500;
-/** Of a program that takes a lease for each piece of work, the first ones stand for all. */
+/** If a program takes a lease for each piece of work, only its first leases are tested. */
 const LEASES_MAX = 8;
 
-/** Only a list that says `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
+/** Only a list with `resourceVersion=0` may be stale: a client that reads consistently cannot be sent back in time. */
 function timeTravels({ runs: [run = []], locks }: Reference): readonly Plan[] {
   const events = run.flatMap((phase) => phase.events);
   if (!events.some((event) => event.kind === "read" && event.acceptsStale)) return [];
@@ -61,7 +61,7 @@ function storePlans({ runs: [run = []] }: Reference): readonly Plan[] {
   return [...leases, ...elections, ...(acceptsFragments ? [fragments] : [])];
 }
 
-/** Every plan that the runs without faults suggest, each once: one of each family, then the most promising first. */
+/** Returns the distinct plans that the reference suggests: first one of each family, then the others, the most promising first. */
 export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
   const all = [
     ...writePlans(reference),
@@ -73,7 +73,7 @@ export function plansFor(reference: Reference, endpoints = 1): readonly Plan[] {
     ...recoveryPlans(reference),
     ...childPlans(reference),
   ];
-  // Of a program that neither writes nor watches, these would show nothing.
+  // These plans would show nothing for a program that neither writes nor watches.
   if (all.length > 0) all.push(...readPlans(reference), ...outagePlans(reference, endpoints));
   const counts = new Map<PlanKind, number>();
   const placed = [...new Map(all.map((plan) => [JSON.stringify(plan.actions), plan])).values()].map((plan) => {

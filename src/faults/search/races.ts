@@ -1,6 +1,6 @@
 import type { Difference } from "./types.js";
 
-/** A field that ends in different values without any fault, although it is neither a time nor random. */
+/** A field that ends with different values without any fault, although it is neither a timestamp nor random. */
 export interface Race {
   readonly object: string;
   readonly path: string;
@@ -13,7 +13,7 @@ const GENERATED_SUFFIX = /-[bcdfghj-np-tv-z2-9]{5}\b/;
 const looksRandom = (text: string): boolean =>
   GENERATED_SUFFIX.test(text) || /^\d{4}/.test(text) || (text.length >= RANDOM_CHARS_MIN && /\d/.test(text));
 
-/** `found`: for each run but the first, how it differs from the first. Long values that never repeat are random, however they look. */
+/** `found` holds each later run's differences from the first. Long values that never repeat count as random, however they look. */
 export function racesIn(found: readonly (readonly Difference[])[]): readonly Race[] {
   const places = new Map(found.flat().map((one) => [`${one.object} ${one.path}`, one]));
   return [...places.values()].flatMap(({ object, path, expected }) => {
@@ -26,5 +26,5 @@ export function racesIn(found: readonly (readonly Difference[])[]): readonly Rac
   });
 }
 
-/** The next run may have yet another number or list, but a further word is a state that only the fault has led to. */
+/** The next run may have yet another number or list. But a new word means a state that only the fault has caused. */
 export const isBetweenWords = ({ values }: Race): boolean => values.every((value) => /^[A-Za-z]+$/.test(value));

@@ -3,11 +3,11 @@ import { type ClientEvent, durationText, isHousekeeping } from "../table/index.j
 import { folderOf, type Reference } from "./reference.js";
 import { idOf, type Plan, type PlannedFault } from "./types.js";
 
-/** Outlasts a few quick retries. */
+/** Reads fail for long enough to outlast a few quick retries. */
 const FAILING_MS = 2_000;
 /** controller-runtime repeats a failed discovery after 10 s. */
 const RETRY_GRACE_MS = 10_000;
-/** Of a program that reads many objects in a step, or discovers every group, a few stand for all. */
+/** If a program reads many objects in a step, or discovers every group, only a few of those requests are tested. */
 const READS_MAX = 6;
 const DOCUMENTS_MAX = 4;
 
@@ -35,7 +35,7 @@ function readOf(event: Event, step: number, { lens }: Reference): Read {
   return { step, event, fault: { kind: "read-error", side, ...aim }, text: `"${verb} ${[target, name].filter(Boolean).join("/")}"` };
 }
 
-/** The reads of the program's work that every run made in the same step. */
+/** Returns the reads that belong to the program's work and that every run made in the same step. */
 function readsOf(reference: Reference): readonly Read[] {
   const [first = [], ...others] = reference.runs.map((run) =>
     run.map(({ events }, step) =>
@@ -65,7 +65,7 @@ const failAWhile = (fault: PlannedFault, step: number, what: string): Plan => ({
   graceMs: RETRY_GRACE_MS,
 });
 
-/** The reads at the first start find little. Nothing if there never are `least` objects to read. */
+/** Fails a read after a restart, because reads at the first start find little. Returns no plan if there are never `least` objects to read. */
 function failAfterRestart(fault: PlannedFault, what: string, least: number, { checkpoints, isJob }: Reference): readonly Plan[] {
   const { side, target = "" } = fault;
   const prefix = side === "api" ? `${target}/${fault.name ?? ""}` : target.replace("*", "");
@@ -96,7 +96,7 @@ function pagePlans(reads: readonly Read[], reference: Reference): readonly Plan[
   return firstOfEach(plans, ({ what }) => what).map(({ plan }) => plan);
 }
 
-/** The last documents are those of the program's own kinds. */
+/** The last discovery documents are preferred, because they describe the program's own kinds. */
 function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
   const all = run.flatMap(({ events }, step) =>
     events.filter(({ kind }) => kind === "discovered").map(({ resource: path }) => ({ step, path })),
@@ -110,7 +110,7 @@ function discoveryPlans({ runs: [run = []] }: Reference): readonly Plan[] {
   return [...single, failAWhile(fault, all[0].step, "its discovery fails")];
 }
 
-/** Reads that find something come first: only there does an error differ from "not there". */
+/** Reads that find something come first, because only for them does an error differ from "not found". */
 export function readPlans(reference: Reference): readonly Plan[] {
   const reads = readsOf(reference);
   const found = reads.filter(hasFound);

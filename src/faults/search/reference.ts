@@ -7,25 +7,25 @@ import { type Difference, idOf, type Phase, type Plan, type WatchTarget } from "
 
 export type Write = Extract<ClientEvent, { readonly kind: "write" }>;
 
-/** What a run with a fault must reach at the end of one phase. */
+/** The state that a run with a fault must reach at the end of one phase. */
 export interface Checkpoint extends Pick<Phase, "snapshot" | "watches" | "longestPauseMs" | "hasExited"> {
-  /** The program wrote in every run. */
+  /** This is true if the program wrote during this phase in every run. */
   readonly hasReacted: boolean;
 }
 
-/** What the runs without faults agree on. */
+/** The behavior on which the runs without faults agree. */
 export interface Reference {
   readonly runs: readonly (readonly Phase[])[];
   readonly checkpoints: readonly Checkpoint[];
   readonly lens: Lens;
-  /** A difference that is no alarm. */
+  /** Returns whether a difference should not raise an alarm. */
   readonly isIgnored: (difference: Difference) => boolean;
   /** The fields that differ between the runs, as "OBJECT PATH". */
   readonly masked: readonly string[];
-  /** Those of them whose values are no times and not random. */
+  /** Lists the masked fields whose values are neither timestamps nor random. */
   readonly races: readonly Race[];
   readonly relations: Relations;
-  /** Leader locks that are not Leases: their writes are no work of the program. */
+  /** Holds the leader locks that are not Leases. Writes to them do not count as the program's work. */
   readonly locks: ReadonlySet<string>;
   /** The program ends by itself, so a failure is followed by another attempt, as with a Job. */
   readonly isJob: boolean;
@@ -38,7 +38,7 @@ export const isSameWatch = (one: WatchTarget, other: WatchTarget): boolean =>
   one.side === other.side && isSameResource(one.side, one.resource, other.resource);
 export const writtenId = ({ side, resource }: Write, name: string): string => idOf({ resource: side === "api" ? resource : "", name });
 
-/** The writes that changed something and belong to the program's work. */
+/** Returns the writes that changed something and belong to the program's work. */
 export const workOf = (events: readonly ClientEvent[], locks: ReadonlySet<string>): readonly Write[] =>
   events
     .filter((event) => event.kind === "write")
@@ -105,14 +105,14 @@ export function learnReference(runs: readonly (readonly Phase[])[], isIgnored: R
   };
 }
 
-/** A key with a random part, such as a lock's, is known by its folder. */
+/** A key with a random part, such as a lock's, is identified by its folder. */
 export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf("/") + 1);
 const inEveryRun = ({ side, resource }: WatchTarget, lens: Lens): WatchTarget => ({
   side,
   resource: side === "api" || resource.endsWith("*") || lens.isFixed(resource) ? resource : `${folderOf(resource)}*`,
 });
 
-/** A field that only some runs have may have a random name: then the next run has yet another one. */
+/** Masks the parent of a field that only some runs have, because its name may be random and differ again in the next run. */
 function maskOf({ path, expected, actual }: Difference): string {
   const parentEnd = path.includes("[") ? path.indexOf("[") : path.lastIndexOf(".");
   return (expected === ABSENT || actual === ABSENT) && parentEnd > 0 ? path.slice(0, parentEnd) : path;
@@ -127,8 +127,8 @@ const checkpointOf = ({ snapshot, watches }: Phase, all: readonly Phase[], locks
 });
 
 /**
- * A program that is kept from seeing a step's state rightly leaves out what that state would have led to, such as the claim of a replica that is
- * scaled away again. Returns whether a difference is such an omission.
+ * A program that is kept from seeing a step's state is right to omit that state's effects, such as the PVC of a replica that is scaled
+ * away again. The returned function checks whether a difference is such an omission.
  */
 export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan): (difference: Difference) => boolean {
   const [from = 0] = actions.flatMap((action) =>
@@ -144,8 +144,8 @@ export function omissionsOf({ runs: [run = []] }: Reference, { actions }: Plan):
 }
 
 /**
- * The watches that must be open after the last step. `life`: the events of the present process. A watch that it never had may be one that
- * is opened on demand, and after a fault another candidate may wait for a lock.
+ * Returns the watches that must be open after the last step. `life` holds the events of the current process. A watch that it never had is
+ * not required: it may be opened on demand, and after a fault another candidate may wait for a lock.
  */
 export function watchesOwed({ checkpoints }: Reference, life: readonly ClientEvent[]): readonly WatchTarget[] {
   const last = checkpoints.at(-1);

@@ -5,15 +5,15 @@ import { type Difference, type Item, idOf, type Phase, type Snapshot } from "./t
 type Place = Pick<Difference, "object" | "path">;
 type Runs = readonly (readonly Phase[])[];
 
-/** What holds of random values in every run without faults, although the values themselves cannot be compared. */
+/** Relations between random values that hold in every run without faults, although the values themselves cannot be compared. */
 export interface Relations {
-  /** For each phase, the groups of places that have one value. */
+  /** Lists, for each phase, the groups of fields that have equal values. */
   readonly equal: readonly (readonly (readonly Place[])[])[];
-  /** These keep their value as long as their object lives. */
+  /** These fields keep their value for as long as their object exists. */
   readonly constant: readonly Place[];
 }
 
-/** Shorter values agree by chance. */
+/** Shorter values would match by chance. */
 const RANDOM_CHARS_MIN = 6;
 
 function fromBase64(text: string): string {
@@ -25,7 +25,7 @@ function fromBase64(text: string): string {
 }
 
 const read = new WeakMap<Item, ReadonlyMap<string, string>>();
-/** A Secret's data is decoded, so that it relates to the same text elsewhere. */
+/** A Secret's data is decoded, so that it matches the same string elsewhere. */
 function valuesOf(item: Item): ReadonlyMap<string, string> {
   const decode = ([path, value]: readonly [string, string]) =>
     [path, item.resource === "secrets" && path.startsWith("data.") ? fromBase64(value) : value] as const;
@@ -44,10 +44,10 @@ const partsOf = (item: Item) =>
   };
 const uidOf = (item: Item): string => partsOf(item).metadata?.uid ?? "";
 
-/** Numbers may be counters, and other texts with a time of day or an epoch second are times in a format of their own. */
+/** Numbers may be counters or epoch seconds, and other strings with a time of day are timestamps in a custom format. */
 const mayBeTime = (value: string): boolean => (Number.isFinite(Number(value)) && !value.startsWith("0.")) || /\d\d:\d\d:\d\d/.test(value);
 
-/** UIDs are compared by their objects, and the name of a Lease's holder rightly changes with the process. */
+/** UIDs and Lease holders are excluded: UIDs are compared by their objects, and a holder's name is expected to change with the process. */
 function randomPlaces(snapshots: readonly Snapshot[]): readonly (Place & { readonly values: readonly string[] })[] {
   const [first = new Map<string, Item>(), second] = snapshots;
   const changed = [...first.values()].filter((item) => second?.get(idOf(item))?.text !== item.text);
@@ -84,14 +84,14 @@ export function learnRelations(runs: Runs, isIgnored: (difference: Difference) =
     for (const { values, ...place } of places.filter(counts)) groups.set(values.join(), [...(groups.get(values.join()) ?? []), place]);
     return [...groups.values()].filter((group) => group.length > 1);
   });
-  // What a program draws at its start, such as its webhook's certificate, it may draw at each start.
+  // A value that the program generates at its start, such as its webhook's certificate, may be regenerated at each start.
   const ofStart = new Set(phases[0]?.map(({ values }) => values.join()));
   const later = phases.flat().filter(({ values }) => !ofStart.has(values.join()));
   const places = new Map(later.map(({ object, path }) => [keyOf({ object, path }), { object, path }]));
   return { equal, constant: [...places.values()].filter((place) => runs.every((run) => neverChanges(run, place))) };
 }
 
-/** `rested`: the run's own state at its previous rest. The values may be passwords, and are not shown. */
+/** `rested` is this run's state at its previous rest. The values may be passwords, so they are not shown. */
 export function brokenRelations(
   { equal, constant }: Relations,
   phase: number,

@@ -11,12 +11,13 @@ function isMarked(item: Item): boolean {
   return metadata.annotations?.[RIVAL.annotation] === metadata.uid;
 }
 
-/** `open`: the program has not written the object again yet. */
+/** The verdict is `open` until the program writes the object again. */
 export type RivalVerdict = { readonly kind: "open" | "passed" } | { readonly kind: "lost"; readonly finding: Finding };
 
 /**
- * What has become of the rival's annotation. A program may delete the object, remove an annotation that it has seen, and write an object
- * of its own from scratch. It must not remove one with an update that was made from an older version, or from nothing for another's object.
+ * Checks what happened to the rival's annotation. A program may delete the object, remove an annotation that it has seen, or write its own
+ * object from scratch. It must not remove the annotation with an update that is based on an older version, or that overwrites another's
+ * object from scratch.
  */
 export function judgeRival(changes: readonly Change[], events: readonly ClientEvent[]): RivalVerdict {
   const marked = changes.find(({ item }) => isMarked(item));

@@ -1,4 +1,4 @@
-// What only records how a state was reached. A fault may change it without any harm.
+// Identifies data that only records how a state was reached. A fault may change it harmlessly.
 import { parsed } from "./fields.js";
 import type { Item, Snapshot } from "./types.js";
 
@@ -17,7 +17,7 @@ const COUNTERS = new Set([
 ]);
 export const isCounter = (path: string): boolean => COUNTERS.has(path);
 
-/** A former template of a workload, which is kept for a rollback. */
+/** Returns whether the item is a workload's former template, which is kept for a rollback. */
 function isFormerTemplate(item: Item): boolean {
   if (item.resource === "controllerrevisions.apps") return true;
   if (item.resource !== "replicasets.apps") return false;

@@ -3,7 +3,7 @@ import type { PlanKind } from "./kinds.js";
 
 /** One object of the API, or one key of the store. */
 export interface Item {
-  /** "deployments.apps"; "" for a key. */
+  /** A resource such as "deployments.apps", or "" for a key. */
   readonly resource: string;
   /** "namespace/name", "name", or the key. */
   readonly name: string;
@@ -11,7 +11,7 @@ export interface Item {
   readonly text: string;
   readonly isLeased: boolean;
 }
-/** All items at one moment, by `idOf`. */
+/** Holds all items at one moment, keyed by `idOf`. */
 export type Snapshot = ReadonlyMap<string, Item>;
 export const idOf = ({ resource, name }: Pick<Item, "resource" | "name">): string => (resource === "" ? name : `${resource}/${name}`);
 
@@ -26,38 +26,38 @@ export interface WatchTarget {
   readonly resource: string;
 }
 
-/** What happened from the start of a step until the program was at rest. Phase 0 is the program's start. */
+/** Records the period from the start of a step until the program was at rest. Phase 0 is the program's start. */
 export interface Phase {
   readonly snapshot: Snapshot;
-  /** Of the program alone. */
+  /** Holds only the program's own events. */
   readonly events: readonly ClientEvent[];
   readonly changes: readonly Change[];
-  /** Open at its end. */
+  /** Lists the watches that were open at the end of the phase. */
   readonly watches: readonly WatchTarget[];
-  /** The longest time in which nothing happened, before something did again. */
+  /** The longest idle time that was followed by more activity. */
   readonly longestPauseMs: number;
   readonly tookMs?: number;
   /** The program had exited with 0. */
   readonly hasExited: boolean;
 }
 
-/** A fault of a plan. The runner adds the user, and the present revision if the fault needs one. */
+/** A fault in a plan. The runner adds the user, and the current revision if the fault needs one. */
 export type PlannedFault = Omit<ClientFault, "user" | "revision">;
 
 export type Action =
-  /** `lastsMs`: it ends so long after its first hit. */
+  /** With `lastsMs`, the fault ends that long after its first hit. */
   | { readonly do: "set"; readonly fault: PlannedFault; readonly lastsMs?: number }
   /** Events wait until a `release`. No state is compared meanwhile. */
   | { readonly do: "hold"; readonly watch: WatchTarget }
-  /** The watch that is held ends in this way, and what it held is never sent. `again` ends its successor too, before that has caught up. */
+  /** Ends the held watch with `fault`, and drops its held events. `again` also ends the next watch, before that has caught up. */
   | { readonly do: "release"; readonly fault: PlannedFault; readonly again?: PlannedFault }
   /** From `stop` to `start` the program is down, and from `cordon` to `uncordon` new pods stay pending. No state is compared meanwhile. */
   | { readonly do: "stop" | "start" | "cordon" | "resume" }
-  /** `keepsLocks`: it is back before its Leases and its leases in the store have expired. */
+  /** With `keepsLocks`, the program is back before its Leases and its store leases have expired. */
   | { readonly do: "restart"; readonly keepsLocks?: true }
-  /** `owners`: ids of the objects that must not claim to be ready while fewer than `pods` run. The default is one pod. */
+  /** `owners` holds the IDs of the objects that must not report readiness while fewer than `pods` (by default one) are running. */
   | { readonly do: "uncordon"; readonly owners: readonly string[]; readonly pods?: number }
-  /** SIGSTOP where the fault would kill, until `resume`. A second copy takes over. */
+  /** Sends SIGSTOP where the fault would kill, and keeps the program stopped until `resume`. A second copy takes over. */
   | { readonly do: "pause"; readonly fault: PlannedFault }
   /** These four end the run when the program has repaired the damage. `path` is a field and a key in it. */
   | { readonly do: "delete child"; readonly id: string }
@@ -66,34 +66,34 @@ export type Action =
   /** Restarts the program, whose lists then show the moment before its deletion number `nth` (from 0) of that resource. */
   | { readonly do: "time travel"; readonly resource: string; readonly nth: number }
   | { readonly do: "second copy" }
-  /** Of the store's leases that the program has been granted, from 0. */
+  /** Ends the `nth` store lease (from 0) that the program was granted. */
   | { readonly do: "end lease"; readonly nth: number };
 
-/** `before` 0 is before the program starts, and `before` the number after the last step is the end. `after`: when the step's command has ended. */
+/** `before: 0` is before the program starts, and one past the last step is the end. `after` is due when the step's command has exited. */
 export type Cue = { readonly before: number } | { readonly after: number };
 
 export interface Plan {
   readonly kind: PlanKind;
   readonly text: string;
   readonly actions: readonly (Cue & Action)[];
-  /** Added to the patience: a correct client's own timers may take this long. */
+  /** This is added to the patience, because a correct client's own timers may take this long. */
   readonly graceMs?: number;
-  /** The program is right to exit, and is started again, as a pod would be. */
+  /** If true, the program may exit, and is then restarted as a pod would be. */
   readonly excusesExit?: boolean;
 }
 
-/** A program that is down after a kill is assumed to stay down this long, so leases with a longer life outlast that. */
+/** A killed program is assumed to stay down this long, so leases with a longer TTL survive. */
 export const DOWNTIME_SECONDS = 60;
 
 export interface Difference {
   readonly object: string;
-  /** "" if the object itself is missing, or there are too many. */
+  /** The path is "" if the object itself is missing or surplus. */
   readonly path: string;
   readonly expected: string;
   readonly actual: string;
   /** There are fewer such objects than expected. */
   readonly isMissing?: true;
-  /** It breaks a rule, such as one about readiness or about random values, and is no comparison with the runs without faults. */
+  /** The difference violates a rule, such as one about readiness or random values, rather than differing from the reference. */
   readonly breaksRule?: true;
 }
 
@@ -103,7 +103,7 @@ export interface Finding {
   readonly text: string;
   readonly differences: readonly Difference[];
 }
-/** The same objects exist, and only values differ. */
+/** Returns whether the same objects exist and only their values differ. */
 export const isAboutFields = ({ differences }: Finding): boolean => differences.length > 0 && differences.every(({ path }) => path !== "");
 /** Only such an alarm can come from a race that the runs without faults have too. */
 export const isAboutValues = (finding: Finding): boolean =>

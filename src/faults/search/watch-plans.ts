@@ -2,7 +2,7 @@ import { durationText, type FaultKind, rowOf, type Shown } from "../table/index.
 import { isSameWatch, type Reference } from "./reference.js";
 import type { Phase, Plan, PlannedFault, WatchTarget } from "./types.js";
 
-/** Time for the program to act on the other kinds first. */
+/** This delay gives the program time to act on the other kinds first. */
 const SKEW_MS = 1_500;
 
 const ENDINGS = {
@@ -21,7 +21,7 @@ export const faultOf = (kind: FaultKind, { side, resource }: WatchTarget): Plann
 const sentIn = (phase: Phase | undefined, watch: WatchTarget): readonly Shown[] =>
   (phase?.events ?? []).flatMap((event) => (event.kind === "sent" && isSameWatch(event, watch) ? event.shown : []));
 
-/** Once, and twice in a row: the second finds a client that has just come back. */
+/** Breaks the watch once, and twice in a row: the second break hits a client that has just reconnected. */
 function breaks(watch: WatchTarget, step: number): readonly Plan[] {
   const when = step === 0 ? "at its start" : `before step ${step}`;
   return (["watch-end", "watch-reset"] as const).flatMap((kind) =>
@@ -45,7 +45,7 @@ function hold(watch: WatchTarget, [from, to]: readonly [number, number], ending:
   };
 }
 
-/** Steps between which an object is made and deleted, or deleted and made again: a client that misses both sees no change of names. */
+/** Returns the pairs of steps that create and delete an object, or delete and recreate it. A client that misses both sees the same names. */
 export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): readonly (readonly [number, number])[] {
   const last = new Map<string, { readonly step: number; readonly isGone: boolean }>();
   const pairs = new Map<string, readonly [number, number]>();
@@ -60,7 +60,7 @@ export function cancellingPairs(run: readonly Phase[], watch: WatchTarget): read
   return [...pairs.values()];
 }
 
-/** The steps of which an open watch tells the program. */
+/** Returns the steps during which this watch was already open and delivered events. */
 export const stepsHeard = (watch: WatchTarget, { runs: [run = []], checkpoints }: Reference): readonly number[] =>
   [...run.keys()].filter(
     (step) => checkpoints[step - 1]?.watches.some((open) => isSameWatch(open, watch)) && sentIn(run[step], watch).length > 0,

@@ -3,18 +3,18 @@ import { durationText, type FaultKind, isAimedAt, rowOf } from "../table/index.j
 import { folderOf, isSameWatch, type Reference, type Write, workOf, writtenId } from "./reference.js";
 import type { Plan, PlannedFault } from "./types.js";
 
-/** Longer than the pauses after which frameworks take their cache for complete, and shorter than those after which they give up on it. */
+/** This is longer than the pauses after which frameworks consider their cache complete, and shorter than those after which they give up on it. */
 export const LATE_MS = 3_000;
-/** Long enough to tell a retry loop without pauses from one that backs off. */
+/** This is long enough to distinguish a tight retry loop from one that backs off. */
 const OUTAGE_MS = 1_000;
 
 type Trigger = Omit<PlannedFault, "kind">;
 export interface Aim {
   readonly write: Write;
-  /** "the n-th update of this object": a number among all requests would not hit the same write twice. */
+  /** Identifies the write as "the n-th update of this object". An index among all requests would not hit the same write in every run. */
   readonly trigger: Trigger;
   readonly text: string;
-  /** More writes follow in its step, so the state after it is one in between. */
+  /** More writes follow in the same step, so this write leaves an intermediate state. */
   readonly isInside: boolean;
 }
 
@@ -39,7 +39,7 @@ function triggerOf(write: Write, { lens }: Reference): Trigger {
   return { side, verb, ...filled({ target: target || undefined }) };
 }
 
-/** The writes of the first run that the other runs made too. */
+/** Returns the writes of the first run that the other runs made too. */
 export function aimsOf(reference: Reference): readonly Aim[] {
   const { runs, locks } = reference;
   const stored = runs.map((run) =>
@@ -67,12 +67,12 @@ function canHit(kind: FaultKind, { write }: Aim, { checkpoints }: Reference): bo
   return kind !== "echo-late" || checkpoints.some(({ watches }) => watches.some((watch) => isSameWatch(watch, write)));
 }
 
-/** Deletions and creations first: they cannot simply be repeated. Then writes with more to follow. */
-const promiseOf = ({ write, isInside }: Aim): number =>
+/** Ranks deletions and creations first, because they cannot simply be repeated, and then writes that have more to follow. */
+const priorityOf = ({ write, isInside }: Aim): number =>
   (write.verb.startsWith("delete") ? 4 : write.verb === "create" ? 2 : 0) + (isInside ? 1 : 0) - (write.subresource === "status" ? 1 : 0);
 
 export function writePlans(reference: Reference): readonly Plan[] {
-  const aims = aimsOf(reference).toSorted((a, b) => promiseOf(b) - promiseOf(a));
+  const aims = aimsOf(reference).toSorted((a, b) => priorityOf(b) - priorityOf(a));
   const single = Object.entries(TEXTS).flatMap(([name, textOf]) => {
     const kind = name as FaultKind;
     const delay = rowOf(kind).needs === "delay" && { delayMs: LATE_MS };

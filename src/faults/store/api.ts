@@ -5,13 +5,13 @@ import { firstWritten, storeSubject } from "./subjects.js";
 import { ExpiredTokens } from "./tokens.js";
 import { GatedStream, onNoLeader } from "./watch.js";
 
-/** The store as its gRPC clients see it: keys, watches and leases meet the injector's faults. Membership and maintenance do not. */
+/** Wraps the store for its gRPC clients, so that faults hit key, watch and lease calls. Membership and maintenance calls are not affected. */
 export function withClientFaults(parts: StoreParts): EtcdApi {
   const { api, injector } = parts;
   const tokens = new ExpiredTokens(injector);
   const calls = new FaultyCalls(parts, tokens);
   const responses = new ResponseCounter(injector);
-  /** Undefined: the call goes straight to the store. */
+  /** Returns the user if it is observed. Otherwise the call goes straight to the store. */
   const observed = (context: CallContext): string | undefined => {
     if (!injector.isActive) return undefined;
     const user = userOf(parts, context);
@@ -55,7 +55,7 @@ export function withClientFaults(parts: StoreParts): EtcdApi {
     },
     watch: (context, sink) => {
       const user = observed(context);
-      // The store then refuses each watcher of the stream in its own words.
+      // With an invalid token, the store itself rejects each watcher of the stream with its usual error.
       const isRefused = user !== undefined && tokens.refuses(user, context);
       return responses.openStream(() => new GatedStream(parts, isRefused ? { ...context, token: "expired" } : context, sink));
     },

@@ -24,13 +24,13 @@ export interface StoreParts {
   readonly api: EtcdApi;
   readonly injector: Injector;
   readonly clock: Clock;
-  /** The member's: it knows the users of tokens. */
+  /** The member's authentication gate, which resolves tokens to users. */
   readonly gate: { readonly on: boolean; identify(context: CallContext): Soon<{ readonly user: string } | undefined> };
-  /** The user of calls without credentials. Default: system:anonymous. */
+  /** The user of calls without credentials. It defaults to system:anonymous. */
   readonly portUser?: string;
 }
 
-/** The user that a call's token or certificate names. "" if that cannot be told now: the call itself then waits for it, or is refused. */
+/** Returns the user of a call's token or certificate, or "" if that cannot be determined yet. The call itself then waits, or is rejected. */
 export function userOf({ gate, portUser = ANONYMOUS_USER }: StoreParts, context: CallContext): string {
   if (!gate.on) return context.commonName || portUser;
   try {
@@ -56,7 +56,7 @@ export const isServerError = (error: unknown): boolean =>
 
 type Write = PutRequest | DeleteRangeRequest | TxnRequest;
 
-/** The calls of a user who is observed, or at whom a fault is aimed. */
+/** Handles the calls of a user that is observed, or at which a fault is aimed. */
 export class FaultyCalls {
   readonly #parts: StoreParts;
   readonly #tokens: ExpiredTokens;
@@ -131,7 +131,7 @@ export class FaultyCalls {
     injector.record(subject, { kind: "lease renewal", lease: hexId(id) });
     await this.#needLeader(subject, context);
     const armed = injector.take("renewal", subject);
-    // The renewal itself reports a lease that is gone already, or is not this user's.
+    // Ignore errors: the renewal itself reports a lease that is already gone or belongs to another user.
     if (armed?.fault.kind === "lease-end") await api.leaseRevoke(context, id).catch(() => undefined);
     else if (armed !== undefined) await armed.ended(context.signal);
     return api.leaseKeepAlive(context, id);
@@ -144,7 +144,7 @@ export class FaultyCalls {
   #checkToken({ user }: Subject, context: CallContext): void {
     if (this.#tokens.refuses(user, context)) throw new EtcdError("invalidAuthToken");
   }
-  /** As a member without a leader: refuses a call that asks for that, and lets any other wait. */
+  /** Acts like a member without a leader: rejects a call that requires a leader, and makes any other call wait. */
   async #needLeader(subject: Subject, context: CallContext): Promise<void> {
     const armed = this.#parts.injector.take("call", subject);
     if (armed === undefined) return;
@@ -152,7 +152,7 @@ export class FaultyCalls {
     await this.#hold(armed, context, LEADER_WAIT_MS);
   }
 
-  /** `write`: undefined for a transaction that only reads. */
+  /** `write` is undefined for a read-only transaction. */
   async #before(subject: Subject, context: CallContext, write: Write | undefined): Promise<void> {
     await this.admit(subject, context);
     if (write === undefined) return;
@@ -162,13 +162,13 @@ export class FaultyCalls {
     const refusal = armed && REFUSALS[armed.fault.kind];
     if (refusal !== undefined) throw new EtcdError(refusal);
     if (armed === undefined || compared === undefined) return;
-    // With the client's own permissions, and the same value and lease. A key that is gone needs no rival.
+    // The rival write uses the client's own permissions, and keeps the value and lease. A deleted key needs no rival.
     const { encoded: _, ...credentials } = context;
     const again = putRequest({ key: compared.key, value: NO_BYTES, ignoreValue: true, ignoreLease: true });
     await this.#parts.api.put(credentials, again).catch(() => undefined);
   }
 
-  /** Until the fault ends. Rejects if the call's time is over first. */
+  /** Waits until the fault ends. Rejects if the call times out first. */
   #hold(armed: Armed, context: CallContext, waitMs = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock } = this.#parts;
     const leftMs = Math.min(waitMs, (context.deadlineMonotonicMs ?? Number.POSITIVE_INFINITY) - clock.monotonicMs());

@@ -20,7 +20,7 @@ export class ResponseCounter {
     );
     return call;
   }
-  /** Only the refusal of a stream is a response. The calls in it have their own. */
+  /** Opening a stream counts as a response only if it is rejected. The calls on the stream are counted separately. */
   openStream<T>(open: () => T): T {
     try {
       return open();

@@ -4,10 +4,10 @@ import { type Coverage, KEY_BYTES_MAX, type Scope, type Shown, type Subject, sin
 
 export const keyText = (key: Bytes): string => utf8Text(key.subarray(0, KEY_BYTES_MAX));
 
-/** A key, or what all keys of a range begin with and a star. */
+/** Formats a single key, or the common prefix of a range followed by a star. */
 export function rangeText({ key, rangeEnd }: KeyRange): string {
   if (rangeEnd.length === 0) return keyText(key);
-  // A single zero byte means "no end", and is no key with which the first could share a prefix.
+  // A single zero byte means "no end", so there is no end key to share a prefix with.
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return "*";
   let shared = 0;
   while (shared < key.length && key[shared] === rangeEnd[shared]) shared++;
@@ -15,14 +15,14 @@ export function rangeText({ key, rangeEnd }: KeyRange): string {
   return `${keyText(isPrefix ? key : key.subarray(0, shared))}*`;
 }
 
-/** Undefined: a journal does not keep keys of this length. */
+/** Returns undefined if a key is too long for the journal. */
 export function scopeOf({ key, rangeEnd }: KeyRange): Scope | undefined {
   if (Math.max(key.length, rangeEnd.length) > KEY_BYTES_MAX) return undefined;
   if (rangeEnd.length === 0) return singleKeyScope(latin1(key));
   return rangeEnd.length === 1 && rangeEnd[0] === 0 ? { start: latin1(key) } : { start: latin1(key), end: latin1(rangeEnd) };
 }
 
-/** `present`: the revision in the response's header. A read that only counts shows no key. */
+/** `present` is the revision in the response's header. A count-only read covers no keys. */
 export function coverageOf(request: RangeRequest, { more }: RangeResult, present: number): { readonly covers?: Coverage } {
   const scope = request.countOnly ? undefined : scopeOf(request);
   const bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
@@ -42,14 +42,14 @@ export const storeSubject = (user: string, verb: string, resource = ""): Subject
 
 export const shownOf = ({ key, modRevision }: KeyValue): Shown => ({ name: keyText(key), revision: modRevision });
 
-/** The first keys that an operation may write, in either branch; undefined if it only reads. */
+/** Returns the first range that an operation may write, in either branch, or undefined if it only reads. */
 export function firstWritten(op: RequestOp): KeyRange | undefined {
   if (op.kind === "put") return { key: op.key, rangeEnd: new Uint8Array() };
   if (op.kind === "deleteRange") return op;
   return op.kind === "txn" ? [...op.success, ...op.failure].map(firstWritten).find((range) => range !== undefined) : undefined;
 }
 
-/** What an operation has changed, by its result. */
+/** Derives an operation's changes from its result. */
 export function changesOf(op: RequestOp, result: OpResult | undefined, revision: number): readonly Shown[] {
   if (op.kind === "put") return [{ name: keyText(op.key), revision }];
   if (op.kind === "deleteRange" && result?.kind === "deleteRange")
@@ -58,7 +58,7 @@ export function changesOf(op: RequestOp, result: OpResult | undefined, revision:
   return (result.succeeded ? op.success : op.failure).flatMap((inner, i) => changesOf(inner, result.responses[i], revision));
 }
 
-/** The ranges that a transaction may read. Those of the branch that it took have a result. */
+/** Returns the ranges that a transaction may read. Those of the executed branch have a result. */
 export function rangesIn(op: RequestOp, result?: OpResult): readonly (readonly [RangeRequest, RangeResult | undefined])[] {
   if (op.kind === "range") return [[op, result?.kind === "range" ? result : undefined]];
   if (op.kind !== "txn") return [];

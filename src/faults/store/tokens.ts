@@ -2,7 +2,7 @@ import type { CallContext } from "../../store/etcd/api/index.js";
 import type { Injector } from "../injector/index.js";
 import { storeSubject } from "./subjects.js";
 
-/** The tokens that `token-expire` has made invalid, until it ends. As with etcd's simple tokens, each member has its own. */
+/** Holds the tokens that `token-expire` has invalidated, until the fault ends. As with etcd's simple tokens, each member has its own. */
 export class ExpiredTokens {
   readonly #injector: Injector;
   readonly #expired = new Set<string>();

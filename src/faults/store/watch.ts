@@ -13,7 +13,7 @@ import type { Shown, WatchEnd, WatchStart, WatchSubject } from "../table/index.j
 import { type StoreParts, userOf } from "./calls.js";
 import { rangeText, scopeOf, shownOf, storeSubject } from "./subjects.js";
 
-interface Asked {
+interface PendingCreate {
   readonly subject: WatchSubject;
   readonly request: WatchCreateRequest;
 }
@@ -22,7 +22,7 @@ interface Watcher {
   readonly acceptsFragments: boolean;
 }
 
-/** What an event takes besides its key and values. */
+/** Estimates the size of an event without its key and values. */
 const EVENT_BYTES = 64;
 const shownBy = (event: WatchEvent): Shown => ({ ...shownOf(event.kv), ...(event.type === "delete" && { isGone: true }) });
 const bytesOf = ({ kv, prevKv }: WatchEvent): number => EVENT_BYTES + kv.key.length + kv.value.length + (prevKv?.value.length ?? 0);
@@ -37,16 +37,16 @@ function startOf(request: WatchCreateRequest, present: number): WatchStart {
   };
 }
 
-/** One stream of watchers, each behind a gate. As with etcd, one watcher may lag while the others of its stream are up to date. */
+/** A watch stream in which each watcher has its own gate. As in etcd, one watcher may lag while the others are up to date. */
 export class GatedStream implements WatchStream {
   readonly #parts: StoreParts;
   readonly #user: string;
   readonly #sink: WatchSink;
   readonly #source: WatchStream;
-  /** The store answers requests to create in their order. */
-  readonly #asked: Asked[] = [];
+  /** The store responds to create requests in order. */
+  readonly #pendingCreates: PendingCreate[] = [];
   readonly #watchers = new Map<bigint, Watcher>();
-  /** Cancelled by a fault: the store's own confirmation is not for the client. */
+  /** A fault canceled these watchers, so the store's own confirmation must not reach the client. */
   readonly #expired = new Set<bigint>();
   readonly #stopListening: (() => void) | undefined;
   #isOver = false;
@@ -72,7 +72,7 @@ export class GatedStream implements WatchStream {
       selection: request.filters.join(),
       ...(request.startRevision > 0 && { after: request.startRevision - 1 }),
     };
-    this.#asked.push({ subject, request });
+    this.#pendingCreates.push({ subject, request });
     this.#source.create(request);
   }
   cancel(watchId: bigint): void {
@@ -103,7 +103,7 @@ export class GatedStream implements WatchStream {
     if (!this.#parts.injector.isActive) return this.#sink.deliver(response);
     const watcher = this.#watchers.get(response.watchId);
     if (watcher !== undefined) return this.#pass(watcher, response);
-    // Progress of the whole stream would promise that nothing older follows.
+    // A progress notification for the whole stream would promise that no older event follows.
     const isBehind = this.#expired.has(response.watchId) || [...this.#watchers.values()].some(({ gate }) => gate.isHolding);
     if (isBehind) return;
     if (response.events.length === 0) for (const { gate } of this.#watchers.values()) gate.noteProgress(response.header.revision);
@@ -111,7 +111,7 @@ export class GatedStream implements WatchStream {
   }
 
   #created(response: WatchResponse): void {
-    const asked = this.#asked.shift();
+    const asked = this.#pendingCreates.shift();
     this.#sink.deliver(response);
     const { injector } = this.#parts;
     injector.onResponse?.({ kind: "response", isWrite: false, isError: false });
@@ -150,7 +150,7 @@ export class GatedStream implements WatchStream {
     this.#watchers.delete(watchId);
     this.#expired.add(watchId);
     this.#sink.deliver({ ...created, header: { ...header, revision: 0 }, created: false, canceled: true, compactRevision: revision });
-    // Not inside the store's own call, which is still creating the watcher.
+    // Cancel later, because the store's current call is still creating the watcher.
     this.#parts.clock.soon(() => void (this.#isOver || this.#source.cancel(watchId)));
   }
   #fail(code: EtcdCode, how: WatchEnd): void {
@@ -169,7 +169,7 @@ export class GatedStream implements WatchStream {
   }
 }
 
-/** Calls `end` when this user's member is said to have no leader. Returns what takes that back. */
+/** Calls `end` when a `no-leader` fault is set for this user. Returns a function that unsubscribes. */
 export const onNoLeader = ({ injector }: StoreParts, user: string, end: () => void): (() => void) =>
   injector.onSet((armed) => {
     const subject = storeSubject(user, "stream");

@@ -2,16 +2,16 @@ import { FAULT_KINDS, type FaultKind, isDiscoveryPath, isFaultKind, killsClient,
 
 /** The user of requests without credentials, on both sides. */
 export const ANONYMOUS_USER = "system:anonymous";
-/** Node's timers do not reach further. */
+/** Node.js timers cannot be set much further ahead. */
 export const FAULT_MS_MAX = 24 * 86_400_000;
 
-/** What a call of a client is about. */
+/** Identifies the caller and the target of a call. */
 export interface Subject {
   readonly side: Side;
   readonly user: string;
   /** Kubernetes' verb, or the store's method. */
   readonly verb: string;
-  /** "deployments.apps"; in the store a key, with "*" behind the start of a range. */
+  /** A resource such as "deployments.apps". In the store it is a key, or a range's prefix followed by "*". */
   readonly resource: string;
   readonly subresource: string;
   /** "namespace/name" or "name"; "" for collections, creations and the store. */
@@ -25,14 +25,14 @@ export interface ClientFault {
   readonly kind: FaultKind;
   readonly side: Side;
   readonly user: string;
-  /** A resource; in the store the start of keys. */
+  /** A resource or, in the store, a key prefix. */
   readonly target?: string;
   readonly verb?: string;
   readonly subresource?: string;
   readonly name?: string;
-  /** So many matching writes are stored first. */
+  /** This many matching writes are stored before the fault hits. */
   readonly skip?: number;
-  /** How often it hits. All watches that are open when it is set count as one. */
+  /** How often the fault hits. All watches that are open when it is set count as one hit. */
   readonly times?: number;
   readonly delayMs?: number;
   readonly revision?: number;
@@ -40,7 +40,7 @@ export interface ClientFault {
 }
 
 const withoutStar = (key: string): string => (key.endsWith("*") ? key.slice(0, -1) : key);
-/** Two resources are the same, or two ranges of keys overlap. */
+/** Returns whether two resources are the same, or two key ranges overlap. */
 export function isSameResource(side: Side, one: string, other: string): boolean {
   if (one === other || side === "api") return one === other;
   const covers = (range: string, key: string): boolean => range.endsWith("*") && key.startsWith(withoutStar(range));
@@ -74,7 +74,7 @@ const isText = (value: unknown): boolean => value === undefined || typeof value 
 /** The writes that a rival can make fail. */
 const RIVALLED: Readonly<Record<Side, readonly string[]>> = { api: ["update", "patch", "delete"], store: ["txn"] };
 
-/** Why the fault cannot be set; undefined if it can. It may come from a file or from JavaScript. */
+/** Returns why the fault cannot be set, or undefined if it can. Types are checked too, because it may come from a file or from JavaScript. */
 export function problemOf(fault: ClientFault): string | undefined {
   const { kind, side, user, delayMs, revision, skip, times, forMs } = fault;
   if (!isFaultKind(kind)) return `${kind} is no fault; there are ${FAULT_KINDS.join(", ")}`;
@@ -111,7 +111,7 @@ function targetProblem({ kind, side, target }: ClientFault): string | undefined 
   return ["renewal", "call", "token", "connection"].includes(at) ? `${kind} takes no ${side === "api" ? "resource" : "key"}` : undefined;
 }
 
-/** Settings that would never have an effect. */
+/** Rejects settings that would never have an effect. */
 function effectProblem({ kind, side, verb, name, times, forMs }: ClientFault): string | undefined {
   if ((kind === "write-conflict" || kind === "write-rival") && verb !== undefined && !RIVALLED[side].includes(verb))
     return `no rival can make a ${verb} fail; ${kind} hits ${RIVALLED[side].join(", ")}`;
@@ -124,7 +124,7 @@ function effectProblem({ kind, side, verb, name, times, forMs }: ClientFault): s
 
 export const durationText = (ms: number): string => (ms < 1_000 ? `${Math.round(ms)} ms` : `${Number((ms / 1_000).toFixed(1))} s`);
 
-/** "watch-late secrets 3 s" */
+/** Formats a fault, for example as "watch-late secrets 3 s". */
 export function faultText({ kind, side, target, verb, subresource, name, delayMs, revision }: ClientFault): string {
   const place = [target, name, subresource].filter(Boolean).join("/");
   const parts = [

@@ -1,7 +1,7 @@
-/** The Kubernetes API, or the store's gRPC. */
+/** A fault is injected either into the Kubernetes API or into the store's gRPC API. */
 export type Side = "api" | "store";
 
-/** What a fault waits for. A `write` is met before it is carried out, a `stored write` after it has changed something. */
+/** The point at which a fault hits. A `write` is hit before it is executed, and a `stored write` after it has changed something. */
 export type Moment =
   | "write"
   | "stored write"
@@ -17,20 +17,23 @@ export type Moment =
 
 export interface FaultRow {
   readonly at: Moment;
-  /** What a client of that side meets. Absent: the side has no such fault. */
+  /** These describe what a client of each side experiences. A side without a description has no such fault. */
   readonly api?: string;
   readonly store?: string;
-  /** The bugs that it is made for. */
+  /** Describes the bugs that the fault is designed to find. */
   readonly finds: string;
-  /** `delay` must be given. `revision` is the store's when the fault is set, unless it is given. */
+  /** A `delay` is required. A `revision` defaults to the store's revision when the fault is set. */
   readonly needs?: "delay" | "revision";
-  /** It hits once, unless a count or a duration is given. */
+  /** The fault hits once, unless a count or a duration is given. */
   readonly isOnce?: true;
-  /** It keeps what it has hit until it ends: an answer, or the events of a watch. */
+  /** The fault withholds the response or the watch events that it hit until it ends. */
   readonly holds?: true;
 }
 
-/** Every fault that can be aimed at a client. Each is something that Kubernetes or etcd may do: events stay in order, and consistent reads fresh. */
+/**
+ * Lists every fault that can be aimed at a client. Kubernetes or etcd may really cause each: events stay in order, and consistent reads
+ * stay fresh.
+ */
 export const FAULTS = {
   kill: {
     at: "stored write",
@@ -230,11 +233,11 @@ export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 export const isFaultKind = (text: string): text is FaultKind => Object.hasOwn(FAULTS, text);
 export const rowOf = (kind: FaultKind): FaultRow => FAULTS[kind];
 export const killsClient = (kind: string): boolean => kind === "kill" || kind === "kill-before";
-/** Its target is the path of a discovery document, and no resource. */
+/** This fault's target is the path of a discovery document, not a resource. */
 export const targetsPath = (kind: string): boolean => kind === "discovery-error";
 export function isDiscoveryPath(path: string): boolean {
   const [root, first, ...rest] = path.split("/");
   return root === "" && !rest.includes("") && (first === "api" ? rest.length <= 1 : first === "apis" && rest.length <= 2);
 }
-/** What `write-rival` adds, and its field manager. The value is the object's UID, which tells the original from copies in other objects. */
+/** The annotation that `write-rival` adds, and its field manager. The value is the object's UID, which distinguishes the original from copies. */
 export const RIVAL = { annotation: "trimast.dev/rival", manager: "trimast-rival" } as const;

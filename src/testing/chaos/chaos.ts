@@ -5,7 +5,7 @@ import { seededRandom } from "../../lib/base/index.js";
 import { type ClientSummary, ClientTally } from "./client.js";
 import { ClusterMasters } from "./masters.js";
 
-/** A pause or a cut lasts 2 to 4 s, which is longer than the default election timeout. */
+/** A pause or a partition lasts 2 to 4 s, which is longer than the default election timeout. */
 const HARM_MS = 2_000;
 const CALM_MS = 1_500;
 const READ_EVERY_MS = 250;
@@ -15,27 +15,27 @@ export interface ChaosOptions {
   /** The folder into which the masters write their journals. */
   readonly journals: string;
   readonly seed: number;
-  /** The command's end. */
+  /** Resolves when the command under test has exited. */
   readonly ended: Promise<unknown>;
-  /** The user no longer waits for the last check. */
+  /** Resolves if the user interrupts the final check. */
   readonly givenUp: Promise<unknown>;
 }
 
-/** Times are the wall clock's, as in the journals. */
+/** All times are wall-clock times, as in the journals. */
 export interface ChaosReport {
   readonly seed: number;
   readonly startMs: number;
   readonly endMs: number;
   readonly faults: readonly FaultRecord[];
-  /** What went wrong with the masters, beyond the faults. */
+  /** Lists the problems of the masters other than the injected faults. */
   readonly troubles: readonly string[];
-  /** Why `client` and `audit` have not seen all events. */
+  /** If set, this explains why `client` and `audit` missed some events. */
   readonly journalProblem: string | undefined;
   readonly client: ClientSummary;
   readonly audit: AuditResult;
 }
 
-/** Fails masters until the command has ended, then heals them and checks the last writes. */
+/** Injects faults into the masters until the command has exited, then heals them and checks the last writes. */
 export async function runChaos({ dataDir, journals, seed, ended, givenUp }: ChaosOptions): Promise<ChaosReport> {
   const startMs = Date.now();
   const masters = new ClusterMasters(dataDir);
@@ -57,7 +57,7 @@ export async function runChaos({ dataDir, journals, seed, ended, givenUp }: Chao
     calmMs: CALM_MS,
     nowMs: Date.now,
     wait: (ms) => sleep(ms, undefined, { signal: stopping.signal }).catch(() => {}),
-    // The command may have killed a master itself, and one more would be a majority.
+    // Heal first: the command may have killed a master itself, and one more failure would cost the quorum.
     beforeFault: async () => {
       await masters.heal();
       await audit.check();

@@ -11,7 +11,7 @@ import { type CountEvents, type WatchSummary, WatchTally } from "./watches.js";
 const COMMAND_USER = "trimast-run";
 const MISCONDUCT_MAX = 10_000;
 
-/** The administrator's rights under another name. Undefined for a cluster without an API. */
+/** Returns a kubeconfig with the administrator's permissions under another user name, or undefined if the cluster has no API. */
 export function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | undefined {
   const access = adminAccess(dataDir, spec);
   const keyPem = access && readPki(dataDir).caKey;
@@ -22,14 +22,17 @@ export function commandKubeconfig(dataDir: string, spec: ClusterSpec): string | 
 
 export interface ClientSummary {
   readonly requests: number;
-  /** Requests that got 429, 5xx or their equivalent in gRPC, and how many of those were writes. */
+  /** These count the requests that got 429, 5xx or the gRPC equivalent, and the writes among them. */
   readonly serverErrors: number;
   readonly failedWrites: number;
-  /** Changes of objects and keys that were acknowledged. */
+  /** Counts the acknowledged changes of objects and keys. */
   readonly writes: number;
-  /** For each fault, the longest time between two responses that were no server errors. It is missing if none came before or none after. */
+  /**
+   * Maps each fault to the longest gap between two responses other than server errors. A fault has no entry if no such response came
+   * before or after it.
+   */
   readonly requestGaps: ReadonlyMap<FaultRecord, Gap>;
-  /** When it last got a response or an event. */
+  /** The time at which the command last received a response or an event. */
   readonly lastServedMs: number;
   readonly watches: WatchSummary;
   readonly conduct: ReturnType<typeof latestCases>;
@@ -37,7 +40,7 @@ export interface ClientSummary {
 
 export const lengthMsOf = ({ startMs, endMs }: Gap): number => endMs - startMs;
 
-/** Sums up what the command did: all requests but those of masters and nodes. */
+/** Summarizes the command's requests, which are all requests except those of masters and nodes. */
 export class ClientTally {
   readonly #faults: readonly FaultRecord[];
   readonly #judge = new ConductJudge();
@@ -60,7 +63,7 @@ export class ClientTally {
     const { ledger } = this.#watches;
     if (entry.kind === "response") return this.#addResponse(entry);
     if (entry.kind === "journal ended") {
-      // Otherwise the rules of conduct would take their resumptions for those of other watches.
+      // End these watches, or the conduct rules would attribute their resumptions to other watches.
       for (const watch of ledger.endSource(entry)) this.#judgeConduct({ ...watch, kind: "watch ended", how: "reset" });
       return;
     }
@@ -71,7 +74,7 @@ export class ClientTally {
     this.#judgeConduct(entry);
     ledger.add(entry, entry.source);
   }
-  /** Judges the resumptions that are complete by that time, before a compaction can remove their history. */
+  /** Judges the resumptions that are complete by `nowMs`, before a compaction can remove their history. */
   judgeWatches(nowMs: number): Promise<void> {
     return this.#watches.judge((ledger) => ledger.settle(nowMs));
   }

@@ -9,13 +9,13 @@ import { requireApiReady } from "./api-ready.js";
 const ANSWER_MS_MAX = 30_000;
 const HEAL_MS_MAX = 60_000;
 const HEAL_RETRY_MS = 200;
-/** `clear` would also end the faults that the command has aimed at clients. */
+/** Ends only the faults between masters. `clear` would also end the faults that the command has aimed at clients. */
 const END_LINK_FAULTS: FaultRequest = { peers: "all", drop: false, delayMs: 0, forMs: 0 };
 
-/** The masters of a data directory. */
+/** Injects faults into the master processes of a data directory, and heals them. */
 export class ClusterMasters implements Masters {
   readonly names: readonly string[];
-  /** Masters that were found down without a kill from here. */
+  /** Names the masters that were found down although this class had not killed them. */
   readonly endedOtherwise = new Set<string>();
   readonly #dataDir: string;
   readonly #killed = new Set<string>();
@@ -66,12 +66,12 @@ export class ClusterMasters implements Masters {
     if (!(await pollUntil(HEAL_MS_MAX, attempt, HEAL_RETRY_MS))) throw new Error(`the masters did not recover: ${why}`);
     this.#killed.clear();
   }
-  /** A `heal` that is still under way starts no more masters. */
+  /** Prevents a `heal` that is still in progress from starting more masters. */
   release(): void {
     this.#isReleased = true;
   }
 
-  /** Without its supervisor the cluster was stopped on purpose, and masters that start now would outlive the run. */
+  /** If the supervisor is gone, the cluster was stopped on purpose, and masters started now would outlive the run. */
   #requireRunning(): ClusterFile {
     const file = this.#readFile();
     if (this.#isReleased || file.supervisor === undefined || !isAlive(file.supervisor)) throw new Error("the cluster was stopped");
@@ -86,7 +86,7 @@ export class ClusterMasters implements Masters {
     this.#requireRunning();
     await startMasters(this.#dataDir, { file, spec: file.spec }, down);
     for (const name of this.names) await this.#post(name, "/probe", {});
-    // An API starts later than its store, and the next fault must not take a second one away.
+    // An API server starts later than its store. Wait for it, so that the next fault does not leave two of them down.
     const access = adminAccess(this.#dataDir, file.spec);
     for (const { apiUrl } of file.spec.masters) if (access !== undefined && apiUrl !== undefined) await requireApiReady(apiUrl, access);
   }

@@ -11,37 +11,37 @@ import {
 
 export type CountEvents = (queries: readonly EventsQuery[]) => Promise<readonly MatchingEvents[]>;
 
-/** The resumptions with one user, watch and verdict. */
+/** Groups the resumptions that have the same user, watch and verdict. */
 export interface WatchFinding {
   readonly first: Resumption;
   readonly times: number;
-  /** The sum of their skipped or repeated events. */
+  /** The total number of events that these resumptions skipped or repeated. */
   readonly events: number;
 }
 
 export interface FaultWatches {
   readonly ended: number;
   readonly resumed: number;
-  /** The longest time until one was opened again. */
+  /** The longest time that a client took to reopen one of these watches. */
   readonly resumedAfterMs: number;
 }
 
 export interface WatchSummary {
   readonly opened: number;
-  /** How many of the watches that faults ended got each verdict. */
+  /** Counts the watches that faults ended, by verdict. */
   readonly verdicts: Readonly<Record<Verdict["kind"], number>>;
-  /** All verdicts but "fine". */
+  /** Lists the resumptions with any verdict other than "fine". */
   readonly findings: readonly WatchFinding[];
   /** The keys are indexes of faults. */
   readonly byFault: ReadonlyMap<number, FaultWatches>;
   readonly gapsMs: ReadonlyMap<number, number>;
-  /** False: the last check was interrupted. */
+  /** This is false if the final check was interrupted. */
   readonly isComplete: boolean;
 }
 
 /** Further findings of one verdict are only counted. */
 const FINDINGS_MAX = 1_000;
-/** Queries that a master answers in one pass over its history. */
+/** A master evaluates at most this many queries in one pass over its history. */
 const QUERIES_MAX = 200;
 /** After this time, the remaining cases of a round are not judged. */
 const ROUND_MS_MAX = 30_000;
@@ -54,7 +54,7 @@ const spanOf = (fault: FaultRecord): FaultSpan => ({
   },
 });
 
-/** Answers the ledger's queries from the masters' history, and sums up its verdicts. */
+/** Resolves the ledger's queries against the masters' history, and summarizes its verdicts. */
 export class WatchTally {
   readonly ledger: WatchLedger;
   readonly #countEvents: CountEvents;
@@ -80,7 +80,7 @@ export class WatchTally {
 
   async judge(casesOf: (ledger: WatchLedger) => readonly Case[]): Promise<void> {
     const cases = casesOf(this.ledger);
-    // Equal watchers that a kill ends together have the same query.
+    // Deduplicate the queries: identical watches that one kill ends have the same query.
     const queries = [...new Map(cases.flatMap(({ query }) => (query ? [[JSON.stringify(query), query] as const] : []))).values()];
     const responses = new Map<string, MatchingEvents | undefined>();
     const untilMs = performance.now() + ROUND_MS_MAX;

@@ -1,6 +1,6 @@
 import type { CallContext, EtcdApi } from "../../store/etcd/api/index.js";
 
-/** Each method of the store takes its context first. `auth` is left as it is. */
+/** Makes every store call run as root by replacing its context, which is always the first argument. `auth` is not wrapped. */
 export const asRoot = (etcd: EtcdApi): EtcdApi =>
   new Proxy(etcd, {
     get: (target, name) => {

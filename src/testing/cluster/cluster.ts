@@ -22,10 +22,10 @@ import { realWaiting, waitingMethods } from "./waiting.js";
 import { millisecondsOf, realWorld, type World } from "./world.js";
 
 const ADMIN = loopbackUser("kubernetes-admin", ["system:masters"]);
-/** Not the administrator: a fault for the test's own client must not hit them. */
+/** The nodes have their own user, so that a fault aimed at the test's client, the administrator, does not hit them. */
 const NODES = loopbackUser("system:hollow-nodes", ["system:masters"]);
 
-/** What a clone begins with. The list of members is a part of the store. */
+/** The initial state of a clone. The member list is part of the store. */
 export interface Image {
   readonly store: MemoryStore;
   readonly masters: number;
@@ -78,7 +78,7 @@ async function assemble(world: World, options: ClusterOptions, from: Image | und
   disposers.defer(async () => {
     const nodesStopped = nodes?.stop();
     await ports.close();
-    // Not after the nodes: without a quorum their requests end only with the masters.
+    // Stop both concurrently: without a quorum, the nodes' requests end only when the masters stop.
     await Promise.all([nodesStopped, masters.stop()]);
   });
   disposers.use(injector);
@@ -136,7 +136,7 @@ const awaited = (transport: Transport, { during }: World): Transport => ({
 });
 
 const EXTENSIONS = [".yaml", ".yml", ".json"];
-/** As `kubectl apply -f`: the files of a folder by name, without its subfolders. A kustomization is no object of the API. */
+/** Like `kubectl apply -f`, reads a folder's files in name order and skips subfolders. Kustomizations are skipped: they are not API objects. */
 function readManifests(paths: readonly string[]): readonly { readonly file: string; readonly text: string }[] {
   const filesOf = (path: string): readonly string[] => {
     if (!statSync(path).isDirectory()) return [path];

@@ -9,13 +9,13 @@ import { type Duration, millisecondsOf } from "./world.js";
 export interface FaultOptions<Kind extends FaultKind = FaultKind>
   extends Pick<ClientFault, "user" | "target" | "verb" | "subresource" | "skip" | "times" | "revision"> {
   readonly kind: Kind;
-  /** At its calls of the store's gRPC. Default: of the API, if the fault exists there. */
+  /** Aims the fault at the client's gRPC calls to the store. By default it is aimed at the API, if that kind of fault exists there. */
   readonly store?: boolean;
-  /** "namespace/name" */
+  /** Limits the fault to one object, given as "namespace/name". */
   readonly object?: string;
   readonly delay?: Duration;
   readonly for?: Duration;
-  /** For `kill` and `kill-before`: ends the client. Its answer is withheld until this has returned. */
+  /** For `kill` and `kill-before`, this function must terminate the client. The response is withheld until it has returned. */
   readonly kill?: () => unknown;
 }
 
@@ -58,12 +58,12 @@ export async function setFault(options: FaultOptions, injector: Injector, master
   };
 }
 
-/** Does `work` at the fault's first hit, and then ends the fault. */
+/** Runs `work` at the fault's first hit, and then ends the fault. */
 export function atHit(injector: Injector, armed: Armed, work: () => unknown): void {
   const listening = injector.listen((event) => {
     if (event.kind !== "fault" || event.fault !== armed.id) return;
     listening.stop();
-    // After the request has begun to wait. A failure of the work is the test's to see.
+    // Defer the work until the request has begun to wait. A rejection is left unhandled, so that the test sees it.
     void Promise.resolve()
       .then(work)
       .finally(() => injector.end(armed.id));

@@ -11,10 +11,10 @@ import type { MasterLife } from "./master.js";
 import type { Masters } from "./masters.js";
 import type { World } from "./world.js";
 
-/** No client sees it: its request was reset before. */
+/** No client sees this response, because its request has already been reset. */
 const NO_ANSWER: ApiResponse = { kind: "bytes", code: 503, headers: new Map(), body: [] };
 
-/** The one address of the API. A request goes to the master that serves, and is reset if that one dies or steps aside. */
+/** Gives the API a single address. A request goes to the serving master, and is reset if that master dies or steps aside. */
 export function apiFront(masters: Masters): (request: ApiRequest) => Promise<ApiResponse> {
   return (request) =>
     new Promise((resolve, reject) => {
@@ -36,14 +36,14 @@ export function apiFront(masters: Masters): (request: ApiRequest) => Promise<Api
       const whenReady = async (): Promise<ApiResponse> => {
         const api = await life.serve();
         late?.cancel();
-        // It has never begun, and must not be carried out long after its client gave up.
+        // A request that was reset before it started must not be executed long after its client gave up.
         return isBrokenOff ? NO_ANSWER : api.server.handle(request);
       };
       (life.api?.server.handle(request) ?? whenReady()).then(answered, reject);
     });
 }
 
-/** The store in the same way. A call whose master dies fails as one on a lost connection does. */
+/** Gives the store a single address. A call whose master dies fails as if its connection were lost. */
 export function storeFront(masters: Masters, { during }: World): EtcdApi {
   const serving = (): MasterLife => {
     if (masters.serving === undefined) throw new EtcdError("stopped");
@@ -56,7 +56,7 @@ export function storeFront(masters: Masters, { during }: World): EtcdApi {
       Promise.resolve(call(life)).then(resolve, reject).finally(forget);
     });
   };
-  /** All methods that `own` lacks are unary. They are too many to list once more. */
+  /** Forwards every method that `own` lacks as a unary call. A proxy avoids listing them all again. */
   const forward = <T extends object>(pick: (life: MasterLife) => T, own: Partial<T>): T =>
     new Proxy(own as T, {
       get: (target, name) => {
@@ -114,7 +114,7 @@ function keepAliveOn(life: MasterLife, context: CallContext, end: (error: Error)
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 const RESUME_MS = 5;
 
-/** Every change after a revision, once and in order, whichever masters die. */
+/** Delivers every change after a revision exactly once and in order, even if masters die. */
 export function followStore(
   etcd: EtcdApi,
   { clock }: Pick<World, "clock">,
@@ -145,7 +145,7 @@ export function followStore(
         fragment: false,
       });
     } catch {
-      // All masters are dead.
+      // All masters are down, so retry later.
       later();
     }
   }

@@ -11,34 +11,34 @@ import { asRoot } from "./as-root.js";
 import type { MortalClock } from "./mortal-clock.js";
 import { tlsOf, type World } from "./world.js";
 
-/** What the masters of a cluster have in common. */
+/** The masters of one cluster share these dependencies. */
 export interface Shared {
   readonly world: World;
   readonly loops: readonly Loop[];
   readonly injector: Injector;
   readonly dial: Dial;
-  /** The name of the master that serves now. */
+  /** Returns the name of the master that currently serves clients. */
   readonly serving: () => string | undefined;
-  /** Whether an API that starts now takes over from another master's. A real master would have started its API with the cluster. */
+  /** Returns whether an API server that starts now takes over from another master. A real master would have started its API with the cluster. */
   readonly isFailover: () => boolean;
 }
 
-/** For a master's API to load. Without a quorum that never ends. */
+/** The timeout for an API server to load. Without a quorum, loading never finishes. */
 const LOAD_MS_MAX = 10_000;
-/** For an API that has loaded to become ready. A webhook may hold its repairs for all the time that they are allowed. */
+/** The timeout for a loaded API server to become ready. A webhook may delay its repairs for their whole time limit. */
 const FINISH_MS_MAX = REPAIR_MS_MAX + LOAD_MS_MAX;
 /** Documentation's address (RFC 5737): endpoints must not be loopback. */
 const ADVERTISED = { ip: "192.0.2.1", port: 6443, scope: "none" } as const;
 
-/** One master from its start to its death. Its API and its loops start when it is first needed to serve. */
+/** Represents a master from its start to its death. Its API server, controllers and scheduler start when it first has to serve. */
 export class MasterLife {
   readonly name: string;
   readonly store: MemoryMember;
-  /** Undefined until it is ready. */
+  /** This is undefined until the API server is ready. */
   api: RunningApiServer | undefined;
   readonly #clock: MortalClock;
   readonly #shared: Shared;
-  /** Each breaks off a request or a stream of a client. */
+  /** Each function aborts one in-flight request or stream of a client. */
   readonly #calls = new Set<() => void>();
   #starting: Promise<RunningApiServer> | undefined;
   #assembled: RunningApiServer | undefined;
@@ -54,7 +54,7 @@ export class MasterLife {
   get isHealthy(): boolean {
     return this.store.member.health.sickness === undefined;
   }
-  /** Returns what the call does when it is over. */
+  /** Registers a call to abort if this master dies or steps aside. Returns a function that unregisters the call. */
   track(breakOff: () => void): () => void {
     this.#calls.add(breakOff);
     return () => void this.#calls.delete(breakOff);
@@ -65,7 +65,7 @@ export class MasterLife {
     this.#starting ??= this.#start();
     return this.#starting;
   }
-  /** As `serve`, but it gives up: an API that starts without a quorum, or dies meanwhile, is never ready. */
+  /** Like `serve`, but with a timeout: an API server that starts without a quorum, or is killed meanwhile, never becomes ready. */
   ready(): Promise<RunningApiServer> {
     if (this.api !== undefined) return Promise.resolve(this.api);
     return new Promise((resolve, reject) => {
@@ -78,7 +78,7 @@ export class MasterLife {
       this.serve().then(resolve, reject).finally(done);
     });
   }
-  /** Calls `giveUp` when a start of the API has taken too long. Cancel it when the API is ready. */
+  /** Calls `giveUp` if the API server takes too long to start. Cancel the returned timer when it is ready. */
   whenOverdue(giveUp: () => void): Timer {
     let timer = this.#clock.after(LOAD_MS_MAX, () => {
       if (this.#assembled?.isAnswering()) timer = this.#clock.after(FINISH_MS_MAX, giveUp);
@@ -86,7 +86,7 @@ export class MasterLife {
     });
     return { cancel: () => timer.cancel() };
   }
-  /** Its clients come again, to another master. */
+  /** Aborts all calls, so that the clients reconnect to another master. */
   stepAside(): void {
     this.#loops?.setAside(true);
     const calls = [...this.#calls];
@@ -98,7 +98,7 @@ export class MasterLife {
     this.#loops = undefined;
     this.stepAside();
   }
-  /** Gives its Leases back, which needs a quorum. */
+  /** Stops gracefully and releases this master's Leases, which needs a quorum. */
   async stopServing(): Promise<void> {
     await this.#loops?.stop();
     await this.api?.stop();
@@ -112,7 +112,7 @@ export class MasterLife {
     await api.ready;
     this.api = api;
     if (loops.length === 0) return api;
-    // Only the master that serves has loops that work, so the Leases of any other are free.
+    // Only the serving master runs controllers and the scheduler, so the Leases of any other master are free.
     const links = { isDown: (master: string) => master !== serving(), onLost: () => ({ stop: () => {} }) };
     const host = { clock: this.#clock, random: random.fork("loops"), log: SILENT };
     this.#loops = startLoops({
@@ -139,7 +139,7 @@ export class MasterLife {
       log: SILENT,
       injector,
       ...(ids && { ids }),
-      // Without controllers nothing makes the account that a pod gets if it names none.
+      // Without controllers, nothing creates the default service account.
       admission: { settings: { enabled: [], disabled: [], assumesDefaultAccount: !loops.includes("controllers") } },
       tokenKey: keys.serviceAccountKey,
       kubeletClient: keys.kubeletClient,

@@ -14,13 +14,13 @@ interface Seat {
   lives: number;
 }
 
-/** For an election, and for the start of an API. */
+/** The timeout for a failover: an election and the start of an API server. */
 const FAILOVER_MS_MAX = 30_000;
 const LOOK_MS = 2;
-/** A master that cannot stop in order, for lack of a quorum, is killed after this. */
+/** A master that cannot stop gracefully, for lack of a quorum, is killed after this time. */
 const STOP_MS_MAX = 5_000;
 
-/** The masters of a cluster in one process: real members on a network in memory. One of them serves all clients, as long as it is healthy. */
+/** Runs a cluster's masters in one process, as real members on an in-memory network. One of them serves all clients while it is healthy. */
 export class Masters {
   readonly #shared: Shared;
   readonly #seats: readonly Seat[];
@@ -40,7 +40,7 @@ export class Masters {
       life: undefined,
       lives: 0,
     }));
-    // Frames take no time, and keep their order.
+    // Frames are delivered in order and without latency.
     const soon = (_ms: number, run: () => void): void => clock.soon(run);
     this.#net = new SimNet({ schedule: { nowMs: 0, at: soon, after: soon }, random: random.fork("net"), latencyMs: { min: 0, max: 0 } });
   }
@@ -60,17 +60,17 @@ export class Masters {
   get count(): number {
     return this.#seats.length;
   }
-  /** Undefined while all are dead. */
+  /** Returns undefined while all masters are down. */
   get serving(): MasterLife | undefined {
     return this.#serving;
   }
-  /** Of several that believe to lead, the one with the highest term. */
+  /** If several members consider themselves leader, returns the one with the highest term. */
   get leader(): MasterLife | undefined {
     const leaders = this.#living.filter(({ store }) => store.member.isLeader);
     return leaders.sort((a, b) => b.store.member.status.term - a.store.member.status.term)[0];
   }
 
-  /** Returns its name when the others serve again, or at once if they are too few. */
+  /** Resolves to the killed master's name once the others serve again, or immediately if they have no quorum. */
   async kill(who: string): Promise<string> {
     const seat = this.#seatOf(who);
     if (seat.life === undefined) throw new Error(`${seat.name} is down already`);
@@ -154,7 +154,7 @@ export class Masters {
     );
     seat.life = new MasterLife(seat.name, store, clock, this.#shared);
     if (this.#isStopped) return this.#kill(seat);
-    store.member.health.onChange(() => this.#serving && this.#choose());
+    store.member.health.onChange(() => this.#serving && this.#chooseServing());
   }
   #kill(seat: Seat): void {
     const { life } = seat;
@@ -163,12 +163,12 @@ export class Masters {
     this.#net.kill(seat.name);
     if (life === this.#serving) this.#serving = undefined;
     life?.die();
-    // Clients are kept waiting during the election, and not refused.
-    if (this.#serving === undefined) this.#choose();
+    // Pick a successor now, so that clients wait during the election instead of being refused.
+    if (this.#serving === undefined) this.#chooseServing();
   }
 
-  /** The leader, if there is a choice: then its death hits the clients too. */
-  #choose(): void {
+  /** Picks the serving master. The leader is preferred, so that killing it also affects the clients. */
+  #chooseServing(): void {
     const before = this.#serving;
     if (this.#isStopped || before?.isHealthy) return;
     const healthy = this.#connected.filter((life) => life.isHealthy);
@@ -176,11 +176,11 @@ export class Masters {
     if (next === before) return;
     this.#serving = next;
     before?.stepAside();
-    // Callers that need the API get its failure.
+    // The error is not lost: callers that need the API receive it.
     next?.serve().catch(() => undefined);
   }
 
-  /** Waits for a leader and an API, if the masters that can reach each other are enough. */
+  /** Waits for a leader and an API server, provided that the connected masters form a quorum. */
   async #settle(): Promise<void> {
     const { clock } = this.#shared.world;
     const untilMs = clock.monotonicMs() + FAILOVER_MS_MAX;
@@ -190,10 +190,10 @@ export class Masters {
       if (clock.monotonicMs() > untilMs) throw new Error(`the masters have no leader after ${FAILOVER_MS_MAX / 1_000} s`);
       await new Promise<void>((resolve) => clock.after(LOOK_MS, resolve));
     }
-    this.#choose();
+    this.#chooseServing();
     if (!this.#hasQuorum || this.#isStopped) return;
     const serving = present(this.#serving, "one of a quorum serves");
-    // It may be killed meanwhile, or be the one that is cut off.
+    // Also stop waiting if this master is killed meanwhile, or is the partitioned one.
     await new Promise<unknown>((resolve, reject) => {
       const forget = serving.track(() => resolve(undefined));
       serving.serve().then(resolve, reject).finally(forget);

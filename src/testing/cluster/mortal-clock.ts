@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../lib/host/index.js";
 
-/** The clock of one life of a master. All that a master does follows from its clock or its links, so the end of both is its death. */
+/** A clock that stops when its master is killed. Timers and peer links drive all of a master's work, so ending both simulates a crash. */
 export class MortalClock implements Clock {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();

@@ -20,7 +20,7 @@ const NODE_PORT = 10_250;
 const NODE_HOST = "127.0.0.1";
 const NODE_NAMES = [NODE_HOST, "localhost"];
 
-/** Leads the API's requests for nodes to where these listen. */
+/** Routes the API server's connections to nodes to the addresses on which the nodes listen. */
 export const dialNodes =
   (running: () => RunningNodes | undefined, dialOthers = dialTcp): Dial =>
   (target, signal) => {

@@ -5,7 +5,7 @@ import type { ClusterOptions } from "./types.js";
 const OPTIONS = ["masters", "loops", "nodes", "stages", "apply"] as const satisfies readonly (keyof ClusterOptions)[];
 const OF_VIRTUAL_TIME = ["time", "seed", "startsAt"];
 
-/** Throws for a wrong value. An unknown name only gets a warning: programs pass objects with fields of their own. */
+/** Throws for an invalid value. An unknown option only causes a warning, because programs pass objects with fields of their own. */
 export function checkOptions(options: ClusterOptions): void {
   const { masters, loops, nodes, apply } = options;
   if (masters !== undefined && !isMastersCount(masters)) throw new RangeError(`masters is 1, 3 or 5, not ${JSON.stringify(masters)}`);
@@ -19,7 +19,7 @@ export function checkOptions(options: ClusterOptions): void {
     if (value !== undefined && !OPTIONS.some((known) => known === name)) process.emitWarning(ignoredText(name), "TrimastWarning");
 }
 
-/** Programs for release 0.3.0 pass `Number(process.env.N)` or `n / 2`. They get the nodes that they got then: none for NaN, else rounded down. */
+/** Programs written for 0.3.0 pass `Number(process.env.N)` or `n / 2`. As in that release, NaN means no nodes and a fraction is rounded down. */
 function checkNodes(nodes: number): void {
   if (typeof nodes !== "number" || nodes > Number.MAX_SAFE_INTEGER)
     throw new RangeError(`nodes is a count, not ${typeof nodes === "number" ? nodes : JSON.stringify(nodes)}`);

@@ -19,14 +19,14 @@ interface Client extends Pick<Subject, "side" | "user"> {
   readonly endpoints: number;
 }
 
-/** The endpoints of one client, where it meets the faults of connections. They own `server`, which has no other client. */
+/** Opens one client's endpoints, where connection faults are injected. They take ownership of `server`, which must have no other client. */
 export const openEndpoints = (server: Port, client: Client): Promise<Endpoints> =>
   startOrUnwind((disposers) => assemble(server, client, disposers));
 
 async function assemble(server: Port, { injector, side, user, endpoints }: Client, disposers: Disposers): Promise<Endpoints> {
   const subject: Subject = { side, user, verb: "connect", resource: "", subresource: "", name: "" };
   const relays: Relay[] = [];
-  /** A refused connection cannot be seen, so a fault waits for a client that is not connected. */
+  /** A refused connection cannot be observed, so a fault for a disconnected client stays here until the client connects. */
   const waiting = new Set<Armed>();
   let latest: Relay | undefined;
   const strike = (armed: Armed): void => {

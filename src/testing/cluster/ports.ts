@@ -16,11 +16,11 @@ import { tlsOf, type World } from "./world.js";
 
 /** The identity of a client outside this process. */
 export interface Credentials {
-  /** Default: the administrator in the API, and system:anonymous in the store. */
+  /** Defaults to the administrator in the API, and to system:anonymous in the store. */
   readonly user?: string;
-  /** Default: system:masters, which may do everything. With [] RBAC decides. */
+  /** Defaults to system:masters, which may do everything. With [], RBAC decides. */
   readonly groups?: readonly string[];
-  /** The user gets ports of its own, at which faults of connections can hit it. They cost a copy of all its traffic. */
+  /** Gives the user its own ports, where connection faults can be injected. This costs a copy of all its traffic. */
   readonly outages?: boolean;
   /** The number of the store's URLs, 1 or 3, which are then separated by commas. 3 implies `outages` for the store. */
   readonly endpoints?: number;
@@ -37,10 +37,10 @@ interface Served {
 const OWNER_ONLY = 0o600;
 const keyOf = (side: Side, user: string, relays: number): string => `${side} ${relays} ${user}`;
 
-/** The sockets and files of a cluster. Each is made when it is first asked for. */
+/** Holds a cluster's sockets and files. Each is created on first use. */
 export class Ports {
   readonly #served: Served;
-  /** The store knows no users, so each has a port of its own. The API has one for all users without `outages`. */
+  /** The store does not identify users, so each gets its own port. In the API, all users without `outages` share one. */
   readonly #opened = new Map<string, Promise<Endpoints>>();
   #directory: string | undefined;
   #files = 0;
@@ -63,12 +63,12 @@ export class Ports {
     return ports.map((port) => `http://${HOST}:${port}`).join();
   }
 
-  /** At how many endpoints faults of connections can hit this user. */
+  /** Returns the number of endpoints at which connection faults can hit this user. */
   relaysOf(side: Side, user: string): number {
     return [3, 1].find((relays) => this.#opened.has(keyOf(side, user, relays))) ?? 0;
   }
 
-  /** This process's environment, without what would lead a client to another cluster. */
+  /** Returns this process's environment without the variables that would point a client to another cluster. */
   async env(credentials: Credentials = {}): Promise<NodeJS.ProcessEnv> {
     const [{ kubeconfig }, endpoint] = await Promise.all([this.https(credentials), this.grpc(credentials)]);
     this.#refuseIfClosed();

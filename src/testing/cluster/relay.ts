@@ -7,21 +7,21 @@ const CONNECTIONS_MAX = 4_096;
 
 interface RelayOptions {
   readonly serverPort: number;
-  /** The server sees only this process as its client, so its check of the user is made here. */
+  /** The server sees only this process as its client, so the relay checks the connecting user instead. */
   readonly admit: AdmitSocket | undefined;
-  /** A client has connected, or sent something. */
+  /** Called when a client connects or sends data. */
   readonly used: (relay: Relay) => void;
 }
 
-/** A loopback port that passes TCP on to a server, and can fail as a machine or a network does. */
+/** A TCP proxy on a loopback port that can simulate failures of a machine or a network. */
 export class Relay {
   port = 0;
   readonly #options: RelayOptions;
   readonly #listener = createServer({ noDelay: true });
   readonly #clients = new Set<Socket>();
-  /** The clients that are not silenced, each with its connection to the server once it is admitted. */
+  /** Maps each client that is not silenced to its server connection, which exists once the client is admitted. */
   readonly #live = new Map<Socket, Socket | undefined>();
-  /** Both ends of a connection to itself. While it does not listen, they keep the system from giving its port to another server. */
+  /** Both ends of a connection to the relay itself. They keep the OS from giving the port to another server while the relay is not listening. */
   #placeholder: readonly Socket[] = [];
   #refusals = 0;
   #failure: Error | undefined;
@@ -59,12 +59,12 @@ export class Relay {
       else client.resetAndDestroy();
     }
   }
-  /** Refuses new connections. Returns what ends that. */
+  /** Refuses new connections until the returned function is called. */
   refuse(): () => void {
     if (this.#refusals++ === 0) this.#listener.close();
     return () => void (--this.#refusals === 0 && this.#listener.listen(this.port, HOST));
   }
-  /** The open connections discard what they get, and send nothing. Returns what resets them. */
+  /** Makes the open connections discard their input and send nothing. The returned function resets them. */
   silence(): () => void {
     const clients = [...this.#live.keys()];
     for (const client of clients) {
@@ -73,7 +73,7 @@ export class Relay {
     }
     return () => this.reset(clients);
   }
-  /** Throws if its clients have met an outage that no fault asked for. */
+  /** Throws if the clients suffered an outage that was not an injected fault. */
   close(): void {
     this.refuse();
     this.reset();

@@ -4,7 +4,7 @@ import { recordFailure } from "./recording.js";
 import type { ClusterOptions, TestCluster } from "./types.js";
 import { startVirtual, type VirtualCluster, type VirtualOptions } from "./virtual.js";
 
-/** Starts an empty cluster with the objects that every one has. The type argument has no effect, and is kept for programs that pass one. */
+/** Starts a cluster that has only the default objects. The type argument has no effect, and is kept for programs that pass one. */
 export function startCluster<_Kind extends FaultKind = never>(options: VirtualOptions): Promise<VirtualCluster>;
 export function startCluster<_Kind extends FaultKind = never>(options?: ClusterOptions): Promise<TestCluster>;
 export function startCluster(options: ClusterOptions | VirtualOptions = {}): Promise<TestCluster> {

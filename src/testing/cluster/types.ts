@@ -9,7 +9,7 @@ import type { Credentials } from "./ports.js";
 import type { Duration } from "./world.js";
 
 export interface ClusterOptions {
-  /** 1 (the default), 3 or 5, named m1 and so on. A clone has as many as its original. */
+  /** The number of masters: 1 (the default), 3 or 5. They are named m1, m2 and so on. A clone has as many as its original. */
   readonly masters?: number;
   /** What acts beside the apiserver; none by default, so that nothing changes but by the test. true: all. */
   readonly loops?: boolean | readonly Loop[];
@@ -17,7 +17,7 @@ export interface ClusterOptions {
   readonly nodes?: number;
   /** What becomes of their pods, before the default: they run and are ready. */
   readonly stages?: readonly Stage[];
-  /** Manifests to begin with: YAML or JSON files, and folders of them. CRDs are established before the start resolves. */
+  /** Manifests to apply at the start: YAML or JSON files, or folders of them. CRDs are established before the start resolves. */
   readonly apply?: readonly string[];
 }
 
@@ -30,33 +30,36 @@ export interface TestCluster<_Kind extends FaultKind = never> {
   readonly client: RestClient;
   /** As another user, with the permissions that RBAC gives. */
   as(user: string, groups?: readonly string[]): RestClient;
-  /** The store below. No fault hits these calls. */
+  /** Gives direct access to the cluster's store. No fault hits these calls. */
   readonly etcd: EtcdApi;
-  /** Opens a socket on loopback for kubectl and other clients. It stays the same whichever masters die. */
+  /** Opens a loopback socket for kubectl and other clients. Its address stays the same when masters die. */
   https(credentials?: Credentials): Promise<{ readonly server: string; readonly kubeconfig: string }>;
-  /** The same for clients of the store: its URL. */
+  /** Opens a loopback socket for clients of the store, and resolves to its URL. */
   grpc(credentials?: Credentials): Promise<string>;
   /** The environment for a child process, with KUBECONFIG and ETCD_ENDPOINTS. */
   env(credentials?: Credentials): Promise<Record<string, string | undefined>>;
 
   /** The name of the Raft leader; undefined while there is none. */
   leader(): string | undefined;
-  /** Kills a master, "leader" or "follower" without warning. Resolves to its name when the others serve, or at once if they are too few. */
+  /**
+   * Kills a master, given by name or as "leader" or "follower". Resolves to its name once the others serve, or immediately if they have no
+   * quorum.
+   */
   kill(master: string): Promise<string>;
-  /** Starts a killed master on its data. */
+  /** Restarts a killed master with its existing data. */
   start(master: string): Promise<void>;
-  /** Cuts a master off from the others, until `heal` or for a time. Resolves to its name. */
+  /** Partitions a master from the others, until `heal` or for the given duration. Resolves to its name. */
   partition(master: string, lasts?: Duration): Promise<string>;
   /** Aims a fault at one client. */
   fault(options: FaultOptions): Promise<FaultHandle>;
-  /** Ends all partitions and all faults of clients. */
+  /** Ends all partitions and all client faults. */
   heal(): Promise<void>;
-  /** Watches, lag and conduct of each client, from the first call or the first fault on. */
+  /** Reports each client's watches, lag and conduct. Recording starts with the first call or the first fault. */
   clients(): ClientsView;
 
-  /** Waits until the probe returns something else than undefined or false, which is the result. One that throws is asked again. */
+  /** Polls the probe until it returns a value other than undefined or false, and resolves to that value. A probe that throws is retried. */
   until<T>(probe: () => T | Promise<T>, within: Duration): Promise<Exclude<Awaited<T>, undefined | false>>;
-  /** Waits until the assertions hold. Fails with the last one that did not. */
+  /** Waits until the assertions hold. On timeout, it rejects with the last assertion error. */
   eventually(assertions: () => unknown, within: Duration): Promise<void>;
 
   /** Writes what the store remembers into a file that `trimast replay` reads. Values of Secrets are left out. */

@@ -10,11 +10,11 @@ const REAL_LOOK_MS = 10;
 
 export interface Waiting {
   nowMs(): number;
-  /** Called before a look. Returns what waits for the next one, at the latest until `deadlineMs`. */
+  /** Call this before checking the condition. The function that it returns waits until the next check is due, or until `deadlineMs`. */
   next(): (deadlineMs: number) => Promise<void>;
 }
 
-/** Looks at the end of each moment in which `version` changed, so that time stops where the condition became true. */
+/** Checks at the end of each instant in which `version` changed, so that virtual time stops when the condition becomes true. */
 export const virtualWaiting = (time: VirtualTime, version: () => number): Waiting => ({
   nowMs: () => time.nowMs,
   next: () => {

@@ -11,13 +11,13 @@ export type Keys = ReturnType<typeof temporaryPki>;
 export interface World extends Pick<Host, "clock" | "random">, Pick<ApiServerOptions, "ids" | "dial" | "localWebhook"> {
   readonly keys: Keys;
   readonly election?: LoopsOptions["election"];
-  /** Where files for child processes go. Default: the system's temporary directory. */
+  /** The directory for the files of child processes. It defaults to the system's temporary directory. */
   readonly temporary?: string;
-  /** Hears of each request on the API's socket. */
+  /** Called for each request on the API server's socket. */
   readonly heard?: () => void;
-  /** If a client turns on the store's authentication, the API and `etcd` act as root, and faults still know clients by their ports. */
+  /** If set and a client enables the store's authentication, the API and `etcd` act as root, and faults still identify clients by port. */
   readonly ownsStore?: boolean;
-  /** Around everything that the test itself waits for: time passes as far as that needs it. */
+  /** Wraps every promise that the test itself awaits, so that time advances as far as that promise needs. */
   readonly during: <T>(work: Promise<T>) => Promise<T>;
 }
 

@@ -6,9 +6,9 @@ import { formatRef, parseRef, refOf, stateOf } from "../../lib/host/process/inde
 import { CLUSTER_FOLDER } from "./messages.js";
 
 const PREFIX = "trimast-run-";
-/** Names the cleanup process that owns the directory, which also shows whether it is still in use. */
+/** This file names the cleanup process that owns the directory, and also shows whether the directory is still in use. */
 const OWNER_FILE = "keeper";
-/** Processes that are being killed may still write there. */
+/** Removal is retried, because processes that are being killed may still write to the directory. */
 const REMOVE_RETRIES = 5;
 
 export function makeDirectory(): string {
@@ -17,14 +17,14 @@ export function makeDirectory(): string {
   return directory;
 }
 
-/** `reset` knows what a cluster has outside its directory, and the mounts of its pods inside. If it fails, the directory stays. */
+/** Runs `reset` first, which removes the cluster's state outside the directory and its pods' mounts inside. If that fails, the directory stays. */
 export async function removeDirectory(directory: string, reset: (dataDir: string) => Promise<unknown>): Promise<void> {
   const dataDir = join(directory, CLUSTER_FOLDER);
   if (readClusterFile(dataDir) !== undefined) await reset(dataDir);
   rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_RETRIES });
 }
 
-/** Directories of this user's cleanup processes that were killed together with their command. */
+/** Lists this user's directories whose cleanup process was killed together with its command. */
 export function abandonedDirectories(): readonly string[] {
   const isAbandoned = (directory: string): boolean => {
     try {
@@ -32,7 +32,7 @@ export function abandonedDirectories(): readonly string[] {
       // Nothing is opened in another user's directory: a FIFO there would block for ever.
       if (!stats.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
       const file = lstatSync(join(directory, OWNER_FILE));
-      // A container that shares this folder has other pids: a live cleanup process of its own keeps renewing the time.
+      // A container that shares this folder has its own PIDs, so check the mtime too: a live cleanup process keeps renewing it.
       if (!file.isFile() || Date.now() - file.mtimeMs <= IDLE_MS) return false;
       const owner = parseRef(readFileSync(join(directory, OWNER_FILE), "utf8"));
       return owner !== undefined && stateOf(owner) === "gone";

@@ -27,7 +27,7 @@ export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): voi
 
   const cleanUp = async (): Promise<void> => {
     ending.abort();
-    killAll(isParentDone ? guarded : [...guarded, ...findUnnamed(directory)]);
+    killAll(isParentDone ? guarded : [...guarded, ...findUnreported(directory)]);
     await cluster;
     await removeDirectory(directory, reset);
     for (const abandoned of abandonedDirectories()) await removeDirectory(abandoned, reset).catch(ignore);
@@ -54,8 +54,8 @@ export function keepDirectory<Flags>({ up, reset }: ClusterCommands<Flags>): voi
   if (!process.connected) exitAfterCleanup();
 }
 
-/** A parent may be killed after it started a program and before it named it. Each such program has its cache in the directory. */
-const findUnnamed = (directory: string): readonly Guarded[] =>
+/** Finds programs that the parent started but was killed before reporting. Each of them has its KUBECACHEDIR in the directory. */
+const findUnreported = (directory: string): readonly Guarded[] =>
   startedWith(`KUBECACHEDIR=${directory}${sep}`).map((ref) => ({ ...ref, isGroup: false }));
 
 function killAll(processes: readonly Guarded[]): void {

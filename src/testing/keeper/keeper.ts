@@ -11,7 +11,7 @@ export interface CleanupOptions<Code> {
   readonly toError: (failure: StartFailure<Code>) => Error;
 }
 
-/** A process beside this one that outlives it just long enough to clean up, also after SIGKILL. */
+/** A helper process that outlives this one just long enough to clean up, even after SIGKILL. */
 export class CleanupProcess<Flags, Code> {
   readonly #child: Child;
   readonly #options: CleanupOptions<Code>;
@@ -20,7 +20,7 @@ export class CleanupProcess<Flags, Code> {
 
   private constructor(options: CleanupOptions<Code>) {
     this.#options = options;
-    // In a group of its own: what ends this process with its group must not end the cleanup process.
+    // Use a separate process group, so that a signal to this process's group does not kill the cleanup process.
     const spawn = { stdio: ["ignore", "ignore", "ignore", "ipc"], detached: true, windowsHide: true } as const;
     this.#child = startChild(process.execPath, [bundled("keeper.js")], { ...spawn, stdio: [...spawn.stdio] });
     this.#child.on("message", (event: CleanupEvent<Code>) => event.kind === "output" && options.report(event));
@@ -31,7 +31,7 @@ export class CleanupProcess<Flags, Code> {
     return cleanup;
   }
 
-  /** Temporary, and only this user's. */
+  /** The directory is temporary, and only this user can access it. */
   get directory(): string {
     return this.#directory;
   }
@@ -41,7 +41,7 @@ export class CleanupProcess<Flags, Code> {
     await this.#next("ready");
     return join(this.#directory, CLUSTER_FOLDER);
   }
-  /** The child is killed if this process ends before it. */
+  /** Ensures that the child is killed if this process exits first. */
   guard(child: Child, isGroup: boolean): void {
     if (child.pid === undefined) return;
     const guarded = { ...refOf(child.pid), isGroup };
@@ -50,7 +50,7 @@ export class CleanupProcess<Flags, Code> {
     changed();
     child.once("exit", () => this.#guarded.delete(guarded) && changed());
   }
-  /** Resolves when nothing is left. */
+  /** Resolves when the cleanup is complete. */
   async end(): Promise<void> {
     this.#order({ kind: "done" });
     if (this.#child.connected) this.#child.disconnect();

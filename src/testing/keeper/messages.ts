@@ -1,11 +1,11 @@
 import type { ProcessRef } from "../../lib/host/process/index.js";
 
-/** A process that must not outlive the command. `isGroup`: it leads a process group of its own, which ends with it. */
+/** A process that must not outlive the command. If `isGroup` is set, it leads a process group, which is killed with it. */
 export interface Guarded extends ProcessRef {
   readonly isGroup: boolean;
 }
 
-/** Why the cluster did not start. The keeper passes the code on without reading it. */
+/** Describes why the cluster did not start. The keeper passes the code on without reading it. */
 export interface StartFailure<Code> {
   readonly code: Code;
   readonly message: string;
@@ -13,11 +13,11 @@ export interface StartFailure<Code> {
 }
 
 export type CleanupRequest<Flags> =
-  /** `env`: more variables for the cluster's processes, also for those that are started again. */
+  /** `env` holds additional variables for the cluster's processes, including restarted ones. */
   | { readonly kind: "up"; readonly flags: Flags; readonly env: NodeJS.ProcessEnv }
-  /** Replaces the list before it. */
+  /** Replaces the previous list of guarded processes. */
   | { readonly kind: "guard"; readonly processes: readonly Guarded[] }
-  /** The parent ends by itself: what its command left running on purpose stays. */
+  /** The parent is exiting normally, so processes that its command left running on purpose are not killed. */
   | { readonly kind: "done" };
 
 export type CleanupEvent<Code> =
@@ -26,5 +26,5 @@ export type CleanupEvent<Code> =
   | { readonly kind: "output"; readonly text: string }
   | { readonly kind: "failed"; readonly failure: StartFailure<Code> };
 
-/** Below the temporary directory. */
+/** The cluster's data directory, relative to the temporary directory. */
 export const CLUSTER_FOLDER = "cluster";

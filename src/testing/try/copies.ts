@@ -7,29 +7,29 @@ import { BACKOFF_MS, RESTARTS_MAX, RETURN_FACTOR, START_MS_MAX } from "./limits.
 import type { GroupProcess } from "./process.js";
 import { PROGRAM, type Stage, subjectOf } from "./stage.js";
 
-/** The program in one run: its process from start to start. */
+/** One copy of the program under test in one run, across all restarts of its process. */
 export class Copy {
   readonly user: string;
   process: GroupProcess | undefined;
-  /** Between a kill and the next start. */
+  /** This is true between a kill and the next start. */
   isRestarting = false;
   isDown = false;
   restarts = 0;
   readonly #stage: Stage;
-  /** Where its present life begins in the stage's events. */
+  /** The index in the stage's events at which the current process started. */
   #firstEvent = 0;
-  /** Where the events begin whose locks have not been released. */
+  /** The index of the first event whose locks have not been released. */
   #firstLockEvent = 0;
-  /** By the ids of its leases that were ended here, the names under which their keys are counted. */
+  /** Maps the ID of each lease that `expire` revoked to the names under which its keys are counted. */
   readonly #expired = new Map<string, readonly string[]>();
-  /** The long leases of its dead processes, which were left to run. */
+  /** Holds the long leases of this copy's dead processes, which have not been revoked. */
   #lingering: GrantedLease[] = [];
   readonly #eventsWithoutFaults: readonly ClientEvent[];
   #exits = 0;
   #startedMs = 0;
   #hasAsked = false;
   #requestsBefore = 0;
-  #heardMs: number | undefined;
+  #firstContactMs: number | undefined;
 
   constructor(stage: Stage, user = PROGRAM, eventsWithoutFaults: readonly ClientEvent[] = []) {
     this.#eventsWithoutFaults = eventsWithoutFaults;
@@ -37,17 +37,17 @@ export class Copy {
     this.user = user;
   }
 
-  /** Notices the program's first request. */
+  /** Detects the program's first request. */
   poll(): void {
     if (this.isRestarting || this.#hasAsked) return;
     const { requests, nowMs, base } = this.#stage;
-    if (requests > this.#requestsBefore) this.#heardMs ??= nowMs;
-    // It has reached the API some time ago, but no resource: it may wait for a CRD that a step brings.
-    const waitsForKind = this.#heardMs !== undefined && nowMs - this.#heardMs > RETURN_FACTOR * base.scenario.quietMs;
+    if (requests > this.#requestsBefore) this.#firstContactMs ??= nowMs;
+    // A program that reached the API a while ago but has requested no resource may be waiting for a CRD that a step creates.
+    const waitsForKind = this.#firstContactMs !== undefined && nowMs - this.#firstContactMs > RETURN_FACTOR * base.scenario.quietMs;
     this.#hasAsked = waitsForKind || this.events.some(isRequest);
     if (this.#hasAsked) this.#stage.beginPauses();
   }
-  /** It runs, and had made no request at the last poll. */
+  /** The program is running but had made no request at the last poll. */
   get isStarting(): boolean {
     return this.isRestarting || (!this.#hasAsked && this.process?.hasEnded === false);
   }
@@ -71,17 +71,17 @@ export class Copy {
     this.#startedMs = performance.now();
     this.#hasAsked = false;
     this.#requestsBefore = this.#stage.requests;
-    this.#heardMs = undefined;
+    this.#firstContactMs = undefined;
     this.process = await this.#stage.startCopy(this.user);
   }
-  /** It stays down until the next `restart`. */
+  /** Kills the process, which stays down until the next `restart`. */
   async stop(why: string, { keepsLocks = false } = {}): Promise<void> {
     this.isDown = true;
     await this.process?.kill();
     this.#stage.disturb(`${this.user} ${why}`);
     if (!keepsLocks) await this.#releaseLocks();
   }
-  /** `between` runs while it is dead. */
+  /** `between` runs after the old process has died and before the new one starts. */
   async restart(why: string, { between = (): void => {}, keepsLocks = false, delayMs = 0 } = {}): Promise<void> {
     this.isRestarting = true;
     this.restarts++;
@@ -97,7 +97,7 @@ export class Copy {
     }
   }
 
-  /** Ends a lease of the store as if its time had run out. False: it was gone already. */
+  /** Revokes a store lease as if it had expired. Returns false if it was already gone. */
   async expire({ id: hex }: GrantedLease): Promise<boolean> {
     const [{ etcd }, id] = [this.#stage.cluster, leaseId(BigInt.asIntN(64, BigInt(`0x${hex}`)))];
     try {
@@ -109,11 +109,11 @@ export class Copy {
       return false;
     }
   }
-  /** The keys whose lease was ended here, and of which the program has renewed none like it. They may be meant to expire. */
+  /** Lists the keys whose lease `expire` revoked, unless the program has renewed a similar lease. Such keys may be meant to expire. */
   get unrenewedKeys(): readonly string[] {
     return this.#leasesIn(this.#stage.events).flatMap(({ id, isRenewed }) => (isRenewed ? [] : (this.#expired.get(id) ?? [])));
   }
-  /** Ends the leases that its dead processes have left, as a longer wait would. Undefined if there are none. */
+  /** Revokes the leases that dead processes left, as a longer wait would. Returns undefined if there are none. */
   expireLingering(): Promise<unknown> | undefined {
     const leases = this.#lingering.splice(0);
     if (leases.length === 0) return undefined;
@@ -124,12 +124,15 @@ export class Copy {
     return leasesIn(events, [...this.#eventsWithoutFaults, ...this.#stage.events]);
   }
 
-  /** The events of its present process. */
+  /** Returns the events of the current process. */
   get events() {
     return this.#stage.events.slice(this.#firstEvent).filter(({ user }) => user === this.user);
   }
 
-  /** What would expire in a while: the next copy would wait that long, in every plan. client-go takes a Lease without a holder at once. */
+  /**
+   * Releases the dead process's locks, or the next process would wait for them to expire in every plan. client-go acquires a Lease without
+   * a holder immediately.
+   */
   async #releaseLocks(): Promise<void> {
     const { cluster, history } = this.#stage;
     const events = this.#stage.events.slice(this.#firstLockEvent).filter(({ user }) => user === this.user);

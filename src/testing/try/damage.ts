@@ -3,13 +3,13 @@ import { RESOURCES } from "../../kube/api/index.js";
 import type { Stage } from "./stage.js";
 
 export type DamageAction = Extract<Action, { readonly do: "delete child" | "edit child" | "fail pod" | "evict pod" }>;
-/** What has been done to one of the program's children. */
+/** Records what a plan did to one of the program's child objects. */
 export interface Damage {
   readonly action: DamageAction;
   readonly victim: Item;
 }
 
-/** As a kubelet reports a pod that it has ended for lack of memory. */
+/** A kubelet reports this status for a pod that it evicted for lack of memory. */
 const FAILED = { status: { phase: "Failed", reason: "Evicted", conditions: [{ type: "Ready", status: "False" }] } };
 
 function pathOf(item: Item): string {
@@ -19,7 +19,7 @@ function pathOf(item: Item): string {
   return `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}${scope}/${item.resource.split(".")[0]}/${name}`;
 }
 
-/** Undefined if this run has no such child. */
+/** Returns undefined if this run has no such child. */
 export async function damageChild(stage: Stage, action: DamageAction): Promise<Damage | undefined> {
   const { history, events, cluster } = stage;
   const victim = "id" in action ? history.present.get(action.id) : podsOf(events, history.present)[0];
@@ -34,7 +34,7 @@ export async function damageChild(stage: Stage, action: DamageAction): Promise<D
   return { action, victim };
 }
 
-/** A failed or terminating child may stay for long, and is no replacement for itself. */
+/** Omits the damaged child: a failed or terminating object may linger, and must not count as its own replacement. */
 export function withoutVictim(present: Snapshot, { action, victim }: Damage): Snapshot {
   const left = present.get(idOf(victim));
   if (action.do === "edit child" || left === undefined || bodyOf(left).metadata?.uid !== bodyOf(victim).metadata?.uid) return present;

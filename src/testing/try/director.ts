@@ -21,33 +21,36 @@ const isOutage = (action: Action): boolean => action.do === "set" && rowOf(actio
 
 /** Carries out the actions of one plan, each at its cue. */
 export class Director {
-  /** Started by the plan, while the first copy still runs. */
+  /** The plan may start a second copy while the first is still running. */
   second: Copy | undefined;
-  /** The plan has taken away what the program stands on, so that it is right to exit. */
+  /** This is set if the plan removed something that the program depends on, so that exiting is correct. */
   excusesExit: boolean;
-  /** The run ends when the program has repaired this. */
+  /** The run ends when the program has repaired this damage. */
   damage: Damage | undefined;
-  /** What only this plan can show. */
+  /** Holds a finding from a check that is specific to this plan. */
   finding: Finding | undefined;
-  /** A rival has added an annotation, which the program may copy or hash. So states are no longer compared, and the run ends at the next rest. */
+  /**
+   * Set once a rival has added an annotation. The program may copy or hash it, so states are no longer compared and the run ends at the
+   * next rest.
+   */
   rival: RivalWatch | undefined;
   isPaused = false;
-  /** What the plan keeps up over the end of a step, besides held events. */
+  /** The plan may keep the program down or the nodes cordoned past the end of a step. */
   withheld: "program" | "nodes" | undefined;
-  /** Why the run says nothing about the program. */
+  /** If set, this explains why the run is inconclusive. */
   spoiled: string | undefined;
   readonly #stage: Stage;
   readonly #copy: Copy;
   readonly #plan: Plan | undefined;
   readonly #armed: Armed[] = [];
-  /** Those that end after a time. */
+  /** Lists the faults that end after a duration. */
   readonly #timed: Armed[] = [];
   readonly #work = new Set<Promise<unknown>>();
   #held: Armed | undefined;
-  /** A delay whose time begins when the step does. */
+  /** The timer of this fault starts only when the step begins. */
   #delay: { readonly armed: Armed; readonly forMs: number } | undefined;
-  /** A watch is still held, so that its successor meets the second fault before any event. */
-  #again: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly isBack: boolean } | undefined;
+  /** The watch is still held, so that the reopened watch meets the second fault before it receives any event. */
+  #secondFault: { readonly held: Armed; readonly fault: PlannedFault; readonly atMs: number; readonly isBack: boolean } | undefined;
   #hasActed = false;
   #takeoverMs: number | undefined;
 
@@ -62,13 +65,15 @@ export class Director {
   get hasHit(): boolean {
     return this.#hasActed || this.damage !== undefined || this.#armed.some(({ hits }) => hits > 0);
   }
-  /** Events, the program or its pods are held back over the end of a step. */
+  /** Returns whether events, the program or its pods are held back past the end of a step. */
   get isHolding(): boolean {
     return (this.#held ?? this.withheld) !== undefined;
   }
-  /** A fault is under way that will end by itself. */
+  /** Returns whether a fault is in progress that will end by itself. */
   get isBusy(): boolean {
-    return this.#work.size > 0 || this.rival?.isOpen === true || (this.#takeoverMs ?? this.#again) !== undefined || this.#hasRunningTimer;
+    return (
+      this.#work.size > 0 || this.rival?.isOpen === true || (this.#takeoverMs ?? this.#secondFault) !== undefined || this.#hasRunningTimer
+    );
   }
   get hasTimedFault(): boolean {
     return this.#delay !== undefined || this.#hasRunningTimer;
@@ -82,21 +87,21 @@ export class Director {
     return this.#work.size > 0 || this.#stage.injector.faults().length > 0 ? "under way" : "over";
   }
 
-  /** The program loses its connections just before that step, and may take long to notice. */
+  /** Returns whether the program loses its connections just before that step. It may take long to notice. */
   isCutOffAt(step: number): boolean {
     return this.#plan?.actions.some((action) => isOutage(action) && "before" in action && action.before === step) === true;
   }
-  /** Its webhook rightly refuses a step if it cannot read. */
+  /** Counts the program's failed reads, because its webhook is right to reject a step if it cannot read. */
   get failedReads(): number {
     const ofReads = this.#armed.filter(({ fault }) => ["read", "page", "discovery"].includes(rowOf(fault.kind).at));
     return ofReads.reduce((sum, { hits }) => sum + hits, 0);
   }
-  /** A pod would be started again and again until the server is back. That shows nothing more, and restarts are limited. */
+  /** Ends the timed faults. A pod would restart repeatedly until the server is back, which shows nothing new, and restarts are limited. */
   programHasExited(): void {
     if (this.#plan?.graceMs !== undefined) for (const { id, hits } of this.#timed) if (hits > 0) this.#stage.injector.end(id);
   }
 
-  /** Returns whether the plan has an action there. */
+  /** Carries out the plan's actions for this cue, and returns whether there were any. */
   async cue(cue: Cue): Promise<boolean> {
     const isDue = (action: Cue): boolean =>
       "before" in cue ? "before" in action && action.before === cue.before : "after" in action && action.after === cue.after;
@@ -104,14 +109,14 @@ export class Director {
     for (const action of actions) await this.#carryOut(action);
     return actions.length > 0;
   }
-  /** The step has reached the cluster, or will not. */
+  /** Call this once the step has reached the cluster, or is no longer expected to. */
   stepHasBegun(): void {
     if (this.#delay === undefined) return;
     const { armed, forMs } = this.#delay;
     this.#delay = undefined;
-    void this.#during(this.#endAfter(armed, forMs));
+    void this.#track(this.#endAfter(armed, forMs));
   }
-  /** A step waits for the program, which cannot see it. */
+  /** Ends the hold early, because a step is waiting for the program, which cannot see the step's changes. */
   async releaseEarly(): Promise<void> {
     const release = this.#plan?.actions.find((action) => ["release", "start", "uncordon"].includes(action.do));
     if (release !== undefined) await this.#carryOut(release);
@@ -136,22 +141,22 @@ export class Director {
       case "cordon":
         this.#hasActed = true;
         this.withheld = action.do === "stop" ? "program" : "nodes";
-        return void (await this.#during(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true)));
+        return void (await this.#track(action.do === "stop" ? this.#copy.stop("is killed") : cordonNodes(this.#stage, true)));
       case "start":
       case "uncordon":
-        return this.#giveBack(action.do === "uncordon" ? action : { owners: [] });
+        return this.#endWithholding(action.do === "uncordon" ? action : { owners: [] });
       case "restart":
         this.#hasActed = true;
         return this.#copy.restart("is killed", { keepsLocks: action.keepsLocks === true });
       case "pause":
-        return atHit(this.#stage.injector, this.#set(action.fault), () => this.#during(this.#pause()));
+        return atHit(this.#stage.injector, this.#set(action.fault), () => this.#track(this.#pause()));
       case "resume":
         return this.#setPaused(false);
       case "delete child":
       case "edit child":
       case "fail pod":
       case "evict pod":
-        await this.#during(damageChild(this.#stage, action).then((damage) => (this.damage = damage)));
+        await this.#track(damageChild(this.#stage, action).then((damage) => (this.damage = damage)));
         return;
       case "time travel":
         return this.#travel(action.resource, action.nth);
@@ -169,29 +174,29 @@ export class Director {
     this.#set(fault);
     const { nowMs, base, injector } = this.#stage;
     if (again === undefined) injector.end(held.id);
-    else this.#again = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, isBack: false };
+    else this.#secondFault = { held, fault: again, atMs: nowMs + base.scenario.patienceMs, isBack: false };
   }
   #pollSecondFault(): void {
-    if (this.#again === undefined) return;
-    const { held, fault, atMs, isBack } = this.#again;
+    if (this.#secondFault === undefined) return;
+    const { held, fault, atMs, isBack } = this.#secondFault;
     const { nowMs, watches, injector } = this.#stage;
     if (!isBack && watches.some((watch) => isSameWatch(watch, { side: fault.side, resource: fault.target ?? "*" })))
-      this.#again = { held, fault, atMs: nowMs + SECOND_FAULT_MS, isBack: true };
+      this.#secondFault = { held, fault, atMs: nowMs + SECOND_FAULT_MS, isBack: true };
     else if (nowMs >= atMs) {
       this.#set(fault);
       injector.end(held.id);
-      this.#again = undefined;
+      this.#secondFault = undefined;
     }
   }
-  async #giveBack(readiness: Parameters<typeof earlyReadiness>[0]): Promise<void> {
+  async #endWithholding(readiness: Parameters<typeof earlyReadiness>[0]): Promise<void> {
     const { withheld } = this;
     this.withheld = undefined;
     if (withheld === "program") await this.#copy.restart("was down");
     if (withheld !== "nodes") return;
     this.finding = earlyReadiness(readiness, this.#stage.events, this.#stage.history.present);
-    await this.#during(cordonNodes(this.#stage, false));
+    await this.#track(cordonNodes(this.#stage, false));
   }
-  /** No process can know that it was paused between a check of its Lease and a write. So only what such a write does to the state counts. */
+  /** A process cannot know that it was paused between checking its Lease and writing. So only that write's effect on the state is judged. */
   async #pause(): Promise<void> {
     this.#stage.excusedRule = "wrote without its Lease";
     this.#setPaused(true);
@@ -211,7 +216,7 @@ export class Director {
     if (fault.kind === "endpoint-down" && this.#stage.base.scenario.endpoints !== 3) this.spoiled = "endpoint-down needs --endpoints 3";
     return armed;
   }
-  /** A client's backoff, for which the grace is, counts from the fault's end. */
+  /** The grace period covers a client's backoff, so it counts from the end of the fault. */
   #noteTimed(armed: Armed): void {
     this.#timed.push(armed);
     if (this.#plan?.graceMs !== undefined) armed.whenEnded(() => this.#stage.disturb(`${armed.fault.kind} is over`));
@@ -232,7 +237,7 @@ export class Director {
       this.#delay === undefined
     );
   }
-  /** If its time ran from now, it could be over before a slow step has changed anything, and the plan would pass untried. */
+  /** Defers the fault's timer. Otherwise the fault could end before a slow step has changed anything, and the plan would pass untested. */
   #armDelay({ forMs = 0, ...fault }: PlannedFault): void {
     this.#delay = { armed: this.#set(fault), forMs };
     this.#noteTimed(this.#delay.armed);
@@ -240,16 +245,16 @@ export class Director {
   #arm(fault: PlannedFault, lastsMs: number | undefined): void {
     const { injector, cluster } = this.#stage;
     const armed = this.#set(fault);
-    const whenHit = (work: () => Promise<unknown>): void => atHit(injector, armed, () => this.#during(work()));
-    // The answer is released when the program is dead, so that the next copy's writes do not wait behind it.
+    const whenHit = (work: () => Promise<unknown>): void => atHit(injector, armed, () => this.#track(work()));
+    // Release the response once the program is dead, so that the next copy's writes do not queue behind it.
     if (killsClient(fault.kind)) whenHit(() => this.#copy.restart("is killed", { between: () => injector.end(armed.id) }));
     if (fault.kind === "kill-leader") whenHit(() => cluster.kill("leader"));
     if (lastsMs === undefined) return;
     this.#noteTimed(armed);
-    if (armed.hits > 0 && rowOf(fault.kind).at === "connection") void this.#during(this.#endAfter(armed, lastsMs));
+    if (armed.hits > 0 && rowOf(fault.kind).at === "connection") void this.#track(this.#endAfter(armed, lastsMs));
     else whenHit(() => this.#endAfter(armed, lastsMs));
   }
-  #during(work: Promise<unknown>): Promise<unknown> {
+  #track(work: Promise<unknown>): Promise<unknown> {
     const tracked = work
       .catch((error: Error) => {
         this.spoiled ??= `the fault could not be carried out: ${error.message}`;
@@ -268,15 +273,15 @@ export class Director {
       .filter((write) => write.verb === "delete" && write.resource === resource && write.outcome === "stored");
     const revision = deletions[nth]?.changed[0]?.revision;
     if (revision === undefined) return;
-    // A program that lists consistently has met the plan too: it was restarted, and saw the present.
+    // The plan also counts as reached if the program lists consistently: it was restarted, and saw the current state.
     this.#hasActed = true;
     const between = (): void => {
       const stale = this.#set({ kind: "stale-list", side: "api" }, revision - 1);
       const late = this.#stage.injector.set({ kind: "watch-late", side: "api", user: PROGRAM, delayMs: STALE_MS });
-      // The old master catches up: from the first list on, however long the program takes to start.
+      // The stale master catches up a fixed time after the first list, however long the program takes to start.
       const caughtUp = (): Promise<unknown> =>
         new Promise((resolve) => setTimeout(resolve, STALE_MS)).then(() => this.#stage.injector.end(late.id));
-      atHit(this.#stage.injector, stale, () => this.#during(caughtUp()));
+      atHit(this.#stage.injector, stale, () => this.#track(caughtUp()));
     };
     await this.#copy.restart("is killed", { between });
   }
@@ -288,7 +293,7 @@ export class Director {
     this.second = new Copy(this.#stage, SECOND_COPY);
     await this.second.start();
   }
-  /** Notices that the second copy has taken over, or never will. */
+  /** Advances the pending faults, and detects that the second copy has taken over or never will. */
   poll(): void {
     if (this.#armed.some(({ fault, hits }) => fault.kind === "write-rival" && hits > 0)) this.rival ??= new RivalWatch(this.#stage);
     this.finding ??= this.rival?.poll();

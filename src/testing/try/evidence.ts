@@ -12,7 +12,7 @@ export function saveLog(stage: Stage, stem: string, verdict: string): void {
   writeFileSync(filesAt(stem).log, stage.log.text, { mode: CLUSTER_LIMITS.FILE_MODE });
 }
 
-/** The log and the recording. */
+/** Saves the run's log and recording. */
 export async function saveEvidence(stage: Stage, stem: string, verdict: string): Promise<void> {
   saveLog(stage, stem, verdict);
   await stage.cluster.record(filesAt(stem).recording);

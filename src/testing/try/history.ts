@@ -3,11 +3,11 @@ import { utf8Text } from "../../lib/base/index.js";
 import { type EtcdApi, type KeyValue, rangeRequest, type WatchEvent } from "../../store/etcd/api/index.js";
 
 const OBJECTS = "/registry/";
-/** The API's own mark of its compactions. */
+/** The API server records its compactions under this key. */
 const COMPACTION_KEY = "compact_rev_key";
 const ALL_KEYS = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
-/** The resources of the cluster by the prefix of their keys. CRDs add to them. */
+/** Maps each key prefix to its resource. CRDs add entries. */
 type Resources = () => ReadonlyMap<string, string>;
 
 /** The content of a store, and every change of it since the run began. */
@@ -16,7 +16,7 @@ export class History {
   revision = 0;
   readonly #items = new Map<string, Item>();
   readonly #readResources: Resources;
-  /** Also those that were deleted. */
+  /** Includes resources that have since been deleted. */
   readonly #resources = new Map<string, string>();
 
   private constructor(resources: Resources) {
@@ -30,7 +30,7 @@ export class History {
     return history;
   }
 
-  /** It changes with the store: copy it to keep it. */
+  /** The snapshot changes with the store, so copy it to keep it. */
   get present(): Snapshot {
     return this.#items;
   }
@@ -38,7 +38,7 @@ export class History {
     return [...this.#resources.values()];
   }
 
-  /** Returns whether any of them is more than bookkeeping. */
+  /** Records the events, and returns whether any of them is more than bookkeeping. */
   add(events: readonly WatchEvent[]): boolean {
     let isWork = false;
     for (const { type, kv } of events) {
@@ -61,7 +61,7 @@ export class History {
     if (key === COMPACTION_KEY) return undefined;
     if (!key.startsWith(OBJECTS)) return { resource: "", name: key, text, isLeased: lease !== 0n };
     const prefix = this.#prefixOf(key) ?? this.#prefixOf(key, this.#readResources());
-    // The API's own records, such as its addresses.
+    // Skip the API server's internal records, such as its addresses.
     if (prefix === undefined) return undefined;
     return { resource: this.#resources.get(prefix) ?? "", name: key.slice(prefix.length), text, isLeased: false };
   }

@@ -5,7 +5,7 @@ import { NoVerdict } from "./types.js";
 
 type WaitUntil = (isDone: () => boolean) => Promise<void>;
 
-/** Returns how it failed, with its last output. */
+/** Returns undefined on success, and otherwise a description of the failure with the hook's last output. */
 async function runHook(stage: Stage, name: string, text: string, waitUntil: WaitUntil): Promise<string | undefined> {
   const untilMs = stage.nowMs + stepLimitOf(stage.base.scenario);
   const command = await stage.startCommand(text, name);
@@ -26,7 +26,10 @@ export async function runBeforeEach(stage: Stage): Promise<void> {
   if (failure !== undefined) throw new NoVerdict("input", failure, "it must succeed before the first run, and after any other");
 }
 
-/** Rest says nothing about work outside the cluster. So the check is repeated, and may fail for as long as a state may be wrong. `raise` throws to end it. */
+/**
+ * A cluster at rest says nothing about work outside it, so the check is retried for as long as a state may be wrong. `raise` throws to
+ * stop the retries.
+ */
 export async function runCheck(stage: Stage, waitUntil: WaitUntil, raise: (finding: Finding) => void): Promise<void> {
   const { check, quietMs, patienceMs } = stage.base.scenario;
   if (check === undefined) return;

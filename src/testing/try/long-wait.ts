@@ -3,11 +3,11 @@ import { LONG_WAIT_MS } from "./limits.js";
 import type { Stage } from "./stage.js";
 import type { Late } from "./types.js";
 
-/** Tells a program that is only slow to recover from one that stays wrong, by waiting on after the patience. */
+/** Distinguishes a program that is slow to recover from one that never does, by waiting beyond the patience. */
 export class LongWait {
   /** The first alarm of the run that has healed. */
   late: Late | undefined;
-  /** The time that the run's deadlines have to allow for. */
+  /** The run's deadlines are extended by this much. */
   grantedMs = 0;
   readonly #stage: Stage;
   readonly #isWorthWaiting: (finding: Finding) => boolean;
@@ -21,12 +21,12 @@ export class LongWait {
   get isRunning(): boolean {
     return this.#open !== undefined && this.#stage.nowMs <= this.#open.untilMs;
   }
-  /** How long the present alarm has had beyond the patience, once its wait is over. */
+  /** Returns the extra time that the current alarm has had beyond the patience. It is valid once the wait is over. */
   get spentMs(): number {
     return this.#open === undefined ? 0 : LONG_WAIT_MS;
   }
 
-  /** Begins the wait for a new alarm, if that is worth it, and from then on the time limit no longer stops the run. Returns whether it still waits. */
+  /** Starts waiting for a new alarm if that is worthwhile, after which the time limit no longer stops the run. Returns whether the wait continues. */
   beginOrGoOn(finding: Finding): boolean {
     if (this.#open !== undefined && !this.isRunning) this.#stage.lastingAlarm = this.#open.finding;
     if (this.#open !== undefined || !this.#isWorthWaiting(finding)) return this.isRunning;
@@ -36,7 +36,10 @@ export class LongWait {
     this.#stage.log.add("alarm", `${finding.text}\nwaiting for it to heal`);
     return true;
   }
-  /** Call it when a wait has ended well. `sinceMs` is on the machine's clock, which the program's own timers follow. Undefined: it does not count. */
+  /**
+   * Call this when a wait has succeeded. `sinceMs` is in real time, which the program's own timers follow. Without `delay`, the alarm is
+   * not reported as late.
+   */
   noteHealed(delay: { readonly step: number; readonly sinceMs: number } | undefined): void {
     if (this.#open === undefined) return;
     const { finding } = this.#open;

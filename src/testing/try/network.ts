@@ -4,7 +4,7 @@ import { START_MS_MAX } from "./limits.js";
 import { NoVerdict } from "./types.js";
 
 const HOST = "127.0.0.1";
-/** Runs in the namespace, and hands out sockets, which stay in the namespace that made them. It ends with its parent's channel. */
+/** This script runs in the namespace and passes out sockets, which stay in the namespace that created them. It exits when its IPC channel closes. */
 const HOLDER = `const net = require("node:net");
 process.on("disconnect", () => process.exit()).on("message", ({ id, verb, port }) => {
   const send = () => process.send({ id }, handle, () => verb === "listen" && handle.close());
@@ -44,7 +44,7 @@ export class Network {
     );
   }
 
-  /** Returns the words that run a command in the namespace, where it reaches these ports. Rejects with NoVerdict. */
+  /** Returns the command prefix that runs a command in the namespace, with these ports reachable. Rejects with NoVerdict. */
   async enter(ports: readonly number[]): Promise<readonly string[]> {
     for (const port of ports) {
       const server =
@@ -55,7 +55,7 @@ export class Network {
     }
     return ["nsenter", `--target=${this.#holder.pid}`, "--net", ...(isRoot() ? [] : ["--user", "--preserve-credentials"]), "--"];
   }
-  /** To a port in the namespace. */
+  /** Connects to a port in the namespace. */
   async dial(port: number): Promise<Socket> {
     return this.#track(await this.#ask<Socket>("connect", port));
   }

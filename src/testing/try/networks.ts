@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import { type Dial, dialTcp } from "../../lib/http/index.js";
 import { Network } from "./network.js";
 
-/** The API that a client's environment leads to. */
+/** Returns the URL of the API server in the environment's kubeconfig. */
 export const serverOf = ({ KUBECONFIG = "" }: NodeJS.ProcessEnv): URL =>
   new URL(/server: (\S+)/.exec(readFileSync(KUBECONFIG, "utf8"))?.[1] ?? "");
 
 const portsOf = (env: NodeJS.ProcessEnv): readonly number[] =>
   [serverOf(env), ...(env["ETCD_ENDPOINTS"] ?? "").split(",")].map((url) => Number(new URL(url).port));
 
-/** The namespaces of one run: one for the program and the steps, and one for a second copy. Each is made at its first use. */
+/** Holds a run's network namespaces: one for the program and the steps, and one for a second copy. Each is created on first use. */
 export class Networks {
   readonly #byName = new Map<"first" | "second", Network>();
 
@@ -18,7 +18,7 @@ export class Networks {
     this.#byName.set(name, network);
     return network.enter(portsOf(env));
   }
-  /** For webhooks. A second copy is preferred, because the first may be paused. */
+  /** Connects to a webhook. A second copy is preferred, because the first may be paused. */
   readonly dial: Dial = (target, signal) => {
     const [first, second] = [this.#byName.get("first"), this.#byName.get("second")];
     if (first === undefined || !["127.0.0.1", "localhost"].includes(target.host)) return dialTcp(target, signal);

@@ -95,7 +95,7 @@ function checkFields(value: unknown, fields: Readonly<Record<string, Check>>, pa
     throw new SyntaxError(`${path}.${wrong} is ${Object.hasOwn(fields, wrong) ? "missing or not valid" : "unknown"}`);
 }
 
-/** People may write or change such a file. Throws a SyntaxError that names the field. */
+/** Validates the file, because users may write or edit it. Throws a SyntaxError that names the invalid field. */
 export function parsePlanFile(text: string): PlanFile {
   const file: unknown = JSON.parse(text);
   if (isRecord(file) && Number(file["formatVersion"]) > FORMAT) throw new SyntaxError("it was written by a newer Trimast");

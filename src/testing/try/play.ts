@@ -4,12 +4,12 @@ import { Run } from "./run.js";
 import { Stage } from "./stage.js";
 import type { Outcome } from "./types.js";
 
-/** What a plan is played on. */
+/** Holds everything that is needed to play a plan. */
 export type Setting = Pick<Prepared, "base" | "reference" | "invariants">;
 
 /** The functions are called while the run's cluster still exists. */
 export interface PlayOptions {
-  /** The time limit. It stops a run only before its first alarm. */
+  /** Signals the search's time limit, which stops a run only before its first alarm. */
   readonly stop?: AbortSignal;
   readonly isWorthWaiting?: (stage: Stage, finding: Finding) => boolean;
   readonly ended?: (stage: Stage, outcome: Outcome) => Promise<void>;

@@ -25,14 +25,14 @@ import { type Base, Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import { NoVerdict, type Scenario, type Surroundings } from "./types.js";
 
-/** What the plans are played on, and compared with. */
+/** Holds the cluster image on which plans are played, and the reference with which they are compared. */
 export class Prepared {
   readonly base: Base;
   readonly ground: Ground;
   invariants: Invariants | undefined;
-  /** Also those that the steps or the program define. */
+  /** Includes the resources that the steps or the program define. */
   resources: readonly string[] = [];
-  /** Of each run without faults. */
+  /** Holds the container's environment from each reference run. */
   readonly containerEnvs: NodeJS.ProcessEnv[] = [];
   readonly #runs: (readonly Phase[])[] = [];
   #reference: Reference | undefined;
@@ -49,7 +49,7 @@ export class Prepared {
     return present(this.#reference, "the runs without faults come first");
   }
 
-  /** Adds runs without faults to the reference. Throws NoVerdict. `played`: hears of each run that has ended. */
+  /** Adds runs without faults to the reference, and calls `played` after each. Throws NoVerdict. */
   async learn(played: (runs: number) => void = () => {}): Promise<void> {
     const { scenario, isParallel } = this.base;
     const addRun = (): Promise<void> => this.#addRun().then(() => played(this.#runs.length));
@@ -69,7 +69,7 @@ export class Prepared {
     }
     this.#reference = learned.reference;
   }
-  /** A field with few possible values may have agreed by chance. So the first alarm about fields doubles the runs. */
+  /** A field with few possible values may have matched by chance, so the first alarm about fields doubles the number of reference runs. */
   recheck(): Promise<void> {
     this.#rechecked ??= this.learn();
     return this.#rechecked;
@@ -88,7 +88,7 @@ export class Prepared {
       this.#isPeriodic ||= isPeriodic;
       const pauseMs = this.#isPeriodic ? 0 : Math.max(...this.#runs.flat().map((phase) => phase.longestPauseMs));
       this.#restMs = Math.min(this.#longestRestMs, Math.max(this.base.scenario.quietMs, PAUSE_FACTOR * pauseMs));
-      // Only now are the resources known that the steps or the program define.
+      // The resources that the steps or the program define are known only after a run.
       this.resources = stage.history.resources;
       checkIgnored(stage);
       this.invariants ??= await checkedInvariants(stage);
@@ -108,7 +108,7 @@ function saveLogIfStopped(stage: Stage): void {
 
 const PARALLEL_FIX = "--jobs needs copies that share nothing: add --isolate for fixed ports, and keep files in $TRIMAST_TRY_DIR";
 
-/** Copies that disturb each other show here, where no fault can be blamed for it. */
+/** Awaits parallel reference runs. Copies that interfere with each other fail here, where no fault can be the cause. */
 async function sideBySide(runs: readonly Promise<void>[]): Promise<void> {
   const failed = (await Promise.allSettled(runs)).find((run) => run.status === "rejected");
   if (failed?.reason instanceof NoVerdict) throw new NoVerdict("reference", `beside another run, ${failed.reason.message}`, PARALLEL_FIX);
@@ -117,7 +117,7 @@ async function sideBySide(runs: readonly Promise<void>[]): Promise<void> {
 
 function checkIgnored({ base, history, start }: Stage): void {
   const objects = [...history.resources, ...start.keys(), ...history.changes.map(({ item }) => idOf(item))];
-  // An object may exist only after a fault, so its resource is enough.
+  // An object may exist only after a fault, so it is enough that the rule's resource exists.
   const wrong = base.scenario.ignore?.find(
     (rule) => !objects.some((object) => namesObject(`${rule.split(/[/:]/)[0]}:*`, object) || namesObject(rule, object)),
   );
@@ -135,7 +135,7 @@ export const prepare = (scenario: Scenario, surroundings: Surroundings): Promise
 
 const differenceLine = ({ object, expected, actual }: Difference): string => `${object}: ${expected} in one run, ${actual} in another`;
 
-/** The cluster that every run is a clone of. */
+/** Sets up the cluster that every run clones. */
 async function setUp(base: Base): Promise<Prepared> {
   const { setup, quietMs, patienceMs } = base.scenario;
   const stage = await Stage.open(base);
@@ -179,7 +179,7 @@ async function setUp(base: Base): Promise<Prepared> {
   }
 }
 
-/** Warns of what the program does not get of its pod. Returns whether its volumes can have their real paths. */
+/** Warns about the parts of its pod that the program does not get. Returns whether the volumes can be mounted at their real paths. */
 async function checkWorkload({ scenario, temporary, warn }: Base, { container }: Workload): Promise<boolean> {
   const [, ...words] = container.command ?? [];
   if (scenario.asPod && words.length > 0)

@@ -3,7 +3,7 @@ import { type Child, hasEnded, startChild, waitForEnd, whyNotStarted } from "../
 import { OUTPUT_CHARS_MAX } from "./limits.js";
 import type { Surroundings } from "./types.js";
 
-/** What the program, the steps and the faults of one run said, in the order of their time. */
+/** Collects the output of a run's program, steps and faults in chronological order. */
 export class RunLog {
   readonly #beganMs = performance.now();
   #text = "";
@@ -21,7 +21,7 @@ export class RunLog {
 const TAIL_CHARS = 2_000;
 const TAIL_LINES = 8;
 
-/** The end of some output, for a report. */
+/** Keeps the last part of some output for a report. */
 export class OutputTail {
   #text = "";
 
@@ -42,13 +42,13 @@ export type Command = Pick<GroupProcess, "hasEnded" | "hasSucceeded" | "endText"
 interface ProcessOptions extends Pick<Surroundings, "guard"> {
   readonly env: NodeJS.ProcessEnv;
   readonly log: RunLog;
-  /** For a line of cmd.exe, which does not understand the backslashes with which Node.js would escape its quotes. */
+  /** Set this for a cmd.exe command line: cmd.exe does not understand the backslashes with which Node.js would escape its quotes. */
   readonly isVerbatim?: boolean;
-  /** Gets the output in place of the log. Such a process also has an `input`. */
+  /** Receives the output instead of the log. Such a process also has an `input`. */
   readonly onOutput?: (text: string) => void;
 }
 
-/** A process with a group of its own, so that whatever it has started ends with it. */
+/** Runs a process in its own process group, so that all its descendants are killed with it. */
 export class GroupProcess {
   readonly #child: Child;
   readonly #tail = new OutputTail();
@@ -70,7 +70,7 @@ export class GroupProcess {
       this.#tail.add(text);
     };
     for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", at.onOutput ?? take);
-    // It may end without reading its input.
+    // The process may exit without reading its input.
     child.stdin?.on("error", () => {});
     child.once("error", (error) => {
       this.#notStarted = whyNotStarted(program, error);
@@ -78,16 +78,16 @@ export class GroupProcess {
     const closed = (): void => {
       this.#isClosed = true;
     };
-    // What it has left running would hold its outputs open, and go on writing to the cluster.
+    // Leftover descendants would hold the output pipes open, and keep writing to the cluster.
     child.once("exit", () => {
-      // On Windows no group keeps the pid, so it may be another program's by now.
+      // On Windows no process group reserves the PID, so it may belong to another program by now.
       if (process.platform !== "win32") this.#killGroup();
       setTimeout(closed, OUTPUT_WAIT_MS).unref();
     });
     child.once("close", closed);
   }
 
-  /** And its last output has been read. */
+  /** A process counts as ended only once its last output has been read. */
   get hasEnded(): boolean {
     return this.#isClosed || this.#notStarted !== undefined;
   }
@@ -97,7 +97,7 @@ export class GroupProcess {
   get hasSucceeded(): boolean {
     return this.hasEnded && this.#child.exitCode === 0;
   }
-  /** "exited with 1" */
+  /** Describes how the process ended, such as "exited with 1". */
   get endText(): string {
     const { exitCode, signalCode } = this.#child;
     return this.#notStarted ?? (signalCode === null ? `exited with ${exitCode}` : `was ended by ${signalCode}`);

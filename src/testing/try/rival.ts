@@ -1,9 +1,9 @@
 import { type Finding, judgeRival } from "../../faults/search/index.js";
 import type { Stage } from "./stage.js";
 
-/** Follows the annotation of `write-rival` from the fault's hit on. */
+/** Tracks the annotation that `write-rival` adds, starting when the fault hits. */
 export class RivalWatch {
-  /** The program may still repeat the write that has lost. */
+  /** This is true while the program may still retry the write that lost the conflict. */
   isOpen = true;
   readonly #stage: Stage;
   readonly #untilMs: number;

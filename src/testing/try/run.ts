@@ -40,7 +40,7 @@ import { PROGRAM, type Stage } from "./stage.js";
 import { stepLimitOf, titleOf } from "./steps.js";
 import type { Outcome } from "./types.js";
 
-/** Ends a run from wherever it waits. */
+/** This is thrown to end a run from inside any wait. */
 class Ended extends Error {
   override readonly name = "Ended";
   readonly outcome: Outcome;
@@ -56,19 +56,19 @@ const findingOf = (kind: FindingKind, text: string, process: Command | undefined
   differences: [],
 });
 
-/** A plan, and what the runs without faults have reached; or, for one of those, how long it waits for more to happen. */
+/** A run either plays a plan against the reference, or is a reference run that waits `restMs` for further activity. */
 export type Purpose = Trial | { readonly restMs: number };
 interface Trial {
   readonly plan: Plan;
   readonly reference: Reference;
-  /** Whether an alarm that could heal gets the long wait. Absent: the patience is a deadline. */
+  /** Decides whether an alarm that could heal gets the long wait. If this is absent, the patience is a hard deadline. */
   readonly isWorthWaiting?: ((finding: Finding) => boolean) | undefined;
 }
 
-/** One run: the program starts, and each step is followed by rest. Without a plan it only notes what happens. */
+/** Starts the program and runs the steps, waiting for rest after each. Without a plan, it only records what happens. */
 export class Run {
   readonly phases: Phase[] = [];
-  /** It never rested for longer than the usual time. */
+  /** This is set if the program was never quiet for longer than the usual quiet period. */
   isPeriodic = false;
   readonly #stage: Stage;
   readonly #reference: Reference | undefined;
@@ -76,14 +76,14 @@ export class Run {
   readonly #director: Director;
   readonly #isOmission: (difference: Difference) => boolean;
   readonly #longWait: LongWait;
-  /** The first differences that were only in the history. */
+  /** Holds the first differences that affected only the history, not the state. */
   #trace: Outcome | undefined;
   #restMs: number;
   #step = 0;
-  /** Where the present phase begins. */
-  #from = { events: 0, changes: 0, ms: 0, realMs: 0 };
+  /** Marks the start of the current phase. */
+  #phaseStart = { events: 0, changes: 0, ms: 0, realMs: 0 };
   /** The state at the previous rest. */
-  #rested: Snapshot | undefined;
+  #lastRestState: Snapshot | undefined;
   readonly #plan: Plan | undefined;
 
   constructor(stage: Stage, purpose: Purpose) {
@@ -102,7 +102,7 @@ export class Run {
     this.#director = new Director(stage, this.#copy, trial?.plan);
   }
 
-  /** The program made a request before the run ended. */
+  /** Returns whether the program made a request before the run ended. */
   get hasStarted(): boolean {
     return this.#copy.hasAsked || this.#copy.restarts > 0;
   }
@@ -122,7 +122,7 @@ export class Run {
       if (error instanceof Ended) return error.outcome;
       throw error;
     } finally {
-      // First, or it would act on what the end of the faults releases.
+      // Stop the program first, or it would react to whatever is released when the faults end.
       await this.#stage.stopProcesses();
       await this.#director.finish();
     }
@@ -146,48 +146,49 @@ export class Run {
       await this.#director.cue({ after: i + 1 });
       if (!this.#director.isHolding) await this.#endPhase();
     }
-    if (await this.#director.cue({ before: steps.length + 1 })) await this.#reach();
+    if (await this.#director.cue({ before: steps.length + 1 })) await this.#waitForRest();
     await this.#expectWatches();
   }
 
-  /** Rest may never come: a program that has not heard of a deletion rightly creates again what the garbage collector removes. */
+  /** This wait is bounded, because a program that has not seen a deletion is right to keep recreating what the garbage collector removes. */
   async #settleWhileHeld(): Promise<void> {
     const untilMs = this.#stage.nowMs + this.#usualMs + this.#settleMs;
     await this.#waitUntil(() => this.#isQuietFor(this.#settleMs) || this.#stage.nowMs > untilMs);
   }
-  /** Of this step and its rest without faults. The first run rests longer than the others. */
+  /** Returns how long this step and its rest took in the last reference run. The first run rests longer than the others. */
   get #usualMs(): number {
     return this.#reference?.runs.at(-1)?.[this.#step]?.tookMs ?? 0;
   }
 
-  /** A step comes when the program is back, or has a successor. Faults that last a while are meant to meet it. */
+  /** Delays the step until the program is back or has a successor, except for lasting faults, which are meant to overlap the step. */
   async #disturbBefore(step: number): Promise<void> {
     const hasActed = await this.#director.cue({ before: step });
-    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault && !this.#director.isCutOffAt(step)) await this.#reach();
+    if (hasActed && !this.#director.isHolding && !this.#director.hasTimedFault && !this.#director.isCutOffAt(step))
+      await this.#waitForRest();
   }
 
   #beginPhase(step: number): void {
     const stage = this.#stage;
     this.#step = step;
-    this.#from = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs, realMs: performance.now() };
+    this.#phaseStart = { events: stage.events.length, changes: stage.history.changes.length, ms: stage.nowMs, realMs: performance.now() };
     stage.beginPauses();
   }
   async #endPhase(): Promise<void> {
-    await this.#reach();
+    await this.#waitForRest();
     if (this.#reference !== undefined) return;
     const { history, events, watches, longestPauseMs } = this.#stage;
-    const happened = { events: events.slice(this.#from.events), changes: history.changes.slice(this.#from.changes) };
+    const happened = { events: events.slice(this.#phaseStart.events), changes: history.changes.slice(this.#phaseStart.changes) };
     this.phases.push({
       ...happened,
       snapshot: new Map(history.present),
       watches,
       longestPauseMs,
-      tookMs: this.#stage.nowMs - this.#from.ms,
+      tookMs: this.#stage.nowMs - this.#phaseStart.ms,
       hasExited: this.#copy.process?.hasSucceeded === true,
     });
   }
 
-  /** A step may need the program, for example as a webhook. If the plan had that down meanwhile, the step is repeated when it is back. */
+  /** A step may need the program, for example as a webhook. If it fails while the plan has the program down, it is retried afterwards. */
   async #runStep(step: string): Promise<void> {
     const director = this.#director;
     const [wasHolding, restarts] = [director.isHolding, this.#copy.restarts];
@@ -206,7 +207,7 @@ export class Run {
       await this.#waitUntil(() => this.#isQuietFor(waitMs) || this.#stage.nowMs > untilMs);
       const second = await this.#runCommand(step);
       if (second.hasSucceeded) return;
-      // Another error may come of the half that the first attempt has done.
+      // A different error may be caused by the partial effects of the first attempt.
       isOwnFault ||= second.lastLines.join() !== first.lastLines.join();
     }
     if (isOwnFault) throw new Ended({ kind: "inconclusive", why: text });
@@ -219,13 +220,13 @@ export class Run {
     const command = await stage.startStep(step, `step ${this.#step}`);
     await this.#waitUntil(async () => {
       // A step may also wait for the program without any request, such as by polling its port.
-      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#from.ms > this.#usualMs + limitMs / 2;
+      const isOverdue = this.#isQuietFor(limitMs / 2) || stage.nowMs - this.#phaseStart.ms > this.#usualMs + limitMs / 2;
       if (command.hasEnded || isOverdue || stage.stepAskedMs !== undefined) this.#director.stepHasBegun();
       if (command.hasEnded) return true;
       if (this.#director.isHolding && (isOverdue || this.#isStepWaiting)) await this.#director.releaseEarly();
       if (!this.#isQuietFor(limitMs + (this.#plan?.graceMs ?? 0)) || this.#director.isBusy) return false;
       const finding = findingOf("step", `step ${this.#step} does not end: ${titleOf(step)}`, command);
-      // A limit that the user has set is a deadline, as a patience is.
+      // A step limit that the user has set is a hard deadline, like an explicit patience.
       if (stage.base.scenario.stepLimitMs === undefined) this.#raise(finding);
       else this.#end(finding);
       return false;
@@ -234,19 +235,19 @@ export class Run {
     stage.beginPauses();
     return command;
   }
-  /** A step that is only slow to start does not wait: a release before its change would let the plan pass untried. */
+  /** A step that is only slow to start does not count as waiting: releasing before its change would let the plan pass untested. */
   get #isStepWaiting(): boolean {
     const { nowMs, stepAskedMs = nowMs, base } = this.#stage;
     const waitMs = STEP_WAITS_FACTOR * base.scenario.quietMs;
     return nowMs - stepAskedMs >= waitMs && this.#isQuietFor(waitMs);
   }
 
-  // ---------------------------------------------------------------- rest
+  // ---------------------------------------------------------------- Waiting for rest
 
   get #patienceMs(): number {
     return this.#stage.base.scenario.patienceMs + (this.#plan?.graceMs ?? 0);
   }
-  /** For a step and its rest. Most waits count from the last change, which a program can keep renewing; nothing moves this one. */
+  /** Returns the fixed deadline for a step and its rest. Most other waits count from the last change, so a program can extend them forever. */
   get #phaseMsMax(): number {
     if (this.#plan === undefined) return Number.POSITIVE_INFINITY;
     const faults = this.#plan.actions.map((action) => (action.do === "set" ? (action.lastsMs ?? action.fault.forMs ?? 0) : 0));
@@ -260,7 +261,7 @@ export class Run {
   /** If the state is right, it is enough to wait a little longer than the program ever paused without faults. */
   get #settleMs(): number {
     const { quietMs } = this.#stage.base.scenario;
-    // Those pauses are of a single copy. If two run, the faster one reaches the state before the other has acted.
+    // Those pauses were measured with a single copy. With two, the faster one reaches the state before the other has acted.
     if (this.#director.second !== undefined && this.#copy.process?.hasEnded === false) return quietMs;
     if (this.#director.withheld === "nodes") return quietMs;
     const pauseMs = this.#checkpoint?.longestPauseMs;
@@ -270,8 +271,8 @@ export class Run {
     return !this.#copy.isStarting && this.#stage.isQuietFor(ms);
   }
 
-  /** Waits for rest, and with a plan for the state that the runs without faults had there. */
-  async #reach(): Promise<void> {
+  /** Waits for rest and, with a plan, for the state that the reference runs had at this step. */
+  async #waitForRest(): Promise<void> {
     const stage = this.#stage;
     const { quietMs } = stage.base.scenario;
     const patienceMs = this.#patienceMs;
@@ -295,14 +296,14 @@ export class Run {
       if (isAtRest) restedMs = nowMs;
       const hasRested = restedMs > sinceMs + patienceMs / 2 + this.#longWait.spentMs;
       if (isOver && this.#restMs > quietMs) {
-        // It writes now and then for ever, such as a heartbeat. Those pauses are none in its work.
+        // The program writes periodically, for example a heartbeat. The gaps between those writes are not pauses in its work.
         this.#restMs = quietMs;
         sinceMs = nowMs;
         this.isPeriodic = true;
         return false;
       }
       if (!isOver || this.#longWait.isRunning) return false;
-      // A heartbeat may come at this very moment: that is no alarm if the program has rested lately and the state is right.
+      // A heartbeat may arrive at this very moment. That is not an alarm if the program rested recently and the state is right.
       if (hasRested && this.#differences().length === 0) return true;
       this.#raise(this.#findingAtRest(hasRested));
       return false;
@@ -310,10 +311,10 @@ export class Run {
     this.#noteHealed();
     // Later steps would show the traces of the repair, which may also need deletions.
     if ((this.#director.damage ?? this.#director.rival) !== undefined) throw new Ended(this.#goodOutcome);
-    this.#rested = new Map(stage.history.present);
+    this.#lastRestState = new Map(stage.history.present);
     this.#judgeHistory();
   }
-  /** The state is right, but the way to it may have lost data or left traces. */
+  /** Checks the history, because the program may have lost data or left traces on its way to the right state. */
   #judgeHistory(): void {
     const [reference, { events, history }] = [this.#reference, this.#stage];
     if (reference === undefined) return;
@@ -337,7 +338,7 @@ export class Run {
     if (nowMs - reachedMs >= RETURN_FACTOR * quietMs) return false;
     return failures.since(nowMs - DISTURBED_FACTOR * quietMs).some((request) => !accepted.includes(request));
   }
-  /** It watches what it did without faults, or has ended as it did. A watch that stays away shows at the next step. */
+  /** Returns whether the program has reopened its usual watches, or has exited as in the reference. A missing watch shows at the next step. */
   get #isBack(): boolean {
     const { watches = [], hasExited = false } = this.#checkpoint ?? {};
     const open = this.#stage.watches;
@@ -356,13 +357,13 @@ export class Run {
       return differences(expected, withoutVictim(present, damage), lens).filter(
         (one) => isUnrepaired(damage.action, one) && !isIgnored(one),
       );
-    const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#rested)];
+    const found = [...differences(expected, present, lens), ...brokenRelations(relations, this.#step, present, this.#lastRestState)];
     return found.filter((one) => this.#counts(one));
   }
   #counts(difference: Difference): boolean {
     return !this.#isOmission(difference) && !this.#reference?.isIgnored(difference);
   }
-  /** No later step would show that a watch stays away. */
+  /** Checks the watches after the last step, because no later step would reveal one that was never reopened. */
   async #expectWatches(): Promise<void> {
     const stage = this.#stage;
     const sinceMs = stage.nowMs;
@@ -379,7 +380,7 @@ export class Run {
   get #afterText(): string {
     return this.#step === 0 ? "after its start" : `after step ${this.#step}`;
   }
-  /** `hasRested`: in the second half of the patience, or after the long wait in as much time. */
+  /** `hasRested` is true if the program rested in the second half of the patience, or in an equally long period at the end of the long wait. */
   #findingAtRest(hasRested: boolean): Finding {
     const { history, events } = this.#stage;
     const [found, after] = [this.#differences(), this.#afterText];
@@ -392,14 +393,14 @@ export class Run {
     const isDeaf =
       this.#checkpoint?.hasReacted &&
       this.#step > 0 &&
-      workOf(events.slice(this.#from.events), this.#reference?.locks ?? new Set()).length === 0;
-    const hasFailed = events.slice(this.#from.events).some((event) => event.kind === "write" && event.outcome !== "unchanged");
+      workOf(events.slice(this.#phaseStart.events), this.#reference?.locks ?? new Set()).length === 0;
+    const hasFailed = events.slice(this.#phaseStart.events).some((event) => event.kind === "write" && event.outcome !== "unchanged");
     if (isDeaf && !hasFailed)
       return { kind: "deaf", text: `it is deaf: step ${this.#step} gets no reaction within ${waited}`, differences: found };
     return { kind: "state", text: `${after}, the state still differs ${waited} later`, differences: found };
   }
 
-  // ---------------------------------------------------------------- whatever it waits for
+  // ---------------------------------------------------------------- Checks during every wait
 
   async #waitUntil(isDone: () => boolean | Promise<boolean>): Promise<void> {
     for (; ; await this.#stage.look()) {
@@ -407,9 +408,9 @@ export class Run {
       this.#director.poll();
       const { finding = this.#director.finding, nowMs } = this.#stage;
       if (finding !== undefined && !this.#isIgnored(finding)) this.#end(finding);
-      if (nowMs - this.#from.ms > this.#phaseMsMax)
+      if (nowMs - this.#phaseStart.ms > this.#phaseMsMax)
         this.#fail("restless", `step ${this.#step} and its rest do not end by the plan's deadline`, undefined);
-      await this.#lookAfterProgram();
+      await this.#superviseProgram();
       const isReached = await isDone();
       if (this.#director.spoiled !== undefined) throw new Ended({ kind: "inconclusive", why: this.#director.spoiled });
       if (isReached) return;
@@ -420,7 +421,7 @@ export class Run {
     return kind === "state" && differences.length > 0 && differences.every((one) => this.#reference?.isIgnored(one));
   }
 
-  async #lookAfterProgram(): Promise<void> {
+  async #superviseProgram(): Promise<void> {
     const copy = this.#copy;
     const { process, isRestarting } = copy;
     if (copy.isLate) this.#fail("died", `it made no request within ${durationText(START_MS_MAX)} of its start`, process);
@@ -438,9 +439,9 @@ export class Run {
     this.#fail("died", `it ${process.endText}${copy.restarts > 0 && isRestarted ? `, after ${copy.restarts} restarts` : ""}`, process);
   }
 
-  /** For an alarm that could heal. It returns if the run goes on waiting. */
+  /** Raises an alarm that could heal. It returns only if the run continues to wait. */
   #raise(finding: Finding): void {
-    // A lock of a dead process may be all that is wrong, and its end renews the patience.
+    // The only problem may be a lock that a dead process holds. Revoking it renews the patience.
     if (this.#copy.expireLingering() !== undefined) return;
     const { unrenewedKeys } = this.#copy;
     const differences = finding.differences.filter(({ object, isMissing }) => !isMissing || !unrenewedKeys.includes(object));
@@ -451,7 +452,7 @@ export class Run {
   }
   #noteHealed(): void {
     // Before the fault has hit, a slow run says nothing about the plan.
-    const sinceMs = Math.max(this.#from.realMs, this.#stage.disturbedRealMs);
+    const sinceMs = Math.max(this.#phaseStart.realMs, this.#stage.disturbedRealMs);
     this.#longWait.noteHealed(this.#awaitsFault ? undefined : { step: this.#step, sinceMs });
   }
   #fail(kind: FindingKind, text: string, process: Command | undefined): never {
@@ -464,10 +465,10 @@ export class Run {
       ...[...denied].map((request) => `RBAC denied it: ${request}`),
       ...(finding.kind === "step" ? [...closedPorts] : []).map((port) => `a webhook was called, but the program did not open port ${port}`),
     ].join("\n");
-    // Until its fault hits, a plan is one more run without faults.
+    // Until its fault hits, a plan is just another run without faults.
     if (this.#awaitsFault && finding.kind === "state" && isAboutValues(finding))
       throw new Ended({ kind: "race", finding, step: this.#step });
-    // Conduct and invariants need no comparison, and are wrong with or without a fault.
+    // Violations of conduct rules and invariants need no comparison, and count with or without a fault.
     if (this.#awaitsFault && finding.kind !== "conduct" && finding.kind !== "invariant")
       throw new Ended({ kind: "inconclusive", why: `before the fault hit, ${text}` });
     throw new Ended({ kind: "failed", finding: { ...finding, text }, step: this.#step });

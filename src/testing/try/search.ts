@@ -20,38 +20,38 @@ import type { Stage } from "./stage.js";
 import type { PlanResult, StoppedPlan } from "./types.js";
 
 export interface SearchOptions {
-  /** Plans that are played side by side. */
+  /** This many plans are played in parallel. */
   readonly jobs: number;
-  /** No plan begins after so many have failed. */
+  /** No further plan starts after this many have failed. */
   readonly failuresMax: number;
   /** An alarm that outlasts the patience fails, without the long wait. */
   readonly hasDeadline: boolean;
-  /** The time limit. It ends the plans under way, but none that has raised an alarm. */
+  /** Signals the time limit. It stops the plans in progress, except those that have raised an alarm. */
   readonly stop: AbortSignal;
-  /** For the files of a plan: a path without an extension. */
+  /** Returns the path of a plan's files, without an extension. */
   readonly stemOf: (number: number) => string;
   readonly accepted: AcceptedAlarms;
   readonly stopped: (plan: StoppedPlan) => void;
   readonly finished: (result: PlanResult) => void;
 }
 
-/** Plays the plans in their order, as long as the limits allow. An interruption ends it, also the plans under way, with the results so far. */
+/** Plays the plans in order, within the limits. An interruption also stops the plans in progress, and the results so far are returned. */
 export async function playPlans(prepared: Prepared, plans: readonly Plan[], options: SearchOptions): Promise<readonly PlanResult[]> {
   const { signal } = prepared.base;
   const results: PlanResult[] = [];
   const judge = new Judge(prepared, options);
   const waiting = [...plans.entries()];
-  const mayGoOn = (): boolean =>
+  const mayContinue = (): boolean =>
     !signal.aborted && !options.stop.aborted && results.filter(({ verdict }) => verdict === "failed").length < options.failuresMax;
   const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined && mayGoOn(); next = waiting.shift()) {
+    for (let next = waiting.shift(); next !== undefined && mayContinue(); next = waiting.shift()) {
       const result = await judge.judge({ number: next[0] + 1, plan: next[1] });
       results.push(result);
       options.finished(result);
       await judge.confirmations();
     }
   };
-  // After an error in one job the others finish their plans, so that no cluster or process is left.
+  // After an error in one job, the others finish their plans, so that no cluster or process is leaked.
   const giveUp = (error: unknown): void => {
     waiting.length = 0;
     if (error !== options.stop.reason) throw error;
@@ -65,11 +65,11 @@ export async function playPlans(prepared: Prepared, plans: readonly Plan[], opti
 type Numbered = Pick<PlanResult, "number" | "plan">;
 type Failure = { readonly finding: Finding; readonly step: number };
 interface FirstPlay extends Pick<PlayOptions, "isWorthWaiting" | "stop"> {
-  /** False: the alarm is left unconfirmed. */
+  /** If this returns false, the alarm is left unconfirmed. */
   readonly counts?: (stage: Stage, failure: Failure) => boolean;
 }
 
-/** The play whose log and recording are kept, if it fails or is late. */
+/** Plays a plan for the first time, and keeps its log and recording if it fails or is late. */
 async function playFirst(
   setting: Setting,
   { number, plan }: Numbered,
@@ -102,17 +102,17 @@ async function playFirst(
 
 const valueKeyOf = ({ object, path, actual }: Difference): string => `${object} ${path} ${actual}`;
 
-/** Gives the plans of one search their verdicts, with what the earlier ones have shown. */
+/** Assigns verdicts to the plans of one search, using the results of earlier plans. */
 class Judge {
   readonly #prepared: Prepared;
   readonly #options: SearchOptions;
-  /** By cause: whether a plan has failed again in that way, once all that try to have ended. */
+  /** Maps each cause to whether a replay reproduced it. The promise settles when all such replays have ended. */
   readonly #confirmed = new Map<string, Promise<boolean>>();
-  /** The causes, each with its failed call, that have outlasted the long wait. The same symptom after another call may only be late. */
+  /** Holds the pairs of cause and failed call that outlasted the long wait. The same symptom after another call may only be late. */
   readonly #lasting = new Set<string>();
-  /** The values that fields have had in a plan before its fault hit. */
+  /** Holds the field values that were seen in a plan before its fault hit. */
   readonly #racing = new Set<string>();
-  /** By verdict and clue: the number of the plan whose report stands for it. */
+  /** Maps each verdict and clue to the number of the plan whose report covers it. */
   readonly #reported = new Map<string, number>();
 
   constructor(prepared: Prepared, options: SearchOptions) {
@@ -120,7 +120,7 @@ class Judge {
     this.#options = options;
   }
 
-  /** Resolves when the confirmations under way have ended. A job waits for that before its next plan, so that they get the CPU. */
+  /** Resolves when the running confirmations have ended. A job awaits this before its next plan, so that they get the CPU. */
   async confirmations(): Promise<void> {
     await Promise.allSettled(this.#confirmed.values());
   }
@@ -147,7 +147,7 @@ class Judge {
     return isAboutValues(finding) && finding.differences.every(isRacing);
   }
 
-  /** An alarm is reported only if the plan fails again in the same way, or another has done so. */
+  /** An alarm is reported only if this plan, or another one, fails again in the same way. */
   async #confirm(result: PlanResult, finding: Finding): Promise<PlanResult> {
     const cause = causeOf(finding);
     const confirmation = Promise.resolve(this.#confirmed.get(cause)).then(
@@ -189,8 +189,8 @@ class Judge {
 }
 
 /**
- * Plays a plan once, against the reference in its file. The program may have changed since, and rightly reach another state. So only a pass
- * counts, or the very alarm that the file was written for. Undefined: the reference has to be learned.
+ * Plays a plan once against the reference in its file. The program may have changed since, and may correctly reach another state. So only
+ * a pass counts, or the exact alarm that the file was written for. Returns undefined if the reference has to be learned again.
  */
 export async function playCarried(
   { base, ground }: Prepared,

@@ -8,12 +8,13 @@ import type { ShellName } from "./types.js";
 
 /** Precedes a step's exit status. It travels with the output, so the output is complete when it arrives. */
 const STATUS_MARK = "\u001etrimast-status ";
-/** In place of the status 0, if the step's fork goes on. After `exit 0` or `exec` it is gone, with the settings that led up to the step. */
+/** This is reported instead of status 0 if the step's subshell survives. After `exit 0` or `exec` it is gone, and so are the step's settings. */
 const KEPT = "ok";
 
 /**
- * Reads one step from each line of its input, and forks for it. If the step succeeds, the fork goes on to serve the later steps, with all that the
- * step has defined. If it fails, also by `exit` or `set -e`, the parent goes on: the step can be repeated from the state in which it began.
+ * Reads one step from each input line and runs it in a subshell. If the step succeeds, that subshell runs the later steps, with everything
+ * that the step has defined. If it fails, including by `exit` or `set -e`, the parent continues, so the step can be retried from the state
+ * in which it began.
  */
 const DRIVER = `exec 8<&0 9>&1 2>&1 </dev/null
 _try_newline='
@@ -40,16 +41,16 @@ interface ShellOptions {
   readonly name: ShellName;
   /** The file of the steps, relative to the working directory. */
   readonly file?: string | undefined;
-  /** A folder of the run. */
+  /** The driver script is written below this folder, which belongs to the run. */
   readonly directory?: string;
 }
 
 /**
- * Steps find their neighbours by `$0` and, in bash, by `BASH_SOURCE`. That is the path by which the running function was loaded, and cannot be
- * assigned. So the driver is loaded by the same relative path as the steps' file, from another folder.
+ * Steps find neighboring files by `$0` and, in bash, by `BASH_SOURCE`. The latter is the path from which the running function was loaded,
+ * and cannot be assigned. So the driver is loaded from another folder, by the same relative path as the steps' file.
  */
 function commandOf({ name, file, directory }: ShellOptions): readonly string[] {
-  // With a socket for its input, bash would read ~/.bashrc, which may set another KUBECONFIG.
+  // If its stdin is a socket, bash reads ~/.bashrc, which may set another KUBECONFIG.
   const shell = name === "bash" ? [name, "--norc", "-c"] : [name, "-c"];
   if (file === undefined) return [...shell, `${DRIVER}\n_try_serve`];
   const path = file.startsWith("../") ? file : `./${file}`;
@@ -62,7 +63,7 @@ function commandOf({ name, file, directory }: ShellOptions): readonly string[] {
 
 const toLine = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll("\n", `'"$_try_newline"'`)}'\n`;
 
-/** Beside ETCDCTL_ENDPOINTS, etcdctl refuses this flag. */
+/** etcdctl rejects this flag if ETCDCTL_ENDPOINTS is also set. */
 export const namesEndpoints = (text: string): boolean => text.includes("--endpoints");
 
 class Step implements Command {
@@ -89,7 +90,7 @@ class Step implements Command {
   get lastLines(): readonly string[] {
     return this.tail.lines;
   }
-  /** A step that still runs takes the shell with it. */
+  /** Killing a running step also kills the shell. */
   async kill(): Promise<void> {
     if (!this.hasEnded) await this.#shell.kill();
   }
@@ -100,10 +101,10 @@ export class StepShell {
   readonly #process: GroupProcess;
   readonly #log: RunLog;
   #step: Step | undefined;
-  /** The beginning of a mark whose rest has not arrived. */
+  /** Buffers an incomplete status mark until the remainder arrives. */
   #pending = "";
   #definesEndpoints = false;
-  /** They run again with the next step. */
+  /** These settings were lost with their subshell, and run again with the next step. */
   #lostSettings = "";
 
   constructor(options: ShellOptions, log: RunLog, spawn: (command: readonly string[], onOutput: (text: string) => void) => GroupProcess) {

@@ -47,30 +47,30 @@ import { SteadyClock } from "./steady-clock.js";
 import { shellFor } from "./steps.js";
 import type { Scenario, Surroundings } from "./types.js";
 
-/** The users of the program's copies. */
+/** The program's copies authenticate as these users. */
 export const PROGRAM = "program";
 export const SECOND_COPY = "program-2";
 const isProgram = (user: string): boolean => user === PROGRAM || user === SECOND_COPY;
 export const subjectOf = (user: string): Subject => ({ side: "api", user, verb: "", resource: "", subresource: "", name: "" });
 
-/** How much of a look is the run's time. `busyMs`: the program needed a CPU, or this process did, which may have been serving it. */
+/** Converts a poll interval to the run's time. During `busyMs` the program needed a CPU, or this process did, possibly to serve it. */
 function countedMs({ idleMs, busyMs }: { readonly idleMs: number; readonly busyMs: number }): number {
   return (idleMs + busyMs * BUSY_TIME_FACTOR) * Math.min(1, POLL_ELAPSED_MS_MAX / (idleMs + busyMs));
 }
 
-/** What all runs have in common. */
+/** All runs of a search share these inputs. */
 export interface Base extends Surroundings {
   readonly scenario: Scenario;
   readonly keys: Keys;
-  /** The store after the setup. Undefined for the run of the setup itself. */
+  /** The store's content after the setup. It is undefined while the setup itself runs. */
   readonly image: Image | undefined;
   readonly workload?: Workload | undefined;
   readonly account?: Account | undefined;
-  /** The workload's volumes can have their real paths. */
+  /** This is true if the workload's volumes can be mounted at their real paths. */
   readonly hasMounts?: boolean;
 }
 
-/** One cluster for one run, with all that is seen in it. */
+/** Holds the cluster of one run, and everything that is observed in it. */
 export class Stage {
   readonly base: Base;
   readonly cluster: Started["cluster"];
@@ -78,43 +78,43 @@ export class Stage {
   readonly history: History;
   readonly start: Snapshot;
   readonly log = new RunLog();
-  /** Of the program's copies. */
+  /** Holds the events of the program's copies. */
   readonly events: ClientEvent[] = [];
-  /** Their requests that RBAC has denied. */
+  /** Holds the program's requests that RBAC denied. */
   readonly denied = new Set<string>();
   /** The ports of webhooks that a step has called, and on which the running program has not listened since. */
   readonly closedPorts = new Set<number>();
   readonly failures = new OpenFailures();
-  /** What `--for` has added to the program's environment. */
+  /** Holds the variables that `--for` added to the program's environment. */
   containerEnv: NodeJS.ProcessEnv = {};
-  /** When the present step first read, wrote or watched. Until then it is only starting, or busy outside the cluster. */
+  /** The time of the current step's first read, write or watch. Until then the step is starting, or busy outside the cluster. */
   stepAskedMs: number | undefined;
   /** The run's own time, in which rest and patience are measured. On a busy machine it is slower than the real one. */
   nowMs = 0;
-  /** When something last happened that is no bookkeeping. */
+  /** The time of the last activity other than bookkeeping. */
   activeMs = 0;
-  /** When a fault last hit, or the program was started again. */
+  /** The time at which a fault last hit or the program was last restarted. */
   disturbedMs: number | undefined;
-  /** The same on the machine's clock. */
+  /** The same instant as `disturbedMs`, in real time. */
   disturbedRealMs = 0;
   /** The search's time limit. It ends the run unless `isStoppable` has been cleared. */
   stop: AbortSignal | undefined;
   isStoppable = true;
   /** The alarm that has outlasted the long wait, as it was when the wait began. */
   lastingAlarm: Finding | undefined;
-  /** The program's request that a fault hit first: its verb and resource. */
+  /** The verb and resource of the program's first request that a fault hit. */
   failedCall: string | undefined;
   longestPauseMs = 0;
-  /** Set before the program starts, if the plan has faults of connections. */
+  /** This is set before the program starts if the plan has connection faults. */
   hasOutages = false;
-  /** The plan makes it impossible to keep. */
+  /** This conduct rule is not enforced, because the plan makes it impossible to follow. */
   excusedRule: Misconduct["rule"] | undefined;
-  /** Of any kind and any user, on the API's socket. */
+  /** Counts all requests on the API server's socket, from any user. */
   requests = 0;
   readonly #started: Started & { readonly clock: SteadyClock };
   readonly #networks = new Networks();
   readonly #judge = new ConductJudge();
-  /** Watches whose last attempt met a fault that no longer disturbs. */
+  /** Holds the watches whose last attempt hit a fault that no longer renews the patience. */
   readonly #futileWatches = new Set<string>();
   readonly #checker: InvariantChecker | undefined;
   readonly #processes: (GroupProcess | StepShell)[] = [];
@@ -127,7 +127,7 @@ export class Stage {
   #checked = 0;
   #polls = 0;
   #shortPages = 0;
-  /** Undefined: a check is due. */
+  /** This is undefined when a new busy check is due. */
   #isBusy: boolean | undefined;
   #finding: Finding | undefined;
 
@@ -151,7 +151,7 @@ export class Stage {
     const following = followStore(this.cluster.etcd, world, history.revision, (events) => history.add(events) && this.touch());
     this.#stops = [following, this.injector.listen((event) => this.#see(event))];
   }
-  /** Three masters, because a clone has those of its original, and some plans kill the leader. */
+  /** Always starts three masters, because a clone has as many as its original, and some plans kill the leader. */
   static async open(base: Base, invariants?: Invariants): Promise<Stage> {
     const { scenario, keys, image, temporary } = base;
     const options = { masters: 3, loops: scenario.controllers, nodes: scenario.nodes };
@@ -178,7 +178,7 @@ export class Stage {
   image(): Promise<Image> {
     return this.#started.image();
   }
-  /** Waits a moment. Rejects if the command was interrupted. */
+  /** Waits for one poll interval and advances the run's time. Rejects if the command was interrupted. */
   async look(): Promise<void> {
     const before = { load: performance.eventLoopUtilization(), traffic: this.requests + this.events.length };
     await sleep(POLL_MS);
@@ -186,10 +186,10 @@ export class Stage {
     if (this.isStoppable) this.stop?.throwIfAborted();
     this.#standIn?.refreshFiles();
     const { idle, active } = performance.eventLoopUtilization(before.load);
-    // An answer or an event wakes the program, so an older check no longer holds.
+    // A response or an event wakes the program, which invalidates the last busy check.
     const isDue = this.#polls++ % POLLS_PER_BUSY_CHECK === 0 || this.requests + this.events.length > before.traffic;
     if (isDue) this.#isBusy = undefined;
-    // The check only decides how idle time counts, and many jobs leave this process none.
+    // The check only decides how idle time counts, so skip it if many jobs leave this process no idle time.
     if (idle >= IDLE_MS_MIN) this.#isBusy ??= this.#processes.some((one) => one.isRunnable);
     this.nowMs += countedMs(this.#isBusy !== false ? { idleMs: 0, busyMs: idle + active } : { idleMs: idle, busyMs: active });
   }
@@ -200,7 +200,7 @@ export class Stage {
     this.longestPauseMs = Math.max(this.longestPauseMs, this.nowMs - this.activeMs);
     this.activeMs = this.nowMs;
   }
-  /** The time until now was no pause of the program: it was starting, or a step's command was running. */
+  /** Restarts the measurement of pauses. The time so far does not count, because the program was starting or a step was running. */
   beginPauses(): void {
     this.activeMs = this.nowMs;
     this.longestPauseMs = 0;
@@ -212,7 +212,7 @@ export class Stage {
     this.disturbedRealMs = performance.now();
   }
 
-  /** What is wrong whatever the state is: conduct, and invariants. */
+  /** Returns a finding that needs no comparison of states, such as a violated conduct rule or invariant. */
   get finding(): Finding | undefined {
     const { changes } = this.history;
     this.#finding ??= this.#checker?.check(changes.slice(this.#checked));
@@ -221,7 +221,7 @@ export class Stage {
       this.#finding ??= { kind: "restless", text: `it made more than ${EVENTS_MAX} requests`, differences: [] };
     return this.#finding;
   }
-  /** What the program watches now, each once. */
+  /** Returns the program's open watches, without duplicates. */
   get watches(): readonly WatchTarget[] {
     const all = this.injector
       .openWatches()
@@ -230,11 +230,11 @@ export class Stage {
     return all.filter((watch, i) => all.findIndex((other) => isSameWatch(watch, other)) === i);
   }
 
-  /** A fault of connections needs them before it is set. */
+  /** Opens the program's ports, which must exist before a connection fault is set. */
   async openPorts(): Promise<void> {
     await this.#envOf(PROGRAM);
   }
-  /** A copy of the program, with credentials and a port of the store that are its own. */
+  /** Starts a copy of the program with its own credentials and its own store port. */
   async startCopy(user: string): Promise<GroupProcess> {
     const { command, scenario, keys, hasMounts } = this.base;
     const env = await this.#envOf(user);
@@ -249,7 +249,7 @@ export class Stage {
     this.#copies.push(copy);
     return copy;
   }
-  /** A step that has failed can be started again: the shell is as it was before it. */
+  /** A failed step can be started again, because the shell returns to its state before the step. */
   async startStep(step: string, name: string): Promise<Command> {
     const { scenario, image, guard } = this.base;
     const shell = image === undefined ? scenario.setupShell : scenario.stepsShell;
@@ -268,7 +268,7 @@ export class Stage {
     this.log.add(name, `$ ${step}`);
     return this.#shell.start(step, name);
   }
-  /** As the administrator, in a shell of its own. */
+  /** Runs a command as the administrator, in a separate shell. */
   async startCommand(text: string, name: string): Promise<Command> {
     const env = await this.#envOf(undefined);
     const forEtcdctl = namesEndpoints(text) ? {} : { ETCDCTL_ENDPOINTS: env["ETCD_ENDPOINTS"] };
@@ -302,7 +302,7 @@ export class Stage {
     mkdirSync(join(this.#directory, "files"), { recursive: true });
     return this.#directory;
   }
-  /** A program may be at rest before its port is open, and a step must not fail by that race. The webhook's timeout ends the wait. */
+  /** Retries until the webhook's timeout, because a program may be at rest before its port is open, and that race must not fail a step. */
   readonly #dialWebhook: Dial = async (target, signal) => {
     for (; ; await sleep(POLL_MS, undefined, { signal })) {
       try {
@@ -352,11 +352,11 @@ export class Stage {
     const misconduct = this.#judge.judge(event);
     if (misconduct !== undefined && misconduct.rule !== this.excusedRule)
       this.#finding ??= { kind: "conduct", text: `it ${misconduct.text}`, differences: [] };
-    // Reads and writes that change nothing are no activity: a program may poll. Nor are endless retries of a watch, whose pace would decide the alarm.
+    // Reads and no-op writes are not activity, since a program may poll. Nor are endless watch retries, whose pace would decide the alarm.
     const isActivity = event.kind === "sent" || (event.kind === "watch opened" && !this.#futileWatches.delete(watchKeyOf(event)));
     if (isActivity && !this.#isAboutLocks(event)) this.touch();
     if (event.kind === "fault") this.#seeHit(event);
-    // A program that takes this page for the whole list never meets the fault itself.
+    // A program that mistakes this page for the whole list never hits the fault itself.
     if (event.kind === "read" && event.isShortened && this.#shortPages++ < DISTURBING_HITS_MAX)
       this.disturb(`"list ${event.resource}" gets a short page`);
   }

@@ -2,8 +2,8 @@ import type { Clock, Timer } from "../../lib/host/index.js";
 import { POLL_MS, STALL_ELAPSED_MS_MAX } from "./limits.js";
 
 /**
- * A clock that leaves out the time in which this process does not run. All masters of a stage share the process, so they would take a stall
- * for each other's silence, elect another leader and cut the program's connections: a fault that no plan has.
+ * A clock that omits the time in which this process is stalled. All masters of a stage share the process, so they would mistake a stall
+ * for each other's failure, elect another leader and drop the program's connections. That would be a fault outside the plan.
  */
 export class SteadyClock implements Clock {
   readonly #clock: Clock;
@@ -42,7 +42,7 @@ export class SteadyClock implements Clock {
     this.#pulse?.cancel();
   }
 
-  /** Regular readings tell an idle process from a stalled one. */
+  /** Reads the clock regularly, to distinguish an idle process from a stalled one. */
   #beat(): void {
     this.monotonicMs();
     this.#pulse = this.#clock.after(POLL_MS, () => this.#beat());

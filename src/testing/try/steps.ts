@@ -5,20 +5,20 @@ import type { Scenario, ShellName } from "./types.js";
 /** The default is never below the patience: a step may wait for the program, which has that long. */
 export const stepLimitOf = ({ stepLimitMs, patienceMs }: Scenario): number => stepLimitMs ?? Math.max(STEP_LIMIT_MS, patienceMs);
 
-/** A line that only changes the shell. */
+/** Matches a line that only changes the shell's state. */
 const isPreamble = (line: string): boolean =>
   /^(?:(?:set|cd|export|source|\.) |[A-Za-z_]\w*=(?:"[^"]*"|'[^']*'|[^\s"']*)$)/.test(line) && !/[;&|]/.test(line);
 const HERE_DOCUMENT = /(?<!<)<<-? ?["']?([A-Za-z_]\w*)/;
-/** In a step, it separates the commands that lead up to it from its own. */
+/** This marker separates a step's lead-in commands from its main command. */
 const OWN_COMMAND = "\n#:step\n";
 
-/** No rest is needed after it, so it runs with the next step. A wrong guess changes the steps' numbers, and never what the shell does. */
+/** A lead-in needs no rest after it, so it runs with the next step. A wrong guess changes only the steps' numbers, not what the shell does. */
 function isLeadIn(command: string): boolean {
   const isFunction = /^[\w-]+ ?\(\)/.test(command) && command.endsWith("}");
   return isFunction || command.endsWith("&") || (isPreamble(command) && !command.includes("$(") && !command.includes("`"));
 }
 
-/** Undefined on Windows, where each step is a `cmd` of its own. */
+/** Returns undefined on Windows, where each step runs in its own `cmd`. */
 export function shellFor(text: string): ShellName | undefined {
   if (process.platform === "win32") return undefined;
   return text.includes("pipefail") || /^#!.*bash/.test(text) ? "bash" : "sh";
@@ -26,7 +26,7 @@ export function shellFor(text: string): ShellName | undefined {
 
 const SHELLS = ["sh", "dash", "ash", "bash"];
 
-/** The `set` command for the options of a `#!` line, such as `#!/bin/bash -e`. Throws a SyntaxError for those that only a start can give. */
+/** Converts the options of a shebang such as `#!/bin/bash -e` to a `set` command. Throws a SyntaxError for options that `set` does not accept. */
 function settingsOfFirstLine(line: string): readonly string[] {
   const words = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
   const at = words.findIndex((word) => SHELLS.includes(word.slice(word.lastIndexOf("/") + 1)));
@@ -38,7 +38,7 @@ function settingsOfFirstLine(line: string): readonly string[] {
   return [`set ${options.join(" ")}`];
 }
 
-/** The interpreter of a `#!` line that is not the one which runs the steps. */
+/** Returns the shebang's interpreter if it is not a shell that can run the steps. */
 export function otherInterpreterOf(text: string): string | undefined {
   const words = text.startsWith("#!") ? (text.split("\n", 1)[0] ?? "").slice(2).trim().split(/\s+/) : [];
   const names = words.map((word) => word.slice(word.lastIndexOf("/") + 1));
@@ -48,17 +48,17 @@ export function otherInterpreterOf(text: string): string | undefined {
 /** A step may turn on extended patterns for the later ones, so bash parses each with them. */
 const parseOnly = (shell: ShellName): readonly string[] => (shell === "bash" ? ["-n", "-O", "extglob"] : ["-n"]);
 
-/** The shell parses it without running it. An open quote, here-document or continuation swallows the closing brace. */
+/** Has the shell parse the command without running it. An open quote, here-document or continuation swallows the closing brace. */
 async function isComplete(command: string, shell: ShellName | undefined): Promise<boolean> {
   if (shell === undefined) return !["\\", "|", "&&"].some((end) => command.trimEnd().endsWith(end));
   return (await tryProgram(shell, parseOnly(shell), { input: `{ ${command}\n}\n` })).exitCode === 0;
 }
 
-/** The index of the last line of the command that begins at `first`. */
+/** Returns the index of the last line of the command that begins at `first`. */
 async function findEnd(lines: readonly string[], first: number, shell: ShellName | undefined): Promise<number> {
   for (let at = first; at < lines.length; ) {
     if (await isComplete(lines.slice(first, at + 1).join("\n"), shell)) return at;
-    // Saves a process for each line of a long manifest.
+    // Skip to the end of a here-document, to avoid starting a process for each line of a long manifest.
     const word = HERE_DOCUMENT.exec(lines[at] ?? "")?.[1];
     at = Math.max(at + 1, word === undefined ? 0 : lines.indexOf(word, at));
   }
@@ -66,7 +66,7 @@ async function findEnd(lines: readonly string[], first: number, shell: ShellName
   throw new SyntaxError(`line ${first + 1}: ${complaint || "the command or its here-document has no end"}`);
 }
 
-/** A step is a complete command of the shell. Comments and blank lines are none. Rejects with a SyntaxError. */
+/** Splits the text into steps, each a complete shell command. Comments and blank lines are skipped. Rejects with a SyntaxError. */
 export async function parseSteps(text: string, shell: ShellName | undefined): Promise<readonly string[]> {
   const lines = text.split(/\r\n|\r|\n/);
   const leadIn = shell === undefined ? [] : [...settingsOfFirstLine(lines[0] ?? "")];
@@ -84,20 +84,20 @@ export async function parseSteps(text: string, shell: ShellName | undefined): Pr
     else if (shell === undefined || leadIn.length === 0) steps.push([...leadIn, command].join("\n"));
     else steps.push(`${leadIn.splice(0).join("\n")}${OWN_COMMAND}${command}`);
   }
-  // At the end, only a job or a file that is sourced can still have an effect.
+  // After the last step, only a background job or a sourced file can still have an effect.
   const hasEffect = (command: string): boolean => command.endsWith("&") || (shell !== undefined && /^(?:source|\.) /.test(command));
   return leadIn.some(hasEffect) ? [...steps, leadIn.join("\n")] : steps;
 }
 
 export const leadInOf = (step: string): string => step.slice(0, Math.max(0, step.indexOf(OWN_COMMAND)));
-/** What can run again of its lead-in, without starting a job twice. */
+/** Returns the part of a step's lead-in that can run again without starting a background job twice. */
 export function settingsOf(step: string): string {
   const lines = leadInOf(step).split("\n");
   return (lines.some((line) => line.endsWith("&")) ? lines.filter(isPreamble) : lines).join("\n");
 }
 
 const TITLE_CHARS_MAX = 80;
-/** The first line of its own command. */
+/** Returns the first line of the step's main command. */
 export function titleOf(step: string): string {
   const lines = (step.split(OWN_COMMAND).at(-1) ?? "").split("\n");
   const line = lines.find((one) => !isPreamble(one)) ?? lines[0] ?? "";

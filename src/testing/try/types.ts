@@ -3,28 +3,28 @@ import type { Child } from "../../lib/host/programs/index.js";
 
 export type ShellName = "sh" | "bash";
 
-/** What a program is tried with. A plan's file has all of it, so that the plan can be played again from the file alone. */
+/** Describes how a program is tested. A plan file contains all of it, so that the plan can be replayed from the file alone. */
 export interface Scenario {
-  /** Shell commands, run once before the program's first start. */
+  /** These shell commands run once, before the program's first start. */
   readonly setup: readonly string[];
-  /** Shell commands. After each, the program comes to rest. */
+  /** After each of these shell commands, the run waits for the program to come to rest. */
   readonly steps: readonly string[];
-  /** CEL. */
+  /** The invariants are CEL expressions. */
   readonly invariants: readonly string[];
   readonly nodes: number;
-  /** URLs in the program's ETCD_ENDPOINTS: 1 (the default) or 3. */
+  /** The number of URLs in the program's ETCD_ENDPOINTS: 1 (the default) or 3. */
   readonly endpoints?: number;
-  /** The cluster's own scheduler and controllers run. */
+  /** If true, the cluster runs its own scheduler and controllers. */
   readonly controllers: boolean;
-  /** The program is started again when it dies, as a pod's would be. */
+  /** If true, the program is restarted when it dies, as it would be in a pod. */
   readonly restarts: boolean;
-  /** So long without a change is rest. */
+  /** The program is at rest after this long without a change. */
   readonly quietMs: number;
   /** How long a wrong state may last before it is an alarm. */
   readonly patienceMs: number;
-  /** How long a step may run without any change in the cluster. Absent: see `stepLimitOf`. */
+  /** How long a step may run without any change in the cluster. `stepLimitOf` gives the default. */
   readonly stepLimitMs?: number;
-  /** The shell that all steps of a run share. Absent, as in the plan files of 0.4.0 and on Windows: each step has its own. */
+  /** All steps of a run share this shell. If it is absent, as in plan files of 0.4.0 and on Windows, each step has its own. */
   readonly stepsShell?: ShellName;
   readonly setupShell?: ShellName;
   /** The files that the steps came from, relative to the working directory. Steps see them as `$0`. */
@@ -34,28 +34,27 @@ export interface Scenario {
   readonly beforeEach?: string;
   /** A shell command that judges the end of each run. */
   readonly check?: string;
-  /** RESOURCE:PATH of what is not compared. */
+  /** Fields that match these RESOURCE:PATH rules are not compared. */
   readonly ignore?: readonly string[];
-  /** Each run has a network namespace. */
+  /** If true, each run has its own network namespace. */
   readonly isolates?: boolean;
   /** [NAMESPACE/]NAME of the Deployment that the program stands in for. */
   readonly deployment?: string;
-  /** It also gets the container's arguments, and is restarted whenever it exits. */
+  /** If true, the program also gets the container's arguments, and is restarted whenever it exits. */
   readonly asPod?: boolean;
-  /** [NAMESPACE/]NAME of its service account. Absent: the Deployment's, or it may do everything. */
+  /** [NAMESPACE/]NAME of the program's service account. It defaults to the Deployment's. Without either, the program may do everything. */
   readonly account?: string;
 }
 
 export interface Surroundings {
   readonly command: readonly string[];
-  /** A temporary directory. */
   readonly temporary: string;
-  /** Ends the child's process group if this process is killed. */
+  /** Ensures that the child's process group is killed if this process is killed. */
   readonly guard: (child: Child) => void;
   readonly signal: AbortSignal;
-  /** Where a run without faults leaves its files if it fails: a path without an extension. */
+  /** A failed reference run saves its files at this path, which has no extension. */
   readonly referenceFiles?: string;
-  /** Runs are played side by side. */
+  /** This is true if runs are played in parallel. */
   readonly isParallel?: boolean;
   /** Called once in a run for each request of the program that RBAC denies. */
   readonly denied?: (request: string) => void;
@@ -71,8 +70,8 @@ export interface Late {
 }
 
 /**
- * `not reached`: the fault never hit. `inconclusive`: the run could not go on, for a reason that is not the program's.
- * `another trace`: the states were right, and only their history differs. `race`: a field differed that also does without a fault.
+ * With `not reached`, the fault never hit. With `inconclusive`, the run could not continue, for a reason other than the program. With
+ * `another trace`, the states were right and only their history differs. With `race`, a field differed that also varies without a fault.
  */
 export type Outcome =
   | { readonly kind: "passed" | "not reached" }
@@ -81,28 +80,28 @@ export type Outcome =
   | Late;
 
 export interface PlanResult {
-  /** Its place in the order, from 1. */
+  /** The plan's position in the search, counted from 1. */
   readonly number: number;
   readonly plan: Plan;
-  /** `unconfirmed`: it failed once, and not again. `accepted`: its alarm is in the file of accepted ones. */
+  /** An `unconfirmed` plan failed once but not when replayed. An `accepted` plan's alarm is in the file of accepted alarms. */
   readonly verdict: Outcome["kind"] | "unconfirmed" | "accepted";
   /** The number of an earlier result with the same verdict and cause, which stands for this one in the report. */
   readonly sameAs?: number;
   readonly outcome: Outcome;
-  /** Of its first play. */
+  /** The duration of the plan's first play. */
   readonly tookMs: number;
-  /** It failed once, and the search was interrupted before it was played again. */
+  /** This is set if the plan failed once and the search was interrupted before the replay. */
   readonly isCutShort?: true;
-  /** For a plan that has failed or was late. */
+  /** Only a plan that failed or was late has files. */
   readonly files?: { readonly plan: string; readonly recording: string; readonly log: string };
 }
 
-/** A plan that was under way when the search ended. */
+/** A plan that was still running when the search ended. */
 export interface StoppedPlan extends Pick<PlanResult, "number" | "plan"> {
   readonly log: string;
 }
 
-/** There is nothing to compare with. `details` are lines. */
+/** This is thrown if there is no reference to compare with. `details` holds lines of output. */
 export class NoVerdict extends Error {
   override readonly name = "NoVerdict";
   readonly about: "start" | "reference" | "input";

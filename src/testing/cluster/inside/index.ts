@@ -1,4 +1,4 @@
-// What `trimast try` needs of a cluster in memory. The index above is the package's export, and stays without it.
+// These internals of the in-memory cluster are for `trimast try`. The parent index is the package's public API, and omits them.
 export { type Image, type Started, startIn } from "../cluster.js";
 export { atHit } from "../faults.js";
 export { followStore } from "../front.js";

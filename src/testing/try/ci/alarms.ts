@@ -2,10 +2,10 @@ import { type Finding, isPlanKind, type Plan } from "../../../faults/search/inde
 
 const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
 
-/** It has a digit, or ends as the names do that the API generates. */
+/** A word may vary between runs if it has a digit, or a suffix like those of generated names. */
 const mayVary = (text: string): boolean => /\d|-[bcdfghj-np-tv-xz]{5}\b/.test(text);
 
-/** Without revisions, times and random names. Resources stay, although many have a digit, as in `k8s.io`. */
+/** Masks revisions, times and random names. Resource names are kept although many have a digit, as in `k8s.io`. */
 export function maskVarying(line: string): string {
   const masked = wordsOf(line).map((word, at, words) => {
     const hasResource = /^[a-z]/.test(word) && (word.includes("/") || words[at - 1] === "of");
@@ -14,7 +14,10 @@ export function maskVarying(line: string): string {
   return masked.map((parts) => parts.join("/")).join(" ");
 }
 
-/** The first line of a finding, without what differs between plans of one cause. A step keeps its number: many begin with the same line. */
+/**
+ * Returns a finding's first line without the parts that differ between plans with the same cause. Steps keep their number, since many
+ * begin alike.
+ */
 function gistOf({ kind, text }: Finding): string {
   const [line = ""] = text.split("\n");
   if (kind === "invariant") return text.split(" at revision ")[0] ?? "";
@@ -22,10 +25,10 @@ function gistOf({ kind, text }: Finding): string {
   return kind === "check" || kind === "died" ? line : maskVarying(line);
 }
 
-/** What is wrong, in words that are the same in every run. */
+/** Describes a finding in strings that are the same in every run. */
 export function symptomsOf(finding: Finding): readonly string[] {
   const { kind, differences } = finding;
-  // Whether it has reacted at all can depend on timing.
+  // Treat "deaf" as "state": whether the program has reacted at all can depend on timing.
   const alarm = kind === "deaf" ? "state" : kind;
   const places = differences.map(({ object, path, isMissing }) => {
     const count = kind === "deleted" ? "" : isMissing ? "(missing)" : "(surplus)";
@@ -34,7 +37,7 @@ export function symptomsOf(finding: Finding): readonly string[] {
   return [...new Set(places.length > 0 ? places : [`${kind} ${gistOf(finding)}`])].map((one) => wordsOf(one).join(" ")).sort();
 }
 
-/** Equal for findings that one confirmation stands for. Only its output tells one crash or failed command from another. */
+/** Returns a key that is equal for findings that can share one confirmation. Crashes and failed commands differ only in their output. */
 export function causeOf(finding: Finding): string {
   const output = finding.text.split("\n").filter((line) => line.startsWith("| "));
   return [...symptomsOf(finding), ...output.map(maskVarying)].join("\n");
@@ -42,7 +45,7 @@ export function causeOf(finding: Finding): string {
 
 type Played = Pick<Plan, "kind" | "actions">;
 
-/** Where the plan's last fault is aimed, or else the step of its first action. */
+/** Returns the target of the plan's last fault, or else the step of its first action. */
 function placeOf({ actions }: Played): string {
   const { verb, target, name, subresource } = actions.findLast((action) => "fault" in action)?.fault ?? {};
   const aim = wordsOf(`${verb ?? ""} ${[target, name, subresource].filter(Boolean).join("/")}`).join(" ");
@@ -50,13 +53,13 @@ function placeOf({ actions }: Played): string {
   return aim || `step ${"before" in first ? first.before : first.after}`;
 }
 
-/** An exit and a failed check name no object. Without the fault's place, accepting one of them would accept all. */
+/** An exit and a failed check name no object, so the fault's target is added. Otherwise accepting one of them would accept all. */
 const placedSymptoms = (plan: Played, finding: Finding): readonly string[] =>
   symptomsOf(finding).map((symptom) =>
     finding.kind === "died" || finding.kind === "check" ? `${symptom} (at ${placeOf(plan)})` : symptom,
   );
 
-/** The lines that would accept this alarm. */
+/** Returns the lines that would accept this alarm in a file of accepted alarms. */
 export const alarmLines = (plan: Played, finding: Finding): readonly string[] =>
   placedSymptoms(plan, finding).map((symptom) => `${plan.kind} ${symptom}`);
 
@@ -65,7 +68,7 @@ export class AcceptedAlarms {
   readonly #lines = new Set<string>();
   readonly #used = new Set<string>();
 
-  /** Throws a SyntaxError. */
+  /** Throws a SyntaxError for a malformed line. */
   constructor(text = "") {
     for (const [i, words] of text.split("\n").map(wordsOf).entries()) {
       const [fault = ""] = words;
@@ -75,7 +78,7 @@ export class AcceptedAlarms {
       this.#lines.add(words.join(" "));
     }
   }
-  /** One new symptom makes it a new alarm. */
+  /** An alarm is accepted only if all of its symptoms are listed. */
   accept(plan: Played, finding: Finding): boolean {
     const matches = placedSymptoms(plan, finding).map((symptom) =>
       [`${plan.kind} ${symptom}`, `* ${symptom}`].filter((line) => this.#lines.has(line)),

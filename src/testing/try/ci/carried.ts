@@ -1,4 +1,4 @@
-// The runs without faults, as a plan's file carries them. It is a cache: whatever does not fit is learned again.
+// Packs the reference runs into a plan file. This is only a cache: a reference that does not match is learned again.
 import { createHash } from "node:crypto";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { VERSION } from "../../../cluster/settings/index.js";
@@ -17,7 +17,7 @@ import type { Scenario } from "../types.js";
 import { symptomsOf } from "./alarms.js";
 import { isIgnoredBy } from "./ignore.js";
 
-/** What the setup has left. It runs again for each search, with other UIDs and another CA, so only the differences from it are carried. */
+/** The state after the setup. The setup runs again for each search, with new UIDs and a new CA, so only differences from this state are stored. */
 export interface Ground {
   readonly scenario: Scenario;
   readonly start: Snapshot;
@@ -25,21 +25,21 @@ export interface Ground {
 }
 export interface Carried {
   readonly reference: Reference;
-  /** For the invariants. */
+  /** The invariants are compiled against these resources. */
   readonly resources: readonly string[];
-  /** `fingerprintOf` the alarm that the plan raised. */
+  /** The fingerprint of the alarm that the plan raised (see `fingerprintOf`). */
   readonly alarm: string;
 }
 
 type PackedPhase = Omit<Phase, "snapshot"> & { readonly items: readonly Item[]; readonly gone: readonly string[] };
-/** The relations cannot be learned from digests. */
+/** The relations are stored too, because they cannot be learned from digests. */
 type Packed = Omit<Carried, "reference"> & Pick<Reference, "relations"> & { readonly runs: readonly (readonly PackedPhase[])[] };
 interface Body {
   readonly metadata?: { readonly uid?: string; readonly annotations?: Record<string, string>; managedFields?: undefined };
   readonly data?: Record<string, string>;
 }
 
-/** Valid base64, as a Secret's data must be. */
+/** The digest is valid base64, because it replaces the data of Secrets. */
 const digestOf = (text: string): string => `sha256${createHash("sha256").update(text).digest("hex").slice(0, 26)}`;
 /** The values of objects with random names are compared as one sorted list. */
 const isDigestOf = ({ expected, actual }: Difference): boolean =>
@@ -48,7 +48,7 @@ const isDigestOf = ({ expected, actual }: Difference): boolean =>
 export const fingerprintOf = (finding: Finding, step: number): string =>
   digestOf(JSON.stringify([step, symptomsOf(finding), finding.differences.map(({ actual }) => actual)]));
 
-/** Ties the data to the release and the scenario that it was learned with, and shows damage. */
+/** Ties the data to the release and the scenario that it was learned with, and detects corruption. */
 const sealOf = (scenario: Scenario, data: string): string => digestOf(JSON.stringify([VERSION, { ...scenario, patienceMs: 0 }, data]));
 
 function trim(item: Item): Item {
@@ -67,7 +67,7 @@ function trim(item: Item): Item {
 
 const escapeJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
-/** Pairs of a value that each setup draws again and its lasting name, as they appear in the packed JSON. */
+/** Pairs each value that changes with every setup with a stable placeholder. Both are spelled as in the packed JSON. */
 function placeholdersOf({ start, ca }: Ground): readonly (readonly [string, string])[] {
   const uids = [...start].flatMap(([id, { resource, text }]) => {
     const uid = resource === "" ? undefined : (JSON.parse(text) as Body).metadata?.uid;
@@ -77,10 +77,10 @@ function placeholdersOf({ start, ca }: Ground): readonly (readonly [string, stri
 }
 
 const CREDENTIAL_NAME = /pass|secret|token|key|credential/i;
-/** Shorter values appear by chance. */
+/** Shorter values would match by chance. */
 const CREDENTIAL_CHARS_MIN = 8;
 
-/** A password of the environment or a Secret may be copied to any object. Once compressed, no reviewer or scanner would see it there. */
+/** A password from the environment or a Secret may be copied into any object. Once it is compressed, no reviewer or scanner would notice it. */
 function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.ProcessEnv[]): boolean {
   const items = runs.flat().flatMap(({ snapshot, changes }) => [...snapshot.values(), ...changes.map(({ item }) => item)]);
   const ofSecrets = [...new Set(items.filter(({ resource }) => resource === "secrets").map(({ text }) => text))]
@@ -92,7 +92,10 @@ function hasCredential(json: string, { runs }: Reference, envs: readonly NodeJS.
     .some((spelling) => json.includes(spelling));
 }
 
-/** Undefined if it is unfit for a file that people commit: too large, or with a credential. `envs`: what the program got besides this process's environment. */
+/**
+ * Returns undefined if the result is unfit to be committed, because it is too large or contains a credential. `envs` holds the variables
+ * that the program received in addition to this process's environment.
+ */
 export function packReference({ reference, ...rest }: Carried, ground: Ground, envs: readonly NodeJS.ProcessEnv[]): string | undefined {
   const { start, scenario } = ground;
   const packPhase = ({ snapshot, changes, ...phase }: Phase): PackedPhase => ({
@@ -110,7 +113,7 @@ export function packReference({ reference, ...rest }: Carried, ground: Ground, e
   return data.length > CARRIED_BYTES_MAX ? undefined : `${sealOf(scenario, data)}:${data}`;
 }
 
-/** Undefined if it is damaged, or of another release or scenario. */
+/** Returns undefined if the data is corrupt, or belongs to another release or scenario. */
 export function unpackReference(sealed: string, ground: Ground): Carried | undefined {
   const { start, scenario } = ground;
   const [seal, data = ""] = sealed.split(":");

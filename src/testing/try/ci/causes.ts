@@ -2,7 +2,7 @@ import { type Finding, PLAN_KINDS, type Plan } from "../../../faults/search/inde
 import type { Outcome } from "../types.js";
 import { causeOf, maskVarying } from "./alarms.js";
 
-/** What a run shows about the cause of its finding, besides the finding itself. */
+/** Holds a run's clues about the cause of its finding, other than the finding itself. */
 export interface Evidence {
   /** The request that the fault hit first. */
   readonly failedCall: string | undefined;
@@ -11,12 +11,12 @@ export interface Evidence {
   readonly lastingAlarm?: Finding | undefined;
 }
 
-/** Each injected error of the API has these words, so a line with them is the program's own report of the failed call. */
+/** Every injected API error contains these words, so a log line with them is the program's own report of the failed call. */
 const INJECTED = "injected by the fault";
-/** Alarms that heal after about the same time wait for the same timer. */
+/** Alarms that heal after about the same time are assumed to depend on the same timer. */
 const TIMER_STEP_MS = 15_000;
 
-/** Empty if the plan hit no request. */
+/** Returns an empty string if the plan hit no request. */
 export function callOf({ kind, actions }: Plan, failedCall: string | undefined): string {
   const fault = actions.findLast((action) => "fault" in action)?.fault.kind ?? kind;
   return failedCall === undefined ? "" : `${PLAN_KINDS[fault].family} ${failedCall}`;
@@ -27,7 +27,7 @@ function loggedErrorOf(log: string): string {
   return line === undefined ? "" : maskVarying(line);
 }
 
-/** Results with the same verdict get one report if they share any of these. */
+/** Results with the same verdict are reported together if they share any of these clues. */
 export function cluesOf(plan: Plan, outcome: Outcome & { readonly finding: Finding }, { failedCall, log }: Evidence): readonly string[] {
   const { finding } = outcome;
   if (outcome.kind === "late") return [`healed after ${Math.round(outcome.healedMs / TIMER_STEP_MS)}`];

@@ -15,36 +15,36 @@ const NODE: NodeView = {
   podIps: ["127.0.0.1"],
   allocatable: { cpu: `${availableParallelism()}`, memory: `${totalmem()}` },
 };
-/** They describe the image, or would lead to another cluster. */
+/** These variables are not passed on, because they describe the image or would point to another cluster. */
 const NOT_TAKEN = ["PATH", "HOME", "KUBECONFIG", "ETCD_ENDPOINTS", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
 
 const ACCOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 export interface ContainerOptions {
-  /** It follows the store. */
+  /** This snapshot is kept up to date with the store. */
   readonly present: Snapshot;
-  /** A folder of the run. */
+  /** The volumes are written below this folder, which belongs to the run. */
   readonly root: string;
-  /** By audience. */
+  /** Maps each audience to its token. */
   readonly tokens: ReadonlyMap<string, string>;
-  /** Absent: the volumes cannot be mounted, so paths in variables and arguments are redirected instead. */
+  /** If this is absent, the volumes cannot be mounted, so paths in variables and arguments are redirected instead. */
   readonly pod?: { readonly ca: string; readonly server: URL } | undefined;
 }
 
-/** The variables and volumes that a kubelet would give the container, for one copy of the program. The volumes are below a folder. */
+/** Gives one copy of the program the variables and volumes that a kubelet would give its container. The volumes live in a local folder. */
 export class LocalContainer {
   readonly #workload: Workload;
   readonly #options: ContainerOptions;
   readonly #variables: ReadonlyMap<string, string>;
-  /** The mount paths that the API fills. */
+  /** Holds the mount paths whose content comes from the API. */
   readonly #filled = new Set<string>();
-  /** The mount paths that the program sees as in its pod. */
+  /** Lists the mount paths that the program sees at the same place as in its pod. */
   readonly #mounted: readonly string[];
-  /** The words that run a command where it sees them. */
+  /** This command prefix runs a command with those mounts in place. */
   readonly #enter: readonly string[];
   #files = new Map<string, Bytes>();
 
-  /** Throws NoVerdict. */
+  /** Throws NoVerdict if the pod could not start. */
   constructor(workload: Workload, options: ContainerOptions) {
     this.#workload = workload;
     this.#options = options;
@@ -71,7 +71,7 @@ export class LocalContainer {
     this.#enter = mounts.length === 0 ? [] : prepareMounts(`${options.root}.mounts`, mounts);
   }
 
-  /** controller-runtime looks for its certificate below TMPDIR. */
+  /** TMPDIR is redirected too, because controller-runtime looks for its certificate there. */
   get env(): NodeJS.ProcessEnv {
     const paths = this.#mounts.map(({ mountPath }) => mountPath);
     const taken = [...this.#variables].filter(([name]) => !NOT_TAKEN.includes(name));
@@ -82,12 +82,18 @@ export class LocalContainer {
       ...Object.fromEntries(taken.map(([name, value]) => [name, this.#redirect(value, paths)])),
     };
   }
-  /** The command stands for the container's `command`. Other volumes than filled ones do not count: they must not hide a script on this machine. */
+  /**
+   * The user's command replaces the container's `command`. Only paths in volumes filled from the API are redirected: others must not hide
+   * a local script.
+   */
   commandOf([program = "", ...userArgs]: readonly string[], { takesArgs }: { readonly takesArgs: boolean }): readonly string[] {
     const podArgs = (takesArgs ? (this.#workload.container.args ?? []) : []).map((arg) => expand(arg, (name) => this.#variables.get(name)));
     return [...this.#enter, program, ...[...userArgs, ...podArgs].map((arg) => this.#redirect(arg, [...this.#filled]))];
   }
-  /** A program that makes its own certificate stores it in a Secret, and waits for the file. As with a kubelet, files outlast their source. */
+  /**
+   * Updates the files, because a program that creates its own certificate stores it in a Secret and waits for the file. As with a kubelet,
+   * files outlast their source.
+   */
   refresh(): void {
     try {
       this.#writeFiles();
@@ -99,7 +105,7 @@ export class LocalContainer {
   get #mounts(): readonly VolumeMount[] {
     return this.#workload.container.volumeMounts ?? [];
   }
-  /** Admission adds them to a pod, unless it opts out or mounts something else there. */
+  /** Admission mounts the service account's files unless the pod opts out or mounts something else at their path. */
   get #hasAccountFiles(): boolean {
     const { pod, mountsToken } = this.#workload;
     const isTaken = this.#mounts.some(({ mountPath }) => posix.resolve("/", mountPath) === ACCOUNT_PATH);
@@ -118,7 +124,7 @@ export class LocalContainer {
   #localPath(path: string): string {
     return join(this.#options.root, posix.resolve("/", path));
   }
-  /** PATH or --flag=PATH. */
+  /** Rewrites a path in a volume to its local folder. `text` has the form PATH or --flag=PATH. */
   #redirect(text: string, mountPaths: readonly string[]): string {
     const at = text.startsWith("-") ? text.indexOf("=") + 1 : 0;
     const isBelow = (path: string): boolean => `${text.slice(at)}/`.startsWith(posix.join(path, "/"));

@@ -4,13 +4,13 @@ import { issue } from "../../../lib/pki/index.js";
 import type { Keys } from "../../cluster/inside/index.js";
 import { type Account, servicesOf, type Workload } from "./installed.js";
 
-/** All copies are one account. A further group tells them apart, for the faults. */
+/** All copies share one service account, so an additional group lets faults distinguish them. */
 const COPY_GROUP = "trimast:try:";
 
 export const clientNameOf = ({ name, groups }: { readonly name: string; readonly groups: readonly string[] }): string =>
   groups.find((group) => group.startsWith(COPY_GROUP))?.slice(COPY_GROUP.length) ?? name;
 
-/** Keys whose kubeconfigs for the program's copies have the account's name, groups and namespace. */
+/** Returns keys whose kubeconfigs give the program's copies the service account's name, groups and namespace. */
 export function withAccount(keys: Keys, { namespace, name }: Account): Keys {
   const kubeconfig: Keys["kubeconfig"] = (server, copy) => {
     if (copy === undefined) return keys.kubeconfig(server);
@@ -21,7 +21,7 @@ export function withAccount(keys: Keys, { namespace, name }: Account): Keys {
   return { ...keys, kubeconfig };
 }
 
-/** The Secrets with serving certificates that the pod waits for. cert-manager or a Job would make them, but their pods are hollow. */
+/** Returns the Secrets with serving certificates that the pod needs. cert-manager or a Job would create them, but their pods are hollow. */
 export function missingCertificates(workload: Workload, snapshot: Snapshot, keys: Keys): readonly object[] {
   const { namespace } = workload.pod.metadata;
   const dnsNames = servicesOf(workload, snapshot).map(({ metadata }) => `${metadata.name}.${namespace}.svc`);
@@ -33,7 +33,7 @@ export function missingCertificates(workload: Workload, snapshot: Snapshot, keys
       { certPem: keys.ca, keyPem: present(keys.caKey, "a temporary CA has its key") },
       { commonName: volume, dnsNames, usages: ["server"] },
     );
-    // The keys of cert-manager, and those of kube-webhook-certgen.
+    // Provide both the keys that cert-manager writes and those of kube-webhook-certgen.
     const stringData = { "tls.crt": certPem, "tls.key": keyPem, "ca.crt": keys.ca, cert: certPem, key: keyPem, ca: keys.ca };
     return [{ apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, type: "kubernetes.io/tls", stringData }];
   });

@@ -1,4 +1,4 @@
-// What `--for` and `--as` find among the objects that the setup has installed.
+// Resolves `--for` and `--as` against the objects that the setup installed.
 import type { Snapshot } from "../../../faults/search/index.js";
 import type { Container, Deployment, Pod, Service, ServiceAccount } from "../../../kube/api/index.js";
 import { present } from "../../../lib/base/index.js";
@@ -12,7 +12,7 @@ export interface Account {
 export interface Workload {
   readonly pod: Pod;
   readonly container: Container;
-  /** The account's own `automountServiceAccountToken`. */
+  /** The service account's own `automountServiceAccountToken`. */
   readonly mountsToken?: boolean | undefined;
 }
 export interface Installed {
@@ -43,7 +43,7 @@ const selects = (selector: Readonly<Record<string, string>> | undefined, { metad
 
 function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snapshot): Workload {
   const { name, namespace, uid } = metadata;
-  // Programs look up their own pod, so it has the name of a hollow one if there is any.
+  // Programs look up their own pod, so use the name of a hollow pod if one exists.
   const hollow = objectsOf<Pod>(snapshot, "pods", namespace).find((one) => selects(template.metadata?.labels, one));
   const pod = {
     ...template,
@@ -55,12 +55,12 @@ function workloadOf({ metadata, spec: { template } }: Deployment, snapshot: Snap
   return { pod, container: present(containers.find((one) => one.name === main) ?? containers[0], "a pod has a container") };
 }
 
-/** Throws NoVerdict. */
+/** Throws NoVerdict if the Deployment or the service account cannot be resolved. */
 export function findInstalled({ deployment, account }: Pick<Scenario, "deployment" | "account">, snapshot: Snapshot): Installed {
   const workload = deployment === undefined ? undefined : workloadOf(findOne(snapshot, "deployments.apps", deployment, "--for"), snapshot);
   const place = account ?? (workload && `${workload.pod.metadata.namespace}/${workload.pod.spec.serviceAccountName || "default"}`);
   if (place === undefined) return {};
-  // Without controllers, no default account is made.
+  // Without controllers, the default service account is never created.
   if (place.endsWith("/default")) return { workload, account: { namespace: place.slice(0, place.indexOf("/")), name: "default" } };
   const found = findOne<ServiceAccount>(snapshot, "serviceaccounts", place, account === undefined ? "--for" : "--as");
   const { namespace = "", name } = found.metadata;
@@ -70,7 +70,7 @@ export function findInstalled({ deployment, account }: Pick<Scenario, "deploymen
 export const servicesOf = ({ pod }: Workload, snapshot: Snapshot): readonly Service[] =>
   objectsOf<Service>(snapshot, "services", pod.metadata.namespace).filter(({ spec }) => selects(spec.selector, pod));
 
-/** The program's port behind a port of a Service. Undefined if that leads elsewhere. */
+/** Returns the program's port that a Service port targets, or undefined if the Service routes elsewhere. */
 export function targetPortOf(
   workload: Workload,
   snapshot: Snapshot,

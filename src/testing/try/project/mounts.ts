@@ -1,4 +1,4 @@
-// A view of the file system for one process, in which some folders have the paths that they have in its pod.
+// Gives one process a view of the file system in which some folders have the same paths as in its pod.
 import { type Dirent, existsSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tryProgram } from "../../../lib/host/programs/index.js";
@@ -13,7 +13,7 @@ export interface Mount {
 const ENTER = 'mount --all --no-mtab --fstab "$1/fstab" && root="$1/root" && shift && exec unshare --root="$root" --wd="$PWD" -- "$@"';
 
 const isBelow = (path: string, folder: string): boolean => path.startsWith(join(folder, "/"));
-/** `/var/run` is a link on most machines, and the mount belongs where it leads. */
+/** Resolves symlinks, because `/var/run` is one on most machines and the mount belongs at its target. */
 const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path)));
 const escapeField = (path: string): string => path.replace(/[\s\\#]/g, (c) => `\\${c.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
@@ -27,15 +27,16 @@ function entriesOf(folder: string): readonly Dirent[] {
 }
 
 /**
- * Builds a new root in `directory`. Each folder above a target is made again there, and its other entries are bound to the machine's own. So a target
- * needs no mount point on the machine, and the mounts exist only in the namespace of the process. Returns the words that run a command in it.
+ * Builds a new root in `directory`. Each ancestor of a target is recreated there, and its other entries are bind-mounted from the host. So
+ * a target needs no mount point on the host, and the mounts exist only in the process's namespace. Returns the command prefix that runs a
+ * command in that root.
  */
 export function prepareMounts(directory: string, wanted: readonly Mount[]): readonly string[] {
   const resolved = wanted.map(({ source, target }) => ({ source, target: resolveLinks(target) }));
   const mounts = resolved.filter(({ target }) => !resolved.some((other) => other.target !== target && isBelow(target, other.target)));
   const root = join(directory, "root");
-  // The new root lies in a folder that is bound below it. Without this line that folder would contain the whole machine, and a program that
-  // empties /tmp would go on into /usr.
+  // The new root lies in a folder that is itself bound below the root. Without this entry that folder would contain the whole machine, and a
+  // program that empties /tmp would continue into /usr.
   const lines = [`${escapeField(root)} ${escapeField(root)} none bind,unbindable 0 0`];
   const bind = (source: string, target: string, isFolder: boolean, options: string): void => {
     if (isFolder) mkdirSync(join(root, target));
@@ -64,7 +65,7 @@ export function prepareMounts(directory: string, wanted: readonly Mount[]): read
   return ["unshare", "--mount", "--propagation", "private", "sh", "-c", ENTER, "sh", directory];
 }
 
-/** Why this machine cannot give a process such a view. Undefined if it can. */
+/** Returns the reason why this machine cannot create such mounts, or undefined if it can. */
 export async function whyNoMounts(directory: string): Promise<string | undefined> {
   const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
   const [, ...args] = prepareMounts(directory, []);

@@ -5,7 +5,7 @@ import { type ContainerOptions, LocalContainer } from "./container.js";
 import { type Account, targetPortOf, type Workload } from "./installed.js";
 import { PodTokens } from "./tokens.js";
 
-/** The program in place of a Deployment's pods, for one run. */
+/** Runs the program in place of a Deployment's pods, for one run. */
 export class StandIn {
   readonly tokens: PodTokens;
   readonly #workload: Workload;
@@ -21,7 +21,7 @@ export class StandIn {
     this.tokens = new PodTokens(client);
   }
 
-  /** A later copy is a pod of another name, because that is often its identity in an election. Rejects with NoVerdict. */
+  /** Each later copy gets a different pod name, because that name is often its identity in leader election. Rejects with NoVerdict. */
   async containerOf(copy: string, directory: string, asInPod: ContainerOptions["pod"]): Promise<LocalContainer> {
     const existing = this.#containers.get(copy);
     if (existing !== undefined) return existing;

@@ -2,7 +2,7 @@ import { RESOURCES } from "../../../kube/api/index.js";
 import type { Started } from "../../cluster/inside/index.js";
 import type { Account, Workload } from "./installed.js";
 
-/** Longer than any run. */
+/** Tokens outlast any run. */
 const TOKEN_SECONDS = 86_400;
 const CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
 /** The key of the token for the API itself. */
@@ -10,7 +10,7 @@ export const API_AUDIENCE = "";
 
 type User = { readonly extra?: ReadonlyMap<string, readonly string[]> };
 
-/** The service account's tokens in one run. Each copy of the program has its own, by which faults tell the copies apart. */
+/** Issues the service account's tokens for one run. Each copy of the program gets its own, so that faults can distinguish the copies. */
 export class PodTokens {
   readonly #client: Started["cluster"]["client"];
   readonly #copyById = new Map<string, string>();
@@ -23,7 +23,7 @@ export class PodTokens {
     return this.#copyById.get(extra?.get(CREDENTIAL_ID)?.[0] ?? "");
   }
 
-  /** By audience. Without controllers no default account exists, and then no token either. */
+  /** Returns the tokens by audience. Without controllers the default service account does not exist, so it gets no token. */
   async issue(copy: string, { pod }: Workload, { namespace, name }: Account): Promise<ReadonlyMap<string, string>> {
     const projections = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
     const audiences = new Set([
